@@ -161,7 +161,7 @@ public final class FrameReader {
                     throw new Unreadable("unknown field " + code);
                 }
                 String name = code == 0 ? text(number(1, "a name's length"), "a field's name") : FieldNames.name(code);
-                fields.add(name, text("the field " + name));
+                fields.add(name, text("a field's value"));
             }
             return fields;
         }
