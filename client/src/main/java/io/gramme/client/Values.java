@@ -108,27 +108,25 @@ final class Values {
         if (answer.status() < 200 || answer.status() >= 300) {
             throw answered.exception();
         }
-        String[] durable = header(answer, "gramme-durable").split(";", -1);
+        String durable = header(answer, "gramme-durable");
         return new WriteResult(
                 context(answer),
                 header(answer, "etag"),
-                number(durable[0]),
+                number(durable, 0),
                 named(durable, "owners="),
                 named(durable, "hinted="),
                 header(answer, "gramme-request-id"));
     }
 
-    private static int named(String[] parts, String name) {
-        for (String part : parts) {
-            if (part.strip().startsWith(name)) {
-                return number(part.strip().substring(name.length()));
-            }
-        }
-        return 0;
+    private static int named(String parts, String name) {
+        int at = parts.indexOf(name);
+        return at < 0 ? 0 : number(parts, at + name.length());
     }
 
-    private static int number(String text) {
-        String digits = text.strip();
+    /** What stands from there to the next semicolon; 0 where that is no small number. */
+    private static int number(String parts, int from) {
+        int end = parts.indexOf(';', from);
+        String digits = parts.substring(from, end < 0 ? parts.length() : end).strip();
         int number = 0;
         for (int i = 0; i < digits.length(); i++) {
             int digit = digits.charAt(i) - '0';

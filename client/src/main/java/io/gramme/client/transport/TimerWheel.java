@@ -73,6 +73,10 @@ final class TimerWheel implements Runnable {
                     if (after != null) {
                         after.before = before;
                     }
+                    // One that has reached the old generation would keep its neighbours from the collector, and they
+                    // theirs.
+                    before = null;
+                    after = null;
                 }
                 return taken;
             }
