@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.gramme.ring.Key;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -66,6 +65,11 @@ public final class AsyncBucket<K, V> {
     /** The same bucket, whose codecs, resolvers and callbacks run elsewhere. */
     AsyncBucket<K, V> on(Executor users) {
         return new AsyncBucket<>(calls.on(users), name, keys, values, policy);
+    }
+
+    /** This thread, for one synchronous call. */
+    CallerThread caller() {
+        return new CallerThread(calls.requests().wire());
     }
 
     Policy<V> policy() {
@@ -281,12 +285,13 @@ public final class AsyncBucket<K, V> {
         if (siblings.isEmpty()) {
             return Optional.empty();
         }
-        List<V> all = siblings.all().stream().map(Sibling::value).toList();
         Resolver<V> resolver = policy.resolver();
         if (siblings.isConflict() && resolver == null) {
             throw new SiblingsException(siblings);
         }
-        V value = siblings.isConflict() && resolver != null ? resolver.resolve(all) : all.get(0);
+        V value = siblings.isConflict() && resolver != null
+                ? resolver.resolve(siblings.all().stream().map(Sibling::value).toList())
+                : siblings.all().get(0).value();
         Instant newest = Instant.EPOCH;
         Instant expires = Instant.MAX;
         for (Sibling<V> sibling : siblings.all()) {

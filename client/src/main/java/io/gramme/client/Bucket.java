@@ -43,7 +43,7 @@ public final class Bucket<K, V> {
 
     /** See {@link AsyncBucket#get(Object, ReadOptions)}. */
     public Optional<Versioned<V>> get(K key, ReadOptions options) {
-        CallerThread caller = new CallerThread();
+        CallerThread caller = async.caller();
         return caller.await(async.on(caller).get(key, options));
     }
 
@@ -54,7 +54,7 @@ public final class Bucket<K, V> {
 
     /** See {@link AsyncBucket#getAll(Object, ReadOptions)}. */
     public Siblings<V> getAll(K key, ReadOptions options) {
-        CallerThread caller = new CallerThread();
+        CallerThread caller = async.caller();
         return caller.await(async.on(caller).getAll(key, options));
     }
 
@@ -65,7 +65,7 @@ public final class Bucket<K, V> {
 
     /** See {@link AsyncBucket#put(Object, Object, Context, WriteOptions)}. */
     public WriteResult put(K key, V value, Context context, WriteOptions options) {
-        CallerThread caller = new CallerThread();
+        CallerThread caller = async.caller();
         return caller.await(async.on(caller).put(key, value, context, options));
     }
 
@@ -76,7 +76,7 @@ public final class Bucket<K, V> {
 
     /** See {@link AsyncBucket#create(Object, Object, WriteOptions)}. */
     public WriteResult create(K key, V value, WriteOptions options) {
-        CallerThread caller = new CallerThread();
+        CallerThread caller = async.caller();
         return caller.await(async.on(caller).create(key, value, options));
     }
 
@@ -87,7 +87,7 @@ public final class Bucket<K, V> {
 
     /** See {@link AsyncBucket#delete(Object, Context, WriteOptions)}. */
     public WriteResult delete(K key, Context context, WriteOptions options) {
-        CallerThread caller = new CallerThread();
+        CallerThread caller = async.caller();
         return caller.await(async.on(caller).delete(key, context, options));
     }
 
@@ -98,13 +98,13 @@ public final class Bucket<K, V> {
 
     /** See {@link AsyncBucket#update(Object, Supplier, UnaryOperator, WriteOptions)}. */
     public V update(K key, Supplier<V> initial, UnaryOperator<V> change, WriteOptions options) {
-        CallerThread caller = new CallerThread();
+        CallerThread caller = async.caller();
         return caller.await(async.on(caller).update(key, initial, change, options));
     }
 
     /** See {@link AsyncBucket#keys(KeyQuery)}. */
     public KeyPage<K> keys(KeyQuery query) {
-        CallerThread caller = new CallerThread();
+        CallerThread caller = async.caller();
         return caller.await(async.on(caller).keys(query));
     }
 

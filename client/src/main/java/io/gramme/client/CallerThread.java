@@ -1,5 +1,6 @@
 package io.gramme.client;
 
+import io.gramme.client.transport.Wire;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -15,10 +16,16 @@ import java.util.concurrent.locks.LockSupport;
 final class CallerThread implements Executor, ForkJoinPool.ManagedBlocker {
     private final Thread caller = Thread.currentThread();
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+    private final Wire wire;
     private boolean interrupted;
+
+    CallerThread(Wire wire) {
+        this.wire = wire;
+    }
 
     @Override
     public void execute(Runnable task) {
+        wire.onCallerWoken();
         tasks.add(task);
         LockSupport.unpark(caller);
     }
@@ -30,6 +37,7 @@ final class CallerThread implements Executor, ForkJoinPool.ManagedBlocker {
             if (task == null) {
                 rest();
             } else {
+                wire.onCallerRunning();
                 task.run();
             }
         }

@@ -85,7 +85,7 @@ public final class GrammeClient implements AutoCloseable {
     /** The ring, asked for now; of another node where one does not answer, as for any request. */
     public RingView ring() {
         Call call = new Call("GET", Nodes.RING, "", requests.settings().commonHeaders(), new byte[0], null);
-        CallerThread caller = new CallerThread();
+        CallerThread caller = new CallerThread(requests.wire());
         return caller.await(calls.on(caller).ask("ring", null, call, requests.nodes()::read));
     }
 

@@ -70,6 +70,9 @@ final class VirtualWire implements Wire {
     @Nullable
     NodeNews news;
 
+    /** Callers that were woken and do not run yet. */
+    int waking;
+
     VirtualWire(Function<Sent, Fate> script) {
         this.script = script;
     }
@@ -122,6 +125,16 @@ final class VirtualWire implements Wire {
     @Override
     public void hear(NodeNews listener) {
         news = listener;
+    }
+
+    @Override
+    public void onCallerWoken() {
+        waking++;
+    }
+
+    @Override
+    public void onCallerRunning() {
+        waking--;
     }
 
     @Override

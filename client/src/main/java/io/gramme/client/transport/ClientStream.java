@@ -3,33 +3,22 @@ package io.gramme.client.transport;
 import io.gramme.ring.stream.Fields;
 import io.gramme.ring.stream.Frame;
 import io.gramme.ring.stream.FrameReader;
-import io.gramme.ring.stream.FrameWriter;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One client stream: requests of all threads on one connection, answers as they are ready. Thread-safe.
  *
- * <p>The thread that opened it reads. Who asks writes the request too, which saves a change of threads; but only while nobody
- * else writes, and only what the connection has room for whatever the node does, so that nobody ever waits for a slow one.
- * Else a thread of the wire's writes all that has come together meanwhile, at once.
+ * <p>The thread that opened it reads; {@link StreamWriter} says who writes.
  */
-final class ClientStream implements Exchange.Carrier, Runnable {
-    /** A socket has room for this much that has not arrived. */
-    private static final long SURE_BYTES = 32 << 10;
-
-    /** So often who asks writes what others have asked for meanwhile. */
-    private static final int MOST_WRITES = 8;
-
+final class ClientStream implements Exchange.Carrier {
     /** With so many under way a second stream helps. */
     private static final int CROWD = 100;
 
@@ -50,29 +39,20 @@ final class ClientStream implements Exchange.Carrier, Runnable {
     private final NodeLink link;
     private final Connection connection;
     private final String token;
-    private final OutputStream out;
-    private final FrameWriter frames = new FrameWriter();
+    private final StreamWriter out;
     private final Map<Integer, Exchange> underWay = new HashMap<>();
     /** Beyond what the node takes at once. */
     private final Deque<Exchange> held = new ArrayDeque<>();
 
     private boolean open = true;
     private boolean retired;
-    private boolean writes;
     private boolean hasPulse;
     private int lastId;
     private int polls;
     private int mostRequests = Integer.MAX_VALUE;
     private int mostBytes = Integer.MAX_VALUE;
-    /** Bytes given to the socket, and those of them that have certainly arrived. */
-    private long written;
-
-    private long arrived;
     /** Since when something is asked for and nothing has come; 0 when something has. */
     private volatile long quietSince;
-
-    /** Why nothing more can be written. */
-    private volatile @Nullable IOException fault;
 
     /** What became of a request that was to be sent. */
     enum Fate {
@@ -88,7 +68,7 @@ final class ClientStream implements Exchange.Carrier, Runnable {
         this.link = link;
         this.token = token;
         this.connection = connection;
-        this.out = connection.out();
+        this.out = new StreamWriter(link.links(), connection);
     }
 
     Fate send(Exchange exchange) {
@@ -110,30 +90,9 @@ final class ClientStream implements Exchange.Carrier, Runnable {
             } catch (IllegalArgumentException unfit) {
                 return Fate.UNFIT;
             }
-            if (writes) {
-                return Fate.TAKEN;
-            }
-            writes = true;
         }
-        writeWhatFits();
+        out.flushAsCaller();
         return Fate.TAKEN;
-    }
-
-    /** Writes what is queued as long as there is surely room for it; else a thread does that may wait. */
-    private void writeWhatFits() {
-        for (int i = 0; i < MOST_WRITES; i++) {
-            byte[] now;
-            synchronized (this) {
-                now = written + frames.length() - arrived <= SURE_BYTES ? take() : null;
-            }
-            if (now == null) {
-                break;
-            }
-            if (!write(now) || !hasMore()) {
-                return;
-            }
-        }
-        writeElsewhere();
     }
 
     private static boolean isPoll(Exchange exchange) {
@@ -172,13 +131,13 @@ final class ClientStream implements Exchange.Carrier, Runnable {
             return;
         }
         try {
-            frames.write(new Frame.Request(lastId, request.method(), request.target(), fields, request.body()));
+            exchange.endsAt =
+                    out.add(new Frame.Request(lastId, request.method(), request.target(), fields, request.body()));
         } catch (IllegalArgumentException unfit) {
             exchange.onUnsent();
             throw unfit;
         }
         exchange.id = lastId;
-        exchange.endsAt = written + frames.length();
         underWay.put(lastId, exchange);
         polls += isPoll(exchange) ? 1 : 0;
         if (quietSince == 0) {
@@ -190,68 +149,6 @@ final class ClientStream implements Exchange.Carrier, Runnable {
         }
         if (!exchange.carriedBy(this)) {
             forget(exchange);
-        }
-    }
-
-    private byte[] take() {
-        try {
-            byte[] taken = frames.take();
-            written += taken.length;
-            return taken;
-        } catch (OutOfMemoryError none) {
-            // Nobody else writes now: the thread that reads ends it all.
-            connection.close();
-            throw none;
-        }
-    }
-
-    private boolean write(byte[] bytes) {
-        try {
-            out.write(bytes);
-            return true;
-        } catch (IOException broken) {
-            // The thread that reads tells all who wait: they may hold locks, as who asks just now may.
-            fault = broken;
-            connection.close();
-            return false;
-        }
-    }
-
-    private synchronized boolean hasMore() {
-        writes = open && frames.length() > 0;
-        return writes;
-    }
-
-    /** Writes until nothing is left to write. */
-    @Override
-    public void run() {
-        while (hasMore()) {
-            byte[] next;
-            synchronized (this) {
-                next = take();
-            }
-            if (!write(next)) {
-                return;
-            }
-        }
-    }
-
-    /** Has what was added written by a thread that may wait. */
-    private void flush() {
-        synchronized (this) {
-            if (writes || frames.length() == 0) {
-                return;
-            }
-            writes = true;
-        }
-        writeElsewhere();
-    }
-
-    /** On a thread that may wait; without one the stream is of no use. */
-    private void writeElsewhere() {
-        if (!link.links().run(this)) {
-            fault = link.links().noThread();
-            connection.close();
         }
     }
 
@@ -271,16 +168,27 @@ final class ClientStream implements Exchange.Carrier, Runnable {
             for (int length = first.length; length >= 0; length = in.read(chunk)) {
                 quietSince = 0;
                 reader.feed(chunk, length);
-                for (Frame frame = reader.next(); frame != null; frame = reader.next()) {
-                    onFrame(frame);
-                }
+                deliver(reader);
             }
         } catch (IOException | RuntimeException | Error broken) {
             // Whatever it is, also that there is no memory for an answer: nobody reads any more.
-            IOException why = fault;
+            Throwable why = out.fault();
             end = why == null ? broken : why;
         }
         close(end);
+    }
+
+    /** This thread counts as a waking caller meanwhile, in place of those whom it has yet to wake. */
+    private void deliver(FrameReader reader) throws IOException {
+        WakingCallers callers = link.links().callers();
+        callers.onWoken();
+        try {
+            for (Frame frame = reader.next(); frame != null; frame = reader.next()) {
+                onFrame(frame);
+            }
+        } finally {
+            callers.onRunning();
+        }
     }
 
     private void onFrame(Frame frame) throws IOException {
@@ -297,10 +205,8 @@ final class ClientStream implements Exchange.Carrier, Runnable {
         } else if (frame instanceof Frame.Draining) {
             link.onDraining();
         } else if (frame instanceof Frame.Ping ping) {
-            synchronized (this) {
-                frames.write(new Frame.Pong(ping.id()));
-            }
-            flush();
+            out.add(new Frame.Pong(ping.id()));
+            out.flush();
         } else if (frame instanceof Frame.Malformed malformed) {
             throw new IOException("an answer cannot be read: " + malformed.why());
         }
@@ -309,10 +215,12 @@ final class ClientStream implements Exchange.Carrier, Runnable {
     private void onAnswer(Frame.Answer answer) {
         Exchange exchange;
         boolean isLast;
+        boolean wereHeld;
         synchronized (this) {
+            wereHeld = !held.isEmpty();
             exchange = underWay.remove(answer.id());
             if (exchange != null) {
-                arrived = Math.max(arrived, exchange.endsAt);
+                out.onArrived(exchange.endsAt);
                 polls -= isPoll(exchange) ? 1 : 0;
             }
             isLast = onRoom();
@@ -325,8 +233,8 @@ final class ClientStream implements Exchange.Carrier, Runnable {
         }
         if (isLast) {
             close(new EOFException("the stream is over"));
-        } else if (!held.isEmpty() || frames.length() > 0) {
-            flush();
+        } else if (wereHeld) {
+            out.flush();
         }
     }
 
@@ -371,13 +279,13 @@ final class ClientStream implements Exchange.Carrier, Runnable {
             }
             underWay.remove(exchange.id);
             polls -= isPoll(exchange) ? 1 : 0;
-            frames.write(new Frame.Cancel(exchange.id));
+            out.add(new Frame.Cancel(exchange.id));
             isLast = onRoom();
         }
         if (isLast) {
             close(new EOFException("nothing came over the connection"));
         } else {
-            flush();
+            out.flush();
         }
     }
 
@@ -402,22 +310,18 @@ final class ClientStream implements Exchange.Carrier, Runnable {
                 if (quiet == 0) {
                     quietSince = now;
                 }
-                boolean isQuiet = quiet != 0
-                        && now - quiet > LOOK_NANOS / 2
-                        && written + frames.length() - arrived <= SURE_BYTES
-                        && !connection.hasUnread();
+                boolean isQuiet =
+                        quiet != 0 && now - quiet > LOOK_NANOS / 2 && out.hasRoom() && !connection.hasUnread();
                 isDead = isQuiet && pings == MOST_PINGS;
                 pings = isQuiet ? pings + 1 : 0;
                 if (isQuiet) {
-                    frames.write(new Frame.Ping(pings));
+                    out.add(new Frame.Ping(pings));
                 }
             }
             if (isDead) {
-                // The thread that reads tells all who wait.
-                fault = new IOException("nothing comes over the connection");
-                connection.close();
+                out.fail(new IOException("nothing comes over the connection"));
             } else {
-                flush();
+                out.flush();
                 link.links().timers().after(LOOK_NANOS, this);
             }
         }

@@ -24,9 +24,12 @@ final class Links implements ThreadFactory, Executor {
     private static final int MOST_LINKS = 1_024;
 
     private static final int THREAD_REST_SECONDS = 5;
+    /** How long requests wait for callers that were woken and do not run. */
+    private static final long LONGEST_WAKING_NANOS = 10_000_000;
 
     private final Settings settings;
     private final TimerWheel timers = new TimerWheel("gramme-timer");
+    private final WakingCallers callers = new WakingCallers(task -> timers.after(LONGEST_WAKING_NANOS, task));
     private final AtomicInteger threads = new AtomicInteger();
     private final ThreadPoolExecutor io = new ThreadPoolExecutor(
             0, Integer.MAX_VALUE, THREAD_REST_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), this);
@@ -54,6 +57,10 @@ final class Links implements ThreadFactory, Executor {
 
     TimerWheel timers() {
         return timers;
+    }
+
+    WakingCallers callers() {
+        return callers;
     }
 
     Connector connector() {

@@ -126,6 +126,16 @@ public final class SocketWire implements Wire {
     }
 
     @Override
+    public void onCallerWoken() {
+        links.callers().onWoken();
+    }
+
+    @Override
+    public void onCallerRunning() {
+        links.callers().onRunning();
+    }
+
+    @Override
     public Runnable after(Duration delay, Runnable task) {
         return links.timers().after(delay.toNanos(), task);
     }

@@ -51,6 +51,16 @@ public final class VertxWire implements Wire {
     }
 
     @Override
+    public void onCallerWoken() {
+        wire.onCallerWoken();
+    }
+
+    @Override
+    public void onCallerRunning() {
+        wire.onCallerRunning();
+    }
+
+    @Override
     public Runnable after(Duration delay, Runnable task) {
         return wire.after(delay, task);
     }

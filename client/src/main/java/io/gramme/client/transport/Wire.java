@@ -32,6 +32,12 @@ public interface Wire extends AutoCloseable {
     /** Names who hears from now on what nodes tell unasked, where they can. */
     default void hear(NodeNews listener) {}
 
+    /** A thread that waits for an answer is being woken. It may ask again, so requests may wait to leave together with its own. */
+    default void onCallerWoken() {}
+
+    /** On that thread, before it does anything else; once for each {@link #onCallerWoken}. */
+    default void onCallerRunning() {}
+
     /**
      * Runs a task once after a delay, unless closed before.
      *

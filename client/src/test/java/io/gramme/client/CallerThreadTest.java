@@ -1,0 +1,19 @@
+package io.gramme.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class CallerThreadTest {
+    /** Else requests of other threads would wait for a user's codec or resolver. */
+    @Test
+    void countsAsWakingOnlyUntilItsTaskBegins() {
+        VirtualWire wire = new VirtualWire(sent -> VirtualWire.Fate.silence());
+        CallerThread caller = new CallerThread(wire);
+        CompletableFuture<Integer> wakingInTask = new CompletableFuture<>();
+        caller.execute(() -> wakingInTask.complete(wire.waking));
+        assertThat(wire.waking).isOne();
+        assertThat(caller.await(wakingInTask)).isZero();
+    }
+}
