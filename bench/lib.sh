@@ -4,8 +4,8 @@ work=${WORK:-$root/bench/target/run}
 
 # Compiles the benchmarks and prints their class path.
 bench_classpath() {
-  (cd "$root" && ./mvnw -q -o compile dependency:build-classpath -pl bench -am -Dmdep.outputFile=target/bench.cp \
-    -Dspotless.check.skip -Dcheckstyle.skip -DskipTests >&2)
+  (cd "$root" && ./mvnw -q compile dependency:build-classpath -pl bench -am -Dmdep.outputFile=target/bench.cp \
+    -Dspotless.check.skip -Dcheckstyle.skip -DskipTests >&2) || return
   printf '%s:%s' "$root/bench/target/classes" "$(cat "$root/bench/target/bench.cp")"
 }
 
