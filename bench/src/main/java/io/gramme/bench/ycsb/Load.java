@@ -1,5 +1,6 @@
 package io.gramme.bench.ycsb;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,10 +14,12 @@ import site.ycsb.Workload;
 final class Load {
     private static final double MICROS = 1_000;
     private static final double P99 = 99;
+    /** At a fixed rate nothing is due before the threads have started: that time is not the store's. */
+    private static final long START_NANOS = 200_000_000;
 
     private final List<LoadThread> threads = new ArrayList<>();
     private final List<Long> pids;
-    private final long beganNanos = System.nanoTime();
+    private final long beganNanos;
     private final long clientNanos;
     private final long serverNanos;
     private long tookNanos;
@@ -39,6 +42,7 @@ final class Load {
      * @param pids processes that serve it
      */
     Load(Workload workload, List<DB> bindings, int ready, Plan plan, List<Long> pids) {
+        this.beganNanos = System.nanoTime() + (plan.rate() == 0 ? 0 : START_NANOS);
         this.pids = pids;
         this.clientNanos = cpuNanos(ProcessHandle.current().pid());
         this.serverNanos = serversNanos();
@@ -63,9 +67,14 @@ final class Load {
                 .orElse(0L);
     }
 
-    /** Operations that have ended so far. */
-    long done() {
-        return threads.stream().mapToLong(LoadThread::done).sum();
+    Standstill.Totals totals() throws IOException {
+        long own = ProcessHandle.current().pid();
+        long compilerNanos = CompilerTime.nanos(own);
+        for (long pid : pids) {
+            compilerNanos += CompilerTime.nanos(pid);
+        }
+        long done = threads.stream().mapToLong(LoadThread::done).sum();
+        return new Standstill.Totals(done, cpuNanos(own) + serversNanos(), compilerNanos);
     }
 
     /** Waits until all that was planned is done. */

@@ -27,7 +27,8 @@ import site.ycsb.workloads.CoreWorkload;
  * <ul>
  *   <li>{@code first}: connects and reads once; answers with the milliseconds from the first call to the answer.
  *   <li>{@code load}: puts all records once.
- *   <li>{@code warm READ_SHARE SECONDS}: until throughput stands still, so many seconds at most; answers with the seconds.
+ *   <li>{@code warm READ_SHARE SECONDS}: until {@link Standstill}, so many seconds at most; answers with the seconds, and the
+ *       per cent of processor time that compilers still took.
  *   <li>{@code run READ_SHARE SECONDS RATE}: at so many operations a second, 0 for as many as it can.
  * </ul>
  *
@@ -95,15 +96,15 @@ public final class LoadClient {
     private String warm(String readShare, int mostSeconds) throws Exception {
         Load load = start(workload(readShare), false, 0);
         Standstill standstill = new Standstill();
+        standstill.add(load.totals());
         int seconds = 0;
         while (seconds < mostSeconds && !standstill.isReached()) {
-            long before = load.done();
             Thread.sleep(1_000);
-            standstill.add(load.done() - before);
+            standstill.add(load.totals());
             seconds++;
         }
         load.end();
-        return String.valueOf(seconds);
+        return seconds + "\t" + Math.round(100 * standstill.compilerShare());
     }
 
     private String run(String readShare, int seconds, int rate) throws Exception {

@@ -1,0 +1,45 @@
+package io.gramme.bench.ycsb;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Processor time of a JVM's just-in-time compilers, as Linux tells it for their threads. */
+final class CompilerTime {
+    /** Linux cuts names at 15 characters. */
+    private static final String NAME_END = " CompilerThre) ";
+    /** Place of {@code utime} behind the name; {@code stime} follows. */
+    private static final int USER_TICKS = 11;
+
+    private static final long TICK_NANOS = 10_000_000;
+
+    private CompilerTime() {}
+
+    /** Of the compiler threads that the process has now. */
+    static long nanos(long pid) throws IOException {
+        long ticks = 0;
+        try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/" + pid + "/task"))) {
+            for (Path thread : threads) {
+                ticks += ticks(thread);
+            }
+        }
+        return ticks * TICK_NANOS;
+    }
+
+    private static long ticks(Path thread) {
+        String stat;
+        try {
+            stat = Files.readString(thread.resolve("stat"), StandardCharsets.ISO_8859_1);
+        } catch (IOException ended) {
+            return 0;
+        }
+        int name = stat.indexOf(NAME_END);
+        if (name < 0) {
+            return 0;
+        }
+        String[] fields = stat.substring(name + NAME_END.length()).split(" ", -1);
+        return Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[USER_TICKS + 1]);
+    }
+}
