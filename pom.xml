@@ -44,6 +44,8 @@
     <maven.compiler.release>17</maven.compiler.release>
     <!-- false lists all warnings at once; the first one ends a build that fails on them. -->
     <gramme.failOnWarning>true</gramme.failOnWarning>
+    <!-- Most tests end before optimised code pays. Modules whose tests compute at length leave this empty. -->
+    <gramme.test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m</gramme.test.compiler>
     <!-- The launcher's build sets it; a plain build needs no git. -->
     <gramme.commit>unknown</gramme.commit>
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -341,7 +343,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>-Xmx1g -XX:+UseParallelGC -XX:-OmitStackTraceInFastThrow</argLine>
+            <argLine>-Xmx1g -XX:+UseParallelGC -XX:-OmitStackTraceInFastThrow ${gramme.test.compiler}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>

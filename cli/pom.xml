@@ -10,6 +10,11 @@
   <name>Gramme cli</name>
   <description>The gramme tool: data, cluster, local clusters, shell.</description>
 
+  <properties>
+    <!-- Many of its tests wait for sockets or processes: two JVMs share the test classes. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.gramme</groupId>

@@ -10,4 +10,8 @@
   <name>Gramme gossip</name>
   <description>Membership and failure detection by gossip: SWIM with Lifeguard as a state machine. Pure: JDK only.</description>
 
+  <properties>
+    <gramme.test.compiler/>
+  </properties>
+
 </project>

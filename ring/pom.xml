@@ -14,6 +14,7 @@
     <!-- Applications see its classes. -->
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <gramme.published>ossrh</gramme.published>
+    <gramme.test.compiler/>
   </properties>
 
   <build>

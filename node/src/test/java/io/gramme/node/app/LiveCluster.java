@@ -23,12 +23,20 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Real nodes in this process: event loops, sockets, disk. Founded and ready when {@link #start} returns. */
 public final class LiveCluster implements AutoCloseable {
+    private static final int PORTS = 50;
+    /** Below the ports that the system hands out, and apart from those of the test JVM beside this one: they stay free. */
+    private static final int FIRST_PORT =
+            10_000 + PORTS * (int) (ProcessHandle.current().pid() % 200);
+
+    private static final AtomicInteger NEXT_PORT = new AtomicInteger();
+
     private final Path directory;
     private final int[] peerPorts;
     private final Map<String, String> settings;
@@ -67,18 +75,20 @@ public final class LiveCluster implements AutoCloseable {
         nodes.add(NodeProcess.start(config(node), disk -> onDisk(node, disk)));
     }
 
-    private static int[] freePorts(int size) throws IOException {
-        int[] ports = new int[size];
-        List<ServerSocket> taken = new ArrayList<>();
-        for (int i = 0; i < size; i++) {
-            ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-            taken.add(socket);
-            ports[i] = socket.getLocalPort();
+    private static int[] freePorts(int size) {
+        return IntStream.generate(() -> FIRST_PORT + NEXT_PORT.getAndIncrement() % PORTS)
+                .limit(PORTS)
+                .filter(LiveCluster::isFree)
+                .limit(size)
+                .toArray();
+    }
+
+    private static boolean isFree(int port) {
+        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            return socket.isBound();
+        } catch (IOException inUse) {
+            return false;
         }
-        for (ServerSocket socket : taken) {
-            socket.close();
-        }
-        return ports;
     }
 
     /** Until a write through that node reaches every node: connections are made, seats are taken. */
