@@ -44,7 +44,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <!-- false lists all warnings at once; the first one ends a build that fails on them. -->
     <gramme.failOnWarning>true</gramme.failOnWarning>
-    <!-- Most tests end before optimised code pays. Modules whose tests compute at length leave this empty. -->
+    <!-- Most tests end before optimised code pays. Modules whose tests loop over little code leave this empty. -->
     <gramme.test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m</gramme.test.compiler>
     <!-- The launcher's build sets it; a plain build needs no git. -->
     <gramme.commit>unknown</gramme.commit>

@@ -10,10 +10,6 @@
   <name>Gramme chaos</name>
   <description>The deterministic simulator, its workloads and its checkers.</description>
 
-  <properties>
-    <gramme.test.compiler/>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.gramme</groupId>

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -28,18 +29,29 @@ class DocumentLinksTest {
     private static final Pattern COPIED_VERSION =
             Pattern.compile("(?:gramme[-_:]|gramme-client</artifactId>\\s*<version>)(\\d+\\.[\\d.]*\\d)");
 
+    private static final Set<String> NO_SOURCES = Set.of("target", ".dev", ".git", "node_modules");
+
     private static final int MOST_README_LINES = 150;
     private static final int MOST_ARCHITECTURE_LINES = 250;
 
     private static List<Path> documents() throws IOException {
-        try (Stream<Path> all = Files.walk(ROOT)) {
-            return all.filter(path -> path.toString().endsWith(".md"))
-                    .filter(path -> Stream.of("target", ".dev", ".git", "node_modules")
-                            .noneMatch(
-                                    hidden -> ROOT.relativize(path).toString().contains(hidden + "/")))
-                    .sorted()
-                    .toList();
+        return files(ROOT, ".md");
+    }
+
+    /** Does not enter what builds make: files come and go there while other modules are built. */
+    private static List<Path> files(Path folder, String ending) throws IOException {
+        List<Path> found = new ArrayList<>();
+        try (Stream<Path> all = Files.list(folder)) {
+            for (Path path : all.sorted().toList()) {
+                String name = path.getFileName().toString();
+                if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) && !NO_SOURCES.contains(name)) {
+                    found.addAll(files(path, ending));
+                } else if (name.endsWith(ending)) {
+                    found.add(path);
+                }
+            }
         }
+        return found;
     }
 
     /** The text without fenced code, in which brackets mean something else. */
@@ -124,11 +136,10 @@ class DocumentLinksTest {
     @Test
     void everyClassThatDevelopersAreToldOfExists() throws IOException {
         Set<String> types = new HashSet<>();
-        try (Stream<Path> all = Files.walk(ROOT)) {
-            all.map(path -> ROOT.relativize(path).toString())
-                    .filter(path -> path.contains("src/") && path.endsWith(".java"))
-                    .forEach(path -> types.add(path.replace(".java", "").replace('/', '.')));
-        }
+        files(ROOT, ".java").stream()
+                .map(path -> ROOT.relativize(path).toString())
+                .filter(path -> path.contains("src/"))
+                .forEach(path -> types.add(path.replace(".java", "").replace('/', '.')));
         Set<String> missing = new TreeSet<>();
         Matcher matcher = TYPE.matcher(
                 Files.readString(ROOT.resolve("ARCHITECTURE.md")) + Files.readString(ROOT.resolve("HACKING.md")));

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Whole nodes under a swarm of faults keep every promise, seed after seed. */
 class SwarmSimTest {
-    /** Fewer with {@code -Dgramme.swarm.seeds=}; runs of many more are {@code ./chaos/run sim}'s. */
-    private static final long SEEDS = Long.getLong("gramme.swarm.seeds", 400);
+    /** CI plays more by {@code -Dgramme.swarm.seeds=}; runs of many more are {@code ./chaos/run sim}'s. */
+    private static final long SEEDS = Long.getLong("gramme.swarm.seeds", 100);
 
     private static final int OPERATIONS = 500;
 
