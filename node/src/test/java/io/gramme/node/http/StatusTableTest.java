@@ -88,6 +88,7 @@ class StatusTableTest {
     @Test
     void ownersThatMustAnswerAndDoNotAreNotReplacedByFallbacks() throws Exception {
         try (LiveCluster cluster = LiveCluster.start(4, Map.of())) {
+            awaitAllLinks(cluster);
             String dead = "n4";
             cluster.stop(3);
             int port = cluster.dataPort(0);
@@ -102,9 +103,21 @@ class StatusTableTest {
                 others = RawHttp.send(cluster.adminPort(0), "POST", "/v1/admin/repair?partition=" + partition, "");
             }
             assertProblem(others, 409, "conflict", "none");
-            assertThat(put(port, "/v1/kv/t/" + key + "?w=3", Map.of()).status())
-                    .as("a fallback stands in")
+            RawHttp.Answer sloppy = put(port, "/v1/kv/t/" + key + "?w=3", Map.of());
+            assertThat(sloppy.status())
+                    .as("a fallback stands in: " + sloppy.text())
                     .isEqualTo(204);
+        }
+    }
+
+    /** A cluster has started when each node reaches two others; its link to a third may still wait to be dialed again. */
+    private static void awaitAllLinks(LiveCluster cluster) throws Exception {
+        for (int from = 0; from < cluster.size(); from++) {
+            int port = cluster.dataPort(from);
+            for (int to = 1; to <= cluster.size(); to++) {
+                String allOwners = "/v1/kv/t/" + keyOf(port, "n" + to) + "?r=3&pr=3";
+                until(answer -> answer.status() == 404, () -> RawHttp.get(port, allOwners));
+            }
         }
     }
 
