@@ -6,8 +6,8 @@ import java.util.function.ToLongFunction;
 
 /**
  * Says when a store and its client are warm: throughput of the last ten seconds is at most 3 % above that of the ten seconds
- * before, and just-in-time compilers took less than 5 % of their processor time. Throughput alone says too little: it stays level
- * for a minute while compilers take half of a small machine.
+ * before, and just-in-time compilers took less than 5 % of their processor time. Throughput alone says too little: it can be level
+ * while compilers still take much of a small machine.
  */
 final class Standstill {
     private static final int WINDOW = 10;
