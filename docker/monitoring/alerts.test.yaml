@@ -1,6 +1,8 @@
 # What each alert of ../helm/gramme/alerts.yaml fires at, and what it does not: promtool test rules alerts.test.yaml
 rule_files: [../helm/gramme/alerts.yaml]
 evaluation_interval: 1m
+# Prometheus keeps no order among groups. This is the one in which an alert outside the group of its records would read old ones.
+group_eval_order: [gramme, gramme-objectives]
 
 tests:
   - name: a day on which all is well
@@ -63,8 +65,9 @@ tests:
     interval: 1m
     input_series:
       - {series: 'gramme_ring_partitions{job="shop", instance="n1", state="without_quorum"}', values: "0x4 256x10"}
-      - {series: 'gramme_member_trouble{job="shop", instance="n1", member="n2", reason="stopped"}', values: "_x5 1x10"}
       - {series: 'gramme_member_trouble{job="shop", instance="n1", member="n3", reason="stopped"}', values: "_x5 1x10"}
+      - {series: 'gramme_member_trouble{job="shop", instance="n1", member="n2", reason="stopped"}', values: "_x5 1x10"}
+      - {series: 'gramme_member_trouble{job="shop", instance="n1", member="n2", reason="disk-full"}', values: "_x5 1x10"}
     alert_rule_test:
       - {alertname: GrammeQuorumLost, eval_time: 5m, exp_alerts: []}
       - alertname: GrammeQuorumLost
@@ -72,7 +75,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: shop}
             exp_annotations:
-              summary: "256 partitions lack a majority of their owners: n2 (stopped) n3 (stopped)"
+              summary: "256 partitions lack a majority of their owners: n2 (disk-full) n2 (stopped) n3 (stopped)"
               runbook: docs/how-to/runbook.md#grammequorumlost
 
   - name: a node is there and cannot be heard, another one's disk is full

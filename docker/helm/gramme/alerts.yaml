@@ -2,6 +2,7 @@
 # Each alert names its section in docs/how-to/runbook.md, which packages bring along; docs/how-to/monitor.md says how to make
 # links of that.
 groups:
+  # Records and the alerts that read them are one group, since only the rules of one group are evaluated in order.
   - name: gramme-objectives
     rules:
       # Of each bucket, what clients of all nodes got. What is asked of a bucket is a setting of it, or of the nodes; so no number
@@ -13,8 +14,6 @@ groups:
       - record: gramme:missed:rate5m
         expr: sum by (job, bucket, objective) (rate(gramme_objective_missed_total[5m]))
 
-  - name: gramme
-    rules:
       # 14.4 times the pace at which a budget lasts a month. A handful of requests wakes nobody.
       - alert: GrammeBudgetBurnsFast
         expr: |
@@ -38,6 +37,8 @@ groups:
           summary: "bucket {{ $labels.bucket }}: {{ $value | humanizePercentage }} of the requests of six hours missed the objective of {{ $labels.objective }}, and a month's budget is gone in five days"
           runbook: docs/how-to/runbook.md#grammebudgetburnsslowly
 
+  - name: gramme
+    rules:
       - alert: GrammeQuorumLost
         expr: max by (job) (gramme_ring_partitions{state="without_quorum"}) > 0
         for: 1m
@@ -45,7 +46,8 @@ groups:
         annotations:
           summary: >-
             {{ $value }} partitions lack a majority of their owners:
-            {{- range printf "max by (member, reason) (gramme_member_trouble{job='%s'})" $labels.job | query }} {{ .Labels.member }} ({{ .Labels.reason }}){{ end }}
+            {{- range printf "max by (member, reason) (gramme_member_trouble{job='%s'})" $labels.job | query
+            | sortByLabel "reason" | sortByLabel "member" }} {{ .Labels.member }} ({{ .Labels.reason }}){{ end }}
           runbook: docs/how-to/runbook.md#grammequorumlost
       # Longer than a restart takes.
       - alert: GrammeQuorumInDanger
@@ -55,7 +57,8 @@ groups:
         annotations:
           summary: >-
             {{ $value }} partitions miss an owner, and the next node that fails may take their quorum:
-            {{- range printf "max by (member, reason) (gramme_member_trouble{job='%s'})" $labels.job | query }} {{ .Labels.member }} ({{ .Labels.reason }}){{ end }}
+            {{- range printf "max by (member, reason) (gramme_member_trouble{job='%s'})" $labels.job | query
+            | sortByLabel "reason" | sortByLabel "member" }} {{ .Labels.member }} ({{ .Labels.reason }}){{ end }}
           runbook: docs/how-to/runbook.md#grammequorumindanger
       - alert: GrammeNodeDead
         expr: max by (job, member) (gramme_member_trouble{reason="dead"}) > 0
