@@ -10,12 +10,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that know each other by host name, as in containers, where a restart brings another address. */
 class HostNamesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    /** The last one is a container's id that happens to have no letter. */
+    private static final Map<String, String> HOSTS = Map.of("n1", "n1.test", "n2", "n2.test", "n3", "123456789012");
 
     @TempDir
     Path directory;
@@ -25,7 +29,7 @@ class HostNamesTest {
         Path fresh = directory.resolve("fresh");
         Files.writeString(
                 fresh,
-                "127.0.0.1 localhost n1.test n3.test%n%s n2.test%n"
+                "127.0.0.1 localhost n1.test 123456789012%n%s n2.test%n"
                         .formatted(second)
                         .replace("\r", ""));
         Files.move(
@@ -50,11 +54,11 @@ class HostNamesTest {
                         "-Djdk.net.hosts.file=" + directory.resolve("hosts")));
         try (RealCluster cluster = builder.create()) {
             List<String> seeds = cluster.nodes().stream()
-                    .map(node -> '"' + node.name() + ".test:" + port(node) + '"')
+                    .map(node -> '"' + HOSTS.get(node.name()) + ":" + port(node) + '"')
                     .toList();
             cluster.nodes()
                     .forEach(node -> node.set("cluster.seeds", '[' + String.join(", ", seeds) + ']')
-                            .set("listen.advertise", node.name() + ".test"));
+                            .set("listen.advertise", HOSTS.get(node.name())));
             cluster.startAll();
             cluster.awaitReady();
             Kv kv = new Kv(cluster, "named");

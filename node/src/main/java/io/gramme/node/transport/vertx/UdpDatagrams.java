@@ -55,7 +55,7 @@ final class UdpDatagrams implements Datagrams {
             throw new IllegalArgumentException("datagram of " + packet.length + " bytes");
         }
         DatagramSocket bound = socket;
-        if (bound != null) {
+        if (bound != null && IpAddresses.isValid(to.host())) {
             bound.send(Buffer.buffer(packet), to.port(), to.host());
         }
     }

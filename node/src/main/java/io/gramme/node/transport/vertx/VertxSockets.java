@@ -77,14 +77,22 @@ public final class VertxSockets {
     }
 
     private void dial(PeerAddress address, boolean encrypted, Network.OnDialed onDialed) {
+        if (!IpAddresses.isValid(address.host())) {
+            failLater(onDialed);
+            return;
+        }
         try {
             client.connect(address.port(), address.host())
                     .onComplete(result ->
                             onDialed.onDialed(result.succeeded() ? dialed(result.result(), encrypted) : null));
         } catch (IllegalStateException closed) {
             // Links dial until they are closed themselves, which is after the sockets.
-            vertx.getOrCreateContext().runOnContext(later -> onDialed.onDialed(null));
+            failLater(onDialed);
         }
+    }
+
+    private void failLater(Network.OnDialed onDialed) {
+        vertx.getOrCreateContext().runOnContext(later -> onDialed.onDialed(null));
     }
 
     private SocketPipe dialed(NetSocket dialed, boolean encrypted) {

@@ -59,7 +59,7 @@ public final class HostNames {
         return new Network() {
             @Override
             public void dial(PeerAddress peer, boolean encrypted, OnDialed onDialed) {
-                if (NameBook.isAddress(peer.host())) {
+                if (isAddress(peer.host())) {
                     sockets.dial(peer, encrypted, onDialed);
                 } else {
                     BiConsumer<PeerAddress, OnDialed> connect =
@@ -70,7 +70,7 @@ public final class HostNames {
 
             @Override
             public boolean doubt(PeerAddress peer) {
-                return !NameBook.isAddress(peer.host()) && doubted(peer.host());
+                return !isAddress(peer.host()) && doubted(peer.host());
             }
         };
     }
@@ -80,7 +80,7 @@ public final class HostNames {
         return new Datagrams() {
             @Override
             public void send(PeerAddress to, byte[] packet) {
-                if (NameBook.isAddress(to.host())) {
+                if (isAddress(to.host())) {
                     sockets.send(to, packet);
                 } else {
                     resolve(to.host(), addresses -> {
@@ -96,6 +96,11 @@ public final class HostNames {
                 sockets.onDatagram(receiver);
             }
         };
+    }
+
+    /** Digits alone are a name, as the id of a container may be. */
+    private static boolean isAddress(String host) {
+        return NameBook.isAddress(host) && (host.contains(".") || host.contains(":"));
     }
 
     /** Who answered last under the name is in doubt. Whether another address is tried first from now on. */
