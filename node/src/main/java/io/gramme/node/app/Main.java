@@ -38,7 +38,6 @@ import java.util.Set;
 public final class Main {
     private static final String DEFAULT_FILE = "gramme.yaml";
     private static final String SHOW_ORIGIN = "--show-origin";
-    private static final String NETTY_EVENTS = "io.netty.jfr.enabled";
     private static final Set<String> HELP = Set.of("--help", "-h");
     private static final String USES = """
             usage: gramme server [-c gramme.yaml] [--section.key VALUE ...]
@@ -57,9 +56,10 @@ public final class Main {
     public static void main(String[] arguments) throws InterruptedException {
         // Loading the flight recorder for Netty's events holds an event loop up for a tenth of a second at the first
         // request; -Dio.netty.jfr.enabled=true brings them back.
-        if (System.getProperty(NETTY_EVENTS) == null) {
-            System.setProperty(NETTY_EVENTS, "false");
-        }
+        System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
+        // Vert.x's DNS client opens a UDP port on all addresses for each event loop. It has nothing to do: the node
+        // looks its peers up itself, and gives Vert.x a name only to listen on it.
+        System.getProperties().putIfAbsent("vertx.disableDnsResolver", "true");
         // Peers come back at other addresses. The node remembers names itself and knows when to ask again; Java would
         // keep its answers for half a minute.
         Security.setProperty("networkaddress.cache.ttl", "1");
