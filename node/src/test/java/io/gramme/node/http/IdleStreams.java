@@ -72,7 +72,9 @@ public final class IdleStreams {
         try (BufferedReader said =
                 new BufferedReader(new InputStreamReader(clients.getInputStream(), StandardCharsets.UTF_8))) {
             if (!"open".equals(said.readLine())) {
-                throw new IOException("not all of them could be opened; ulimit -n has to be above " + (streams + 500));
+                throw new IOException(
+                        "not all streams could be opened; a node gives clients less than half of ulimit -n: "
+                                + "raise it, or name fewer than " + streams + " streams");
             }
             step.run();
         } finally {
