@@ -5,6 +5,7 @@ import io.gramme.node.clocks.AgreedClock;
 import io.gramme.node.config.Address;
 import io.gramme.node.config.ConfigResult.Loaded;
 import io.gramme.node.config.GrammeConfig;
+import io.gramme.node.http.CertificateWatch;
 import io.gramme.node.http.HttpFront;
 import io.gramme.node.http.HttpServers;
 import io.gramme.node.http.HttpTls;

@@ -1,11 +1,10 @@
-package io.gramme.node.app;
+package io.gramme.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gramme.node.config.GrammeConfig.Tls;
 import io.gramme.node.config.GrammeConfig.TlsMode;
-import io.gramme.node.http.HttpTls;
 import io.gramme.node.membership.ClusterEvents;
 import io.gramme.node.membership.Condition;
 import io.gramme.node.runtime.nio.SystemClock;

@@ -1,9 +1,8 @@
-package io.gramme.node.app;
+package io.gramme.node.http;
 
 import io.gramme.node.config.ConfigSources.TextFiles;
 import io.gramme.node.config.GrammeConfig.Tls;
 import io.gramme.node.config.TlsFiles;
-import io.gramme.node.http.HttpTls;
 import io.gramme.node.membership.ClusterEvents;
 import io.gramme.node.membership.Condition;
 import io.gramme.node.runtime.Clock;
@@ -23,9 +22,9 @@ import java.util.stream.Stream;
  * the old one in force; people are told of them at the second look, for whoever renews a certificate writes one file after
  * the other. Looks are taken on one thread at a time; {@link #secondsLeft} is for any.
  */
-final class CertificateWatch {
+public final class CertificateWatch {
     /** Between two looks. */
-    static final long LOOK_MILLIS = 5_000;
+    public static final long LOOK_MILLIS = 5_000;
 
     private final Tls settings;
     private final HttpTls http;
@@ -44,14 +43,14 @@ final class CertificateWatch {
      * @param control the loop of events and members
      * @param members told after every look what is wrong now
      */
-    record Ports(TextFiles files, Clock clock, Executor control, ClusterEvents events, Members members) {}
+    public record Ports(TextFiles files, Clock clock, Executor control, ClusterEvents events, Members members) {}
 
     /** Where the node tells its cluster of its state. */
-    interface Members {
+    public interface Members {
         void onCondition(Condition condition, boolean holds);
     }
 
-    CertificateWatch(Tls settings, HttpTls http, Ports ports) {
+    public CertificateWatch(Tls settings, HttpTls http, Ports ports) {
         this.settings = settings;
         this.http = http;
         this.ports = ports;
@@ -62,7 +61,7 @@ final class CertificateWatch {
      *
      * @throws IOException when there is none; the message is for the operator
      */
-    void begin() throws IOException {
+    public void begin() throws IOException {
         seen = texts();
         String fault = show();
         if (!fault.isEmpty()) {
@@ -71,7 +70,7 @@ final class CertificateWatch {
     }
 
     /** How long the certificate in force is still good, negative when it has ended. */
-    long secondsLeft() {
+    public long secondsLeft() {
         return Duration.between(now(), end).toSeconds();
     }
 
@@ -80,7 +79,7 @@ final class CertificateWatch {
     }
 
     /** Takes up what has changed since the last look. */
-    void look() {
+    public void look() {
         Map<String, String> texts = texts();
         boolean settled = texts.equals(seen);
         seen = texts;
