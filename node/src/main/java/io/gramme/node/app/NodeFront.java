@@ -57,25 +57,19 @@ final class NodeFront implements HttpFront.Source {
 
     @Override
     public HttpFront.@Nullable Shard shard(int shard) {
-        return ready
-                ? new HttpFront.Shard(
-                        node.coordinator(shard),
-                        node.views(shard),
-                        node.bucketViews(shard),
-                        node.bucketEditor(shard),
-                        node.tokens(shard),
-                        node.recent(shard),
-                        node.shards.get(shard).tracer())
-                : null;
-    }
-
-    @Override
-    public List<byte[]> contextKeys() {
-        Ring ring = node.views(0).current().ring();
+        Ring ring = ready ? node.views(shard).current().ring() : null;
         if (ring == null) {
-            throw new IllegalStateException("asked before a ring is known");
+            return null;
         }
-        return node.contextKeys(ring.shape().cluster());
+        return new HttpFront.Shard(
+                node.coordinator(shard),
+                node.views(shard),
+                node.contextKeys(ring.shape().cluster()),
+                node.bucketViews(shard),
+                node.bucketEditor(shard),
+                node.tokens(shard),
+                node.recent(shard),
+                node.shards.get(shard).tracer());
     }
 
     @Override
@@ -86,7 +80,7 @@ final class NodeFront implements HttpFront.Source {
     @Override
     public List<String> notReady() {
         List<String> waiting = new ArrayList<>();
-        ClusterView view = node.views(0).current();
+        ClusterView view = views().current();
         if (view.ring() == null) {
             waiting.add("a ring: the cluster is being founded or joined");
         } else if (!node.isReady()) {
@@ -143,10 +137,10 @@ final class NodeFront implements HttpFront.Source {
                 new EventRoutes(node.events()),
                 new TokenRoutes(node.maps.tokens(), new SystemRandomness()),
                 new AuditRoutes(node.audit(), node.control(), node.clock()),
-                new PlanRoutes(node.moves().plans(), node.views(0)),
+                new PlanRoutes(node.moves().plans(), views()),
                 new UpgradeRoutes(node.moves().levels()),
                 new TransferRoutes(node.moves()),
-                new RepairRoutes(node.shards.repair(), node.views(0)),
+                new RepairRoutes(node.shards.repair(), views()),
                 new RequestRoutes(node.requests()));
     }
 

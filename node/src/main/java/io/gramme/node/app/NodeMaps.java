@@ -41,7 +41,7 @@ final class NodeMaps {
     }
 
     private static int level(ViewBoard board) {
-        Ring ring = board.views(0).current().ring();
+        Ring ring = board.current().ring();
         return ring == null ? 1 : ring.level().number();
     }
 

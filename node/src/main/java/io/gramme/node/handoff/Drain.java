@@ -83,7 +83,7 @@ public final class Drain {
     }
 
     private ClusterView view() {
-        return ports.board().views(0).current();
+        return ports.board().current();
     }
 
     private String name() {

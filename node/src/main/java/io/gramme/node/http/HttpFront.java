@@ -55,10 +55,15 @@ public final class HttpFront implements HttpParts {
     private final Offers offers;
     private volatile List<String> adminPaths = List.of();
 
-    /** What one shard's loop offers. */
+    /**
+     * What one shard's loop offers.
+     *
+     * @param contextKeys those of the cluster, newest first
+     */
     public record Shard(
             Coordinator coordinator,
             ClusterViews views,
+            List<byte[]> contextKeys,
             BucketViews buckets,
             BucketEditor bucketEditor,
             Supplier<TokenBook> tokens,
@@ -67,12 +72,9 @@ public final class HttpFront implements HttpParts {
 
     /** What a node offers, each on the loop that asks. */
     public interface Source {
-        /** A shard's parts, or {@code null} while the node has no store yet. */
+        /** A shard's parts, or {@code null} while the node has no store or that shard no ring yet. */
         @Nullable
         Shard shard(int shard);
-
-        /** The context keys of the cluster, newest first; only once a shard is there. */
-        List<byte[]> contextKeys();
 
         /** The control loop's views, from the start. */
         ClusterViews views();
@@ -192,8 +194,8 @@ public final class HttpFront implements HttpParts {
                 parts.coordinator(),
                 parts.views(),
                 parts.buckets(),
-                new Shown(new ContextTokens(source.contextKeys())),
-                source.contextKeys(),
+                new Shown(new ContextTokens(parts.contextKeys())),
+                parts.contextKeys(),
                 offers.settings(),
                 offers.clock(),
                 HttpFront::onThisLoop,

@@ -76,6 +76,16 @@ public final class ViewBoard {
         return shards.get(shard);
     }
 
+    /** The views of the control loop, for that loop. */
+    public ClusterViews controlViews() {
+        return views(0);
+    }
+
+    /** The newest view that the control loop was given, for that loop. */
+    public ClusterView current() {
+        return controlViews().current();
+    }
+
     /** Who says what the failure detector holds of a node. */
     void livenessFrom(Function<NodeId, Liveness> source) {
         liveness = source;
@@ -169,7 +179,7 @@ public final class ViewBoard {
     }
 
     private void lookForTrouble() {
-        if (troubles != null && troubles.look(shards.get(0).current(), watch, nowMillis())) {
+        if (troubles != null && troubles.look(current(), watch, nowMillis())) {
             publish();
         }
         ports.timers().schedule(TROUBLE_MILLIS, this::lookForTrouble);

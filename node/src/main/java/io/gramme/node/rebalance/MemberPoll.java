@@ -118,7 +118,7 @@ final class MemberPoll {
 
     /** Gives the shards the oldest ring that any live member acts by: transfers for newer ones wait. */
     void updateBarrier() {
-        ClusterView view = ports.board().views(0).current();
+        ClusterView view = ports.board().current();
         Ring ring = view.ring();
         if (ring == null) {
             return;

@@ -44,7 +44,7 @@ final class RebalanceRounds {
             return;
         }
         start();
-        ClusterView view = ports.board().views(0).current();
+        ClusterView view = ports.board().current();
         Ring ring = view.ring();
         if (ring == null || view.selfIndex() == ClusterView.NO_SEAT) {
             return;

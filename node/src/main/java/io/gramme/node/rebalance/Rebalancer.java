@@ -130,7 +130,7 @@ public final class Rebalancer {
 
     /** What moves to and from this node now. */
     public Transfers transfers() {
-        return meter.transfers(ports.board().views(0).current().ring());
+        return meter.transfers(ports.board().current().ring());
     }
 
     /** Where operators change the ring. */

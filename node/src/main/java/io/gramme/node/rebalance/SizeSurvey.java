@@ -28,7 +28,7 @@ final class SizeSurvey {
     }
 
     private void askRoom(Consumer<Map<Integer, Long>> onRoom) {
-        ClusterView view = ports.board().views(0).current();
+        ClusterView view = ports.board().current();
         Map<Integer, Long> freeBytes = new TreeMap<>();
         freeBytes.put(view.selfIndex(), ports.freeBytes().getAsLong());
         Ring ring = view.ring();

@@ -83,7 +83,7 @@ public final class Spread {
         this.ports = ports;
         map.onEdit(this::onMap);
         map.spreadBy(this::toAll);
-        ports.board().views(0).onChange(this::onView);
+        ports.board().controlViews().onChange(this::onView);
         ports.control().handle(kind.push(), this::onPush);
     }
 

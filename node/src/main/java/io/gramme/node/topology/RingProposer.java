@@ -47,7 +47,7 @@ public final class RingProposer {
 
     /** Members that are dead, or restored and not named by an epoch since. */
     public Set<Integer> unreliable(Ring ring) {
-        ClusterView view = board.views(0).current();
+        ClusterView view = board.current();
         Set<Integer> dead = new TreeSet<>();
         for (Member member : ring.members().all()) {
             boolean other = member.index() != view.selfIndex();
