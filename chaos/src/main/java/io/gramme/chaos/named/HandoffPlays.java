@@ -11,7 +11,8 @@ import java.util.Objects;
 
 /** Hints: who keeps them, who gets them, and how long they must stay. */
 final class HandoffPlays {
-    private static final int SEVEN_HOURS = 7 * 3_600;
+    /** The {@code hints.maxAge} that {@link #aSoleCopyIsNeverDropped} is played with. */
+    static final int MAX_AGE_SECONDS = 300;
 
     private HandoffPlays() {}
 
@@ -45,7 +46,7 @@ final class HandoffPlays {
     static void aSoleCopyIsNeverDropped(Stage stage) throws IOException {
         stage.cutOffForLong(stage.fallback(0));
         stage.put(stage.fallback(0), "only copy").w(1).must();
-        stage.run(SEVEN_HOURS);
+        stage.run(3 * MAX_AGE_SECONDS);
         stage.converge();
         stage.get(stage.owner(0)).mustShow("only copy");
     }

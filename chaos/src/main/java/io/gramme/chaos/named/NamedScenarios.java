@@ -79,7 +79,10 @@ public final class NamedScenarios {
     private void addHandoff() {
         add("handoff-double-coordination", FIVE, HandoffPlays::nobodyCoordinatesTwice);
         add("hint-older-than-a-delete", FIVE, HandoffPlays::aHintOlderThanADelete);
-        add("sole-copy-hint", FIVE, HandoffPlays::aSoleCopyIsNeverDropped);
+        add(
+                "sole-copy-hint",
+                FIVE.with("hints.maxAge", HandoffPlays.MAX_AGE_SECONDS + "s"),
+                HandoffPlays::aSoleCopyIsNeverDropped);
         add("hints-merge", FIVE, HandoffPlays::hintsMerge);
         add("one-hint-for-all", FIVE, HandoffPlays::aHintThatGrowsForgetsNobody);
         add("hint-survives-a-power-cut", FIVE, HandoffPlays::aHintSurvivesAPowerCut);
