@@ -18,8 +18,9 @@ class CommandsTest {
 
     @Test
     void everyNameIsACommandOfThatName() {
+        CommandLine all = tree();
         Commands.NAMES.forEach(name -> {
-            CommandLine command = tree().getSubcommands().get(name);
+            CommandLine command = all.getSubcommands().get(name);
             assertThat(command.getCommandSpec().name()).isEqualTo(name);
             assertThat(command.getCommandSpec().usageMessage().description())
                     .as(name)

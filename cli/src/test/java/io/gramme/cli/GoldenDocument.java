@@ -9,9 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** The shapes of what {@code -o json} prints, read off the golden scripts: the reference says no more than tests hold. */
 final class GoldenDocument {
+    private static final CommandSpec TREE =
+            Commands.all(new Tool(System.out, System.err)).getCommandSpec();
+
     private GoldenDocument() {}
 
     static String markdown(List<Path> scripts) throws IOException {
@@ -38,7 +42,7 @@ final class GoldenDocument {
 
     /** The words before the first argument: commands are lower case and known to the tree. */
     static String command(String line) {
-        var spec = Commands.all(new Tool(System.out, System.err)).getCommandSpec();
+        var spec = TREE;
         StringBuilder name = new StringBuilder();
         for (String word : line.substring("$ gramme ".length()).split(" ", -1)) {
             var below = spec.subcommands().get(word);
