@@ -15,10 +15,11 @@
     </license>
   </licenses>
 
-  <!-- Arrows between modules: cli -> client -> ring; node -> ring, gossip; chaos -> node, client, ring, gossip;
+  <!-- Arrows between modules: cli -> client -> ring (node in tests); node -> ring, gossip; chaos -> node, client, ring, gossip;
        bench -> node, client; testkit -> node, client; examples -> client (testkit in tests);
        client/spring-boot-starter -> client. No others.
-       dist has no code: it puts the jars of node and cli into one folder. docker has tests alone, and needs node. -->
+       dist has no code: it puts the jars of node and cli into one folder. docker has tests alone, and needs node.
+       build has no code either: it checks the sizes and names in all sources. -->
   <modules>
     <module>ring</module>
     <module>gossip</module>
@@ -26,6 +27,7 @@
     <module>client</module>
     <module>client/bom</module>
     <module>client/spring-boot-starter</module>
+    <module>build</module>
     <module>cli</module>
     <module>dist</module>
     <module>chaos</module>
@@ -532,7 +534,6 @@
             <palantirJavaFormat>
               <version>${palantir.version}</version>
             </palantirJavaFormat>
-            <removeUnusedImports/>
           </java>
           <upToDateChecking>
             <enabled>true</enabled>
@@ -545,35 +546,6 @@
             <goals>
               <goal>check</goal>
             </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-checkstyle-plugin</artifactId>
-        <version>3.6.0</version>
-        <dependencies>
-          <dependency>
-            <groupId>com.puppycrawl.tools</groupId>
-            <artifactId>checkstyle</artifactId>
-            <version>${checkstyle.version}</version>
-          </dependency>
-        </dependencies>
-        <executions>
-          <execution>
-            <id>sizes</id>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <configuration>
-              <configLocation>${gramme.root}/build/checkstyle.xml</configLocation>
-              <suppressionsLocation>${gramme.root}/build/suppressions.xml</suppressionsLocation>
-              <suppressionsFileExpression>checkstyle.suppressions.file</suppressionsFileExpression>
-              <includeTestSourceDirectory>true</includeTestSourceDirectory>
-              <violationSeverity>warning</violationSeverity>
-              <consoleOutput>true</consoleOutput>
-            </configuration>
           </execution>
         </executions>
       </plugin>

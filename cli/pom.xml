@@ -46,8 +46,14 @@
       <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>
     <dependency>
+      <!-- For tests with real nodes. Not testkit: this module would wait for all of its tests. -->
       <groupId>io.gramme</groupId>
-      <artifactId>gramme-testkit</artifactId>
+      <artifactId>gramme-node</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -1,10 +1,8 @@
 package io.gramme.cli;
 
-import io.gramme.testkit.ClassPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
@@ -13,6 +11,10 @@ import java.util.regex.Pattern;
  */
 final class RealNodes implements AutoCloseable {
     private static final int MOST_NODES = 5;
+    /** Below the ports of testkit, whose tests run meanwhile and would take those of a node that is down. */
+    private static final int FIRST_PORT = 12_000;
+
+    private static final int BLOCKS = 8;
     private static final int BLOCK = 1000;
 
     private static final Pattern USUAL = Pattern.compile("127\\.0\\.0\\.1:7([0-9])7([0-2])");
@@ -33,25 +35,21 @@ final class RealNodes implements AutoCloseable {
                 """.formatted(
                         ProcessHandle.current().pid(),
                         Path.of(System.getProperty("java.home"), "bin", "java"),
-                        ClassPath.text()));
+                        System.getProperty("java.class.path")));
         launcher.toFile().setExecutable(true);
         System.setProperty("gramme.home", home.toString());
         System.setProperty("gramme.dir", home.resolve("dir").toString());
     }
 
     private static int freeBase() {
-        String[] range =
-                System.getProperty("gramme.testkit.ports", "20000-29999").split("-", -1);
-        int first = Integer.parseInt(range[0]);
-        int blocks = Math.max(1, (Integer.parseInt(range[1]) + 1 - first) / BLOCK);
         long start = ProcessHandle.current().pid();
-        for (int i = 0; i < blocks; i++) {
-            int base = first + (int) ((start + i) % blocks) * BLOCK + 70;
+        for (int i = 0; i < BLOCKS; i++) {
+            int base = FIRST_PORT + (int) ((start + i) % BLOCKS) * BLOCK + 70;
             if (LocalPorts.taken(base, MOST_NODES) == 0) {
                 return base;
             }
         }
-        throw new IllegalStateException(String.format(Locale.ROOT, "no block of %s to %s is free", range[0], range[1]));
+        throw new IllegalStateException("none of " + BLOCKS + " blocks of ports from " + FIRST_PORT + " on is free");
     }
 
     int basePort() {

@@ -1,10 +1,9 @@
 package io.gramme.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.gramme.client.GrammeClient;
-import io.gramme.testkit.Await;
-import io.gramme.testkit.ClassPath;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -164,7 +163,7 @@ class RealToolTest {
                 "-Dgramme.errTerminal=" + terminal,
                 "-Dgramme.dir=" + System.getProperty("gramme.dir"),
                 "-cp",
-                ClassPath.text(),
+                System.getProperty("java.class.path"),
                 Gramme.class.getName()));
         command.addAll(List.of(words));
         command.addAll(List.of("-e", "127.0.0.1:" + nodes.basePort()));
@@ -183,11 +182,10 @@ class RealToolTest {
     /** Kills a command as soon as it has kept how far it is; what it had drawn on stderr until then. */
     private static String killedOnTheWay(String... words) throws IOException, InterruptedException {
         Process process = tool(true, words).start();
-        Await.until(
-                "how far it is",
-                Duration.ofMinutes(1),
-                2,
-                () -> process.isAlive() && !keeps(words[0]) ? "nothing is kept yet" : "");
+        await("how far it is")
+                .atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofMillis(2))
+                .until(() -> !process.isAlive() || keeps(words[0]));
         process.destroyForcibly().waitFor();
         String drawn = Files.readString(folder.resolve("tool.err"), StandardCharsets.UTF_8);
         assertThat(keeps(words[0]))
