@@ -48,6 +48,8 @@
     <gramme.failOnWarning>true</gramme.failOnWarning>
     <!-- Most tests end before optimised code pays. Modules whose tests loop over little code leave this empty. -->
     <gramme.test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m</gramme.test.compiler>
+    <!-- What would take the build over 15 minutes on two slow cores. -Pslow runs these tests, as CI does. -->
+    <excludedGroups>slow</excludedGroups>
     <!-- The launcher's build sets it; a plain build needs no git. -->
     <gramme.commit>unknown</gramme.commit>
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -635,6 +637,26 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- The tests that a plain build leaves out, and no others. -->
+      <id>slow</id>
+      <properties>
+        <groups>slow</groups>
+        <excludedGroups/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A test that -Dtest names runs, slow or not. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups/>
+      </properties>
+    </profile>
     <profile>
       <id>release</id>
       <build>

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The bars for detection and traffic, at 3, 50 and 500 members. The figures are printed as a table;
  * {@code -Dgramme.gossip.seeds=n} runs n seeds, {@code -Dgramme.gossip.figures=file} writes the table there.
  */
+@Tag("slow")
 class FiguresSimTest {
     private static final int SEEDS = Integer.getInteger("gramme.gossip.seeds", 1);
     private static final int STEADY_MILLIS = 20_000;

@@ -8,10 +8,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The hunt itself: what it calls noticed was noticed, and what proves nothing is not called survived. */
+@Tag("slow")
 class CampaignTest {
     private static final Path ROOT = Path.of("..");
     private static final String TALLY = "node/src/main/java/io/gramme/node/coordinator/quorum/SlotTally.java";

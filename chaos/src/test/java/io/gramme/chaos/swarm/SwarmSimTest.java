@@ -8,14 +8,16 @@ import io.gramme.chaos.sim.Verdict;
 import java.util.Objects;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Whole nodes under a swarm of faults keep every promise, seed after seed. */
 class SwarmSimTest {
-    /** CI plays more by {@code -Dgramme.swarm.seeds=}; runs of many more are {@code ./chaos/run sim}'s. */
-    private static final long SEEDS = Long.getLong("gramme.swarm.seeds", 100);
+    private static final long SEEDS = 40;
+    /** Runs of many more are {@code ./chaos/run sim}'s. */
+    private static final long LAST_SEED = 400;
 
     private static final int OPERATIONS = 500;
 
@@ -23,10 +25,20 @@ class SwarmSimTest {
     private final SwarmScenario swarm = new SwarmScenario(founded, false);
     private final SwarmScenario streams = new SwarmScenario(founded, true);
 
-    /** Every other one with half of its clients on client streams. */
     @Test
     void everySeedKeepsItsPromises() {
-        assertThat(LongStream.rangeClosed(1, SEEDS)
+        play(1, SEEDS);
+    }
+
+    @Test
+    @Tag("slow")
+    void furtherSeedsKeepTheirPromises() {
+        play(SEEDS + 1, LAST_SEED);
+    }
+
+    /** Every other one with half of its clients on client streams. */
+    private void play(long first, long last) {
+        assertThat(LongStream.rangeClosed(first, last)
                         .parallel()
                         .mapToObj(seed -> redness(seed % 2 == 0 ? streams : swarm, seed))
                         .filter(Objects::nonNull)

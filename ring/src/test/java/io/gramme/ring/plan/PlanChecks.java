@@ -35,7 +35,9 @@ final class PlanChecks {
             Set<String> zonesOfRow = new HashSet<>();
             for (int node : row.toArray()) {
                 Member owner = plan.members().at(node);
-                require(owner != null && owner.seated(), "partition " + p + " owned by " + owner);
+                if (owner == null || !owner.seated()) {
+                    throw new AssertionError("partition " + p + " owned by " + owner);
+                }
                 owners.add(node);
                 zonesOfRow.add(owner.zone());
             }

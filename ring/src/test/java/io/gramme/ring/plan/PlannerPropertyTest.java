@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -12,7 +13,9 @@ import org.junit.jupiter.api.Test;
  */
 class PlannerPropertyTest {
     private static final long SEED = Long.getLong("ring.seed", 20_000);
-    private static final int HISTORIES = Integer.getInteger("ring.histories", 10_000);
+    /** Some 12 000 plans. */
+    private static final int HISTORIES = Integer.getInteger("ring.histories", 2_500);
+
     private static final int STEPS = 6;
 
     private int plans;
@@ -22,21 +25,31 @@ class PlannerPropertyTest {
 
     @Test
     void everyPlanOfEveryHistoryKeepsRulesBalanceAndTheFewestMoves() {
-        for (int i = 0; i < HISTORIES; i++) {
-            long seed = SEED + i;
+        play(SEED, HISTORIES);
+    }
+
+    @Test
+    @Tag("slow")
+    void soDoThoseOfThreeTimesAsManyHistories() {
+        play(SEED + HISTORIES, 3 * HISTORIES);
+    }
+
+    private void play(long first, int histories) {
+        for (long seed = first; seed < first + histories; seed++) {
             try {
                 live(seed);
             } catch (AssertionError | RuntimeException failure) {
                 throw new AssertionError(
-                        "seed " + seed + "; repeat: ./mvnw test -pl ring -Dtest=PlannerPropertyTest -Dring.seed=" + seed
-                                + " -Dring.histories=1",
+                        "seed " + seed
+                                + "; repeat: ./mvnw test -pl ring -Dtest='PlannerPropertyTest#every*' -Dring.seed="
+                                + seed + " -Dring.histories=1",
                         failure);
             }
         }
         System.out.printf(
                 "planner: %d histories, %d plans, %d moves; %d plans held against the exact minimum, excess %d%n",
-                HISTORIES, plans, moves, exact, moves - bound);
-        assertThat(plans).isGreaterThan(HISTORIES);
+                histories, plans, moves, exact, moves - bound);
+        assertThat(plans).isGreaterThan(histories);
         assertThat(exact * 12).isGreaterThan(plans);
     }
 

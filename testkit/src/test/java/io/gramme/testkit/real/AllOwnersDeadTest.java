@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Six nodes, and all three owners of a key away: the rest take the write and bring it to them. */
 @WithGramme(nodes = 6)
+@Tag("slow")
 class AllOwnersDeadTest {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
 

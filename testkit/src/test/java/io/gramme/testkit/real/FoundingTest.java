@@ -11,10 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Directories and addresses that change hands, files that disagree, clusters that meet: on real processes. */
+@Tag("slow")
 class FoundingTest {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
 

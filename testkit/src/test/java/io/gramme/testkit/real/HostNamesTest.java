@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that know each other by host name, as in containers, where a restart brings another address. */
+@Tag("slow")
 class HostNamesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -25,16 +25,18 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * What an application with one client feels while one of six nodes is killed and another one paused. In the build for a few
+ * What an application with one client feels while one of six nodes is killed and another one paused. In CI for a few
  * hundred requests, with patient timeouts and without the bound on p99, since a machine that does other work breaks both by
  * itself; {@code ./chaos/run real --tests SdkUnderFailuresTest} for more of them, with the client's defaults and the bound.
  *
  * <p>Only keys with two live owners: of a key that both of the two own, no quorum of two can tell what was written before.
  */
 @WithGramme(nodes = 6)
+@Tag("slow")
 class SdkUnderFailuresTest {
     private static final boolean STRICT = Boolean.getBoolean("gramme.strict");
     private static final int REQUESTS = STRICT ? 5_000 : 300;
