@@ -11,10 +11,13 @@ import java.util.regex.Pattern;
  */
 final class RealNodes implements AutoCloseable {
     private static final int MOST_NODES = 5;
-    /** Below the ports of testkit, whose tests run meanwhile and would take those of a node that is down. */
+    /**
+     * Below the ports that golden scripts name, and those of testkit, whose tests run meanwhile and would take those of a node
+     * that is down.
+     */
     private static final int FIRST_PORT = 12_000;
 
-    private static final int BLOCKS = 8;
+    private static final int BLOCKS = 6;
     private static final int BLOCK = 1000;
 
     private static final Pattern USUAL = Pattern.compile("127\\.0\\.0\\.1:7([0-9])7([0-2])");
