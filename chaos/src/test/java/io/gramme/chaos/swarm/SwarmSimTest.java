@@ -21,9 +21,10 @@ class SwarmSimTest {
 
     private static final int OPERATIONS = 500;
 
-    private final FoundedDisks founded = new FoundedDisks();
-    private final SwarmScenario swarm = new SwarmScenario(founded, false);
-    private final SwarmScenario streams = new SwarmScenario(founded, true);
+    private static final FoundedDisks FOUNDED = new FoundedDisks();
+
+    private final SwarmScenario swarm = new SwarmScenario(FOUNDED, false);
+    private final SwarmScenario streams = new SwarmScenario(FOUNDED, true);
 
     @Test
     void everySeedKeepsItsPromises() {
