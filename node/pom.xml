@@ -13,8 +13,8 @@
   <properties>
     <!-- build/console/package.json names the same one. -->
     <preact.version>10.27.2</preact.version>
-    <!-- Many of its tests wait for sockets or processes: two JVMs share the test classes. -->
-    <forkCount>2</forkCount>
+    <!-- Many of its tests wait for sockets or processes: three JVMs share the test classes. -->
+    <forkCount>3</forkCount>
   </properties>
 
   <dependencies>
