@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A join code brings over all that it was made from, or says that it does not. */
@@ -86,9 +87,22 @@ class JoinCodePropertyTest {
 
     @Test
     void everyChangedCharacterIsNoticed() {
+        noticesInEveryPlace("Az7_");
+        String code = JoinCode.of(real);
+        assertThatThrownBy(() -> JoinCode.read(code + "A")).hasMessageContaining("damaged");
+        assertThatThrownBy(() -> JoinCode.read("\u201c" + code)).hasMessageContaining("no join code");
+    }
+
+    @Test
+    @Tag("slow")
+    void whateverACharacterIsChangedTo() {
+        noticesInEveryPlace(LETTERS);
+    }
+
+    private static void noticesInEveryPlace(String letters) {
         String code = JoinCode.of(real);
         for (int at = 0; at < code.length(); at++) {
-            for (char letter : LETTERS.toCharArray()) {
+            for (char letter : letters.toCharArray()) {
                 if (letter != code.charAt(at)) {
                     String changed = code.substring(0, at) + letter + code.substring(at + 1);
                     assertThatThrownBy(() -> JoinCode.read(changed))
@@ -98,8 +112,6 @@ class JoinCodePropertyTest {
                 }
             }
         }
-        assertThatThrownBy(() -> JoinCode.read(code + "A")).hasMessageContaining("damaged");
-        assertThatThrownBy(() -> JoinCode.read("\u201c" + code)).hasMessageContaining("no join code");
     }
 
     @Test
