@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /** Every play, on a few seeds. {@code -Dgramme.plays=NAME} plays one, {@code -Dgramme.plays.seeds=20} more seeds. */
@@ -19,13 +20,24 @@ class NamedScenariosTest {
 
     @TestFactory
     Stream<DynamicTest> plays() {
-        return NamedScenarios.all(new FoundedDisks()).stream()
-                .filter(scenario -> ONLY.isEmpty() || scenario.name().equals(ONLY))
-                .map(scenario -> dynamicTest(Objects.requireNonNull(scenario.name()), () -> play(scenario)));
+        return onSeeds(1, 1);
     }
 
-    private static void play(Scenario scenario) {
-        LongStream.rangeClosed(1, SEEDS)
+    @TestFactory
+    @Tag("slow")
+    Stream<DynamicTest> playsOnFurtherSeeds() {
+        return onSeeds(2, SEEDS);
+    }
+
+    private static Stream<DynamicTest> onSeeds(long first, long last) {
+        return NamedScenarios.all(new FoundedDisks()).stream()
+                .filter(scenario -> ONLY.isEmpty() || scenario.name().equals(ONLY))
+                .map(scenario ->
+                        dynamicTest(Objects.requireNonNull(scenario.name()), () -> play(scenario, first, last)));
+    }
+
+    private static void play(Scenario scenario, long first, long last) {
+        LongStream.rangeClosed(first, last)
                 .forEach(seed -> assertThat(
                                 scenario.run(seed, 0, Trace.hashOnly()).problems())
                         .as("repeat: ./chaos/run sim --scenario %s --seed %d --trace", scenario.name(), seed)

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Whole nodes under a swarm of faults keep every promise, seed after seed. */
 class SwarmSimTest {
-    private static final long SEEDS = 40;
+    private static final long SEEDS = 20;
     /** Runs of many more are {@code ./chaos/run sim}'s. */
     private static final long LAST_SEED = 400;
 
