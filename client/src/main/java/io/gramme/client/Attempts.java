@@ -111,7 +111,7 @@ final class Attempts {
             return;
         }
         Node node = requests.nodes()
-                .choose(call.key(), call.isRead() ? tried : requests.nodes().withFull(tried));
+                .reserve(call.key(), call.isRead() ? tried : requests.nodes().withFull(tried));
         if (node == null) {
             queueUp();
             return;
@@ -156,13 +156,13 @@ final class Attempts {
         }
     }
 
+    /** To a node at which a slot is reserved for it. */
     private void send(Node node, long remainingMillis) {
         Attempt attempt = new Attempt(node, requests.wire().nanos());
         tried.add(node);
         sent++;
         prompt++;
         underWay.add(attempt);
-        node.onSend();
         Duration patience = requests.settings().attemptTimeout();
         if (patience.toMillis() < remainingMillis) {
             attempt.patienceOver = requests.wire().after(patience, attempt);
@@ -204,7 +204,10 @@ final class Attempts {
             return;
         }
         Node node = requests.nodes().choose(call.key(), tried);
-        if (node != null && !tried.contains(node) && requests.hedges().tryTake()) {
+        if (node != null
+                && !tried.contains(node)
+                && requests.hedges().tryTake()
+                && node.tryReserve(requests.settings().maxInFlightPerNode())) {
             requests.listener().onHedge();
             send(node, remaining);
         }

@@ -74,8 +74,13 @@ final class Node {
         probed = false;
     }
 
-    synchronized void onSend() {
-        load.onSend();
+    /** Counts one more request as sent to it, unless {@code most} are outstanding; whether it did. */
+    synchronized boolean tryReserve(int most) {
+        boolean free = load.pending() < most;
+        if (free) {
+            load.onSend();
+        }
+        return free;
     }
 
     /** It did what a request of an application's asked for. */

@@ -78,6 +78,17 @@ final class Nodes implements NodeNews {
         return NodeChoice.choose(now.owners(key), now.all, tried, settings.maxInFlightPerNode(), chance);
     }
 
+    /** The same, with a slot taken there for a request that is sent next. */
+    @Nullable
+    Node reserve(@Nullable Key key, Set<Node> tried) {
+        Node node = choose(key, tried);
+        // Another thread may have taken its last slot; it is not chosen again while it is full.
+        while (node != null && !node.tryReserve(settings.maxInFlightPerNode())) {
+            node = choose(key, tried);
+        }
+        return node;
+    }
+
     /** Who is told when a node may have room again after an exchange of this class's own. */
     void onRoom(Runnable listener) {
         onRoom = listener;
@@ -229,12 +240,11 @@ final class Nodes implements NodeNews {
 
     /** Asks one node for the ring; should it not tell, the next request has another one asked. */
     private void pull() {
-        Node node = choose(null, Set.of());
+        Node node = reserve(null, Set.of());
         if (node == null) {
             settled();
             return;
         }
-        node.onSend();
         RawRequest request = RawRequest.of("GET", RING, settings.commonHeaders());
         wire.send(node.address(), request, settings.attemptTimeout()).whenComplete(new Pull(node, wire.nanos()));
     }

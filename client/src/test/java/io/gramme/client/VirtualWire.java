@@ -73,6 +73,9 @@ final class VirtualWire implements Wire {
     /** Callers that were woken and do not run yet. */
     int waking;
 
+    /** Runs whenever the clock is read: what another thread does at that moment. */
+    Runnable meanwhile = () -> {};
+
     VirtualWire(Function<Sent, Fate> script) {
         this.script = script;
     }
@@ -139,6 +142,7 @@ final class VirtualWire implements Wire {
 
     @Override
     public long nanos() {
+        meanwhile.run();
         return now;
     }
 
