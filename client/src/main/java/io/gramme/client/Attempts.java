@@ -79,8 +79,8 @@ final class Attempts {
     private synchronized void waitedTooLong() {
         if (waits) {
             waits = false;
-            fail(new OverloadedException(Failure.local(
-                    "overloaded", "every node had its fill of requests until the time was over", Outcome.NONE, true)));
+            fail(new OverloadedException(
+                    Failure.local("overloaded", "timed out waiting for a free request slot", Outcome.NONE, true)));
         }
     }
 
