@@ -64,40 +64,67 @@ final class NodeLink {
     }
 
     private void give(Exchange exchange) {
-        for (ClientStream stream = lightest(); stream != null; stream = lightest()) {
-            switch (stream.send(exchange)) {
-                case TAKEN -> {
-                    if (streams.length < MOST_STREAMS && stream.isCrowded() && isTimeToAsk()) {
-                        open(exchange.request.headers());
-                    }
-                    return;
-                }
-                case UNFIT -> {
-                    sendPlain(exchange);
-                    return;
-                }
-                case CLOSED -> drop(stream);
-            }
+        boolean isGiven = false;
+        while (!isGiven) {
+            ClientStream stream = lightest();
+            isGiven = stream == null ? giveWithoutStream(exchange) : giveTo(stream, exchange);
         }
+    }
+
+    /** @return false if that stream has ended */
+    private boolean giveTo(ClientStream stream, Exchange exchange) {
+        ClientStream.Fate fate = stream.send(exchange);
+        switch (fate) {
+            case TAKEN -> {
+                if (streams.length < MOST_STREAMS && stream.isCrowded() && claimOpening(false)) {
+                    startOpening(exchange.request.headers());
+                }
+            }
+            case UNFIT -> sendPlain(exchange);
+            case CLOSED -> drop(stream);
+        }
+        return fate != ClientStream.Fate.CLOSED;
+    }
+
+    /** @return false if a stream has opened since the caller looked */
+    private boolean giveWithoutStream(Exchange exchange) {
         boolean plain;
         boolean asks;
         synchronized (this) {
+            if (streams.length > 0) {
+                return false;
+            }
             plain = isPlain;
-            asks = !plain || isTimeToAsk();
+            asks = claimOpening(!plain);
             if (!plain) {
                 unsent.add(exchange);
             }
         }
         if (asks) {
-            open(exchange.request.headers());
+            startOpening(exchange.request.headers());
         }
         if (plain) {
             sendPlain(exchange);
         }
+        return true;
     }
 
-    private synchronized boolean isTimeToAsk() {
-        return System.nanoTime() - asksAt >= 0;
+    /**
+     * Whether the caller is to open a stream now. Deciding and claiming are one step: a refusal that came between the two would
+     * be overlooked, and the node be asked again at once.
+     *
+     * @param isNeeded whether requests cannot do without it, so that no pause counts
+     */
+    private synchronized boolean claimOpening(boolean isNeeded) {
+        long now = System.nanoTime();
+        boolean isPaused = !isNeeded && now - asksAt < 0;
+        boolean hasJustBegun = opens && now - opensSince < COMPANY_NANOS;
+        if (isPaused || hasJustBegun || streams.length >= MOST_STREAMS) {
+            return false;
+        }
+        opens = true;
+        opensSince = now;
+        return true;
     }
 
     private @Nullable ClientStream lightest() {
@@ -119,14 +146,12 @@ final class NodeLink {
      * @param headers of a request: the stream is asked for in the same name
      */
     void open(Map<String, String> headers) {
-        synchronized (this) {
-            long now = System.nanoTime();
-            if (opens && now - opensSince < COMPANY_NANOS) {
-                return;
-            }
-            opens = true;
-            opensSince = now;
+        if (claimOpening(true)) {
+            startOpening(headers);
         }
+    }
+
+    private void startOpening(Map<String, String> headers) {
         if (!links.run(new Opening(headers))) {
             IOException why = links.noThread();
             links.end(() -> settle(why));

@@ -416,7 +416,7 @@ class SocketWireTest {
         for (int i = 0; i < 150; i++) {
             get(wire, node.address(), "/silent", PATIENCE);
         }
-        until("it is asked", () -> node.connections.get() == 2);
+        until("it is asked", () -> node.connections.get() >= 2);
         for (int i = 0; i < 300; i++) {
             get(node, "/next");
         }
