@@ -39,4 +39,14 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <!-- Hundreds of seeds run long enough for optimised code to pay. -->
+      <id>slow</id>
+      <properties>
+        <gramme.test.compiler/>
+      </properties>
+    </profile>
+  </profiles>
 </project>
