@@ -56,6 +56,7 @@ class SwarmSimTest {
     }
 
     /** A seed that was ever red never leaves. It plays something else by now: what it found has small tests of its own. */
+    @Tag("slow")
     @ParameterizedTest(name = "seed {0}: {1}")
     @CsvSource({
         "60, a consistent read ignored what it learnt while it wrote back",
