@@ -278,6 +278,11 @@ public final class Node {
         return seating.isReady();
     }
 
+    /** Whether this node does not coordinate for that reason. On the control loop. */
+    boolean isBarred(Bar bar) {
+        return board.bars().contains(bar);
+    }
+
     /** Takes no new requests from peers and coordinates no more. From any thread. */
     public void drain() {
         ports.control().loop().execute(this::drainNow);

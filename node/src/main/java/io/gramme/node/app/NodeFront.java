@@ -19,7 +19,6 @@ import io.gramme.node.http.admin.TransferRoutes;
 import io.gramme.node.http.admin.UpgradeRoutes;
 import io.gramme.node.http.audit.AuditEvent;
 import io.gramme.node.http.audit.AuditTrail;
-import io.gramme.node.membership.ClusterView;
 import io.gramme.node.membership.ClusterViews;
 import io.gramme.node.membership.UnseatedNodes;
 import io.gramme.node.runtime.nio.SystemRandomness;
@@ -27,7 +26,6 @@ import io.gramme.node.snapshot.Snapshots;
 import io.gramme.node.transport.Transport;
 import io.gramme.ring.Ring;
 import io.gramme.ring.plan.Newcomer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -79,22 +77,7 @@ final class NodeFront implements HttpFront.Source {
 
     @Override
     public List<String> notReady() {
-        List<String> waiting = new ArrayList<>();
-        ClusterView view = views().current();
-        if (view.ring() == null) {
-            waiting.add("a ring: the cluster is being founded or joined");
-        } else if (!node.isReady()) {
-            waiting.add("the store, or the end of draining");
-        } else if (!view.isDiskConfirmed()) {
-            // Until then its copies give no vote where a key is absent, so reads of all owners fail.
-            waiting.add("peers to confirm that this data directory is not an old copy");
-        } else if (node.shards.drain().isDrained()) {
-            waiting.add("gramme node undrain");
-        }
-        if (tokens().get().isBehind()) {
-            waiting.add("other nodes to say which tokens there are");
-        }
-        return waiting;
+        return Readiness.waitingFor(node);
     }
 
     @Override

@@ -498,7 +498,7 @@ paths:
     get:
       tags: [health]
       operationId: ready
-      summary: "This node serves: its store is open, a ring is known, it does not drain. Says nothing of other nodes."
+      summary: "This node serves: its store is open, a ring and the buckets' settings are known, it does not drain. Says nothing of other nodes."
       responses: {"200": {description: Ready.}, "503": {description: "Not ready; `waitingFor` tells why."}}
       x-examples: [{path: /health/ready, status: 200}]
   /health/cluster:

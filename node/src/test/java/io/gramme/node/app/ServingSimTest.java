@@ -18,6 +18,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three whole nodes serve: through restarts, a dead node, a clean stop. */
 class ServingSimTest {
@@ -79,6 +81,41 @@ class ServingSimTest {
         for (int i = 0; i < 30; i++) {
             assertThat(only(get(cluster, nodes.get((i + 1) % 3), key(i)))).isEqualTo("v" + i);
         }
+    }
+
+    /** Founders start one after the other; the write comes in the millisecond in which the last says that it is ready. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
+    void foundersThatSayTheyAreReadyTakeAWrite(long seed) throws Exception {
+        SimCluster cluster = new SimCluster(seed);
+        List<Process> nodes = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            nodes.add(cluster.start(new Spec("n" + (i + 1), PORTS.get(i), PORTS)));
+            cluster.run(Duration.ofMillis(30 * seed));
+        }
+        for (int millis = 0; millis < 10_000 && !allSayReady(nodes); millis++) {
+            cluster.run(Duration.ofMillis(1));
+        }
+
+        assertThat(allSayReady(nodes)).isTrue();
+        assertThat(put(cluster, nodes.get(0), key(0), "first")).isInstanceOf(WriteResult.Written.class);
+    }
+
+    private static boolean allSayReady(List<Process> nodes) {
+        return nodes.stream().allMatch(one -> Readiness.waitingFor(one.node).isEmpty());
+    }
+
+    @Test
+    void aNodeThatRestartsAloneBecomesReadyWithoutAnAnswer() throws Exception {
+        SimCluster cluster = new SimCluster(5);
+        List<Process> nodes = three(cluster);
+        cluster.run(Duration.ofSeconds(1));
+        nodes.forEach(Process::kill);
+
+        Process alone = cluster.start(nodes.get(0).spec);
+        cluster.run(Duration.ofSeconds(5));
+
+        assertThat(Readiness.waitingFor(alone.node)).isEmpty();
     }
 
     @Test
