@@ -4,6 +4,10 @@ import io.gramme.node.config.ConfigLoader;
 import io.gramme.node.config.ConfigResult;
 import io.gramme.node.config.ConfigSources;
 import io.gramme.node.http.RawHttp;
+import io.gramme.node.transport.ClockMessage.ClockAsk;
+import io.gramme.node.transport.ClockMessage.ClockIs;
+import io.gramme.node.transport.Outcome;
+import io.gramme.ring.NodeId;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -20,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -28,8 +33,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Real nodes in this process: event loops, sockets, disk. Founded and ready when {@link #start} returns. */
+/** Real nodes in this process: event loops, sockets, disk. Founded, ready and connected when {@link #start} returns. */
 public final class LiveCluster implements AutoCloseable {
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final int PORTS = 50;
     /** Below the ports that the system hands out, and apart from those of the test JVM beside this one: they stay free. */
     private static final int FIRST_PORT =
@@ -66,7 +72,10 @@ public final class LiveCluster implements AutoCloseable {
             cluster.awaitReady(node);
         }
         for (int i = 0; i < size; i++) {
-            cluster.awaitWhole(i);
+            cluster.awaitLinks(cluster.node(i));
+        }
+        for (int i = 0; i < size; i++) {
+            cluster.awaitWrite(i);
         }
         return cluster;
     }
@@ -91,12 +100,39 @@ public final class LiveCluster implements AutoCloseable {
         }
     }
 
-    /** Until a write through that node reaches every node: connections are made, seats are taken. */
-    private void awaitWhole(int node) throws Exception {
+    /**
+     * Until a node is ready and every other one answers it. Founding closes the connections that were made before it, and
+     * they are dialed again after a pause. A write cannot show that this is over: it may be forwarded, and a replica
+     * that it finds unreachable is left out of writes for a second.
+     */
+    private void awaitLinks(Node from) throws Exception {
+        Awaiting.until("a node is ready", PATIENCE, () -> waitingFor(from), List::isEmpty);
+        for (int i = 0; i < size(); i++) {
+            NodeId to = node(i).views(0).current().self();
+            if (!to.equals(from.views(0).current().self())) {
+                Awaiting.until(
+                        "n" + (i + 1) + " answers", PATIENCE, () -> askClock(from, to), ClockIs.class::isInstance);
+            }
+        }
+    }
+
+    private static List<String> waitingFor(Node node) throws Exception {
+        return CompletableFuture.supplyAsync(() -> Readiness.waitingFor(node), node.control()::execute)
+                .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    private static Outcome askClock(Node from, NodeId to) throws Exception {
+        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+        from.control().execute(() -> from.transport(0).request(to, new ClockAsk(), 5_000, outcome::complete));
+        return outcome.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    /** Until a client's write through that node is stored by three nodes, or by all there are. */
+    private void awaitWrite(int node) throws Exception {
         String target = "/v1/kv/probe/k" + node + "?w=" + Math.min(3, size());
         Awaiting.until(
-                "node " + node + " reaches all others",
-                Duration.ofSeconds(20),
+                "node " + node + " takes a write",
+                PATIENCE,
                 () -> RawHttp.send(dataPort(node), "PUT", target, "probe").status(),
                 // Where a token or TLS is asked for, the answer says so.
                 status -> status == 204 || status == 401 || status == 400);

@@ -88,7 +88,6 @@ class StatusTableTest {
     @Test
     void ownersThatMustAnswerAndDoNotAreNotReplacedByFallbacks() throws Exception {
         try (LiveCluster cluster = LiveCluster.start(4, Map.of())) {
-            awaitAllLinks(cluster);
             String dead = "n4";
             cluster.stop(3);
             int port = cluster.dataPort(0);
@@ -107,17 +106,6 @@ class StatusTableTest {
             assertThat(sloppy.status())
                     .as("a fallback stands in: " + sloppy.text())
                     .isEqualTo(204);
-        }
-    }
-
-    /** A cluster has started when each node reaches two others; its link to a third may still wait to be dialed again. */
-    private static void awaitAllLinks(LiveCluster cluster) throws Exception {
-        for (int from = 0; from < cluster.size(); from++) {
-            int port = cluster.dataPort(from);
-            for (int to = 1; to <= cluster.size(); to++) {
-                String allOwners = "/v1/kv/t/" + keyOf(port, "n" + to) + "?r=3&pr=3";
-                until(answer -> answer.status() == 404, () -> RawHttp.get(port, allOwners));
-            }
         }
     }
 
