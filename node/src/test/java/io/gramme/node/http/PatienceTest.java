@@ -39,6 +39,7 @@ class PatienceTest {
     private static final TestAuthority CA = new TestAuthority("ca");
 
     private final Vertx vertx = Vertx.vertx();
+    private int idleMillis = IDLE_MILLIS;
 
     @AfterEach
     void close() throws Exception {
@@ -90,7 +91,7 @@ class PatienceTest {
             }
         };
         return new HttpServers(vertx, List.of(loop), parts, 16, tls)
-                .with(new Patience(IDLE_MILLIS, 5_000, 10_000))
+                .with(new Patience(idleMillis, 5_000, 10_000))
                 .listenData("127.0.0.1", 0)
                 .toCompletableFuture()
                 .get(10, TimeUnit.SECONDS);
@@ -114,10 +115,14 @@ class PatienceTest {
         socket.getOutputStream().write("GET / HTTP/1.1\r\nHost: a\r\n\r\n".getBytes());
     }
 
-    /** Reads slowly, for several times the patience; the server wrote all in one piece at the start. */
+    /**
+     * Reads slowly, for twice the patience; the server wrote all in one piece at the start. It sees bytes flow only when the
+     * kernel has room for a megabyte or two again, and half the patience has to be ample for that on a busy machine.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aDownloadGoesOnAsLongAsBytesFlow(boolean encrypted) throws Exception {
+        idleMillis = 2_000;
         int port = listen(request -> request.response().end(Buffer.buffer(new byte[LARGE])), 10, encrypted);
         try (Socket socket = connect(port, encrypted)) {
             ask(socket);
@@ -130,10 +135,10 @@ class PatienceTest {
                     break;
                 }
                 read += got;
-                TimeUnit.MILLISECONDS.sleep(IDLE_MILLIS / 8);
+                TimeUnit.MILLISECONDS.sleep(idleMillis / 20);
             }
             assertThat(read).isGreaterThanOrEqualTo(LARGE);
-            assertThat(System.nanoTime() - start).isGreaterThan(IDLE_MILLIS * 2_000_000L);
+            assertThat(System.nanoTime() - start).isGreaterThan(idleMillis * 2_000_000L);
         }
     }
 
