@@ -3,6 +3,7 @@ package io.gramme.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.node.app.LiveCluster;
 import io.gramme.ring.stream.Fields;
 import io.gramme.ring.stream.Frame;
 import java.io.IOException;
@@ -107,10 +108,15 @@ class RequestRouteTest {
         return null;
     }
 
+    /** With nodes of its own: only the five slowest of a minute are kept, and other tests' requests may be slower. */
     @Test
-    void slowRequestsHaveTheTimesOfTheirReplicas() throws IOException {
-        RawHttp.send(NODES.data(), "PUT", "/v1/kv/slow/large?w=3", "x".repeat(900_000));
-        JsonNode all = RawHttp.get(NODES.admin(), "/v1/admin/slow?limit=1000").json();
+    void slowRequestsHaveTheTimesOfTheirReplicas() throws Exception {
+        JsonNode all;
+        try (LiveCluster own = LiveCluster.start(3, SharedCluster.PATIENT)) {
+            RawHttp.Answer put = RawHttp.send(own.dataPort(0), "PUT", "/v1/kv/slow/large?w=3", "x".repeat(900_000));
+            assertThat(put.status()).as(put.text()).isEqualTo(204);
+            all = RawHttp.get(own.adminPort(0), "/v1/admin/slow?limit=1000").json();
+        }
         JsonNode slow = find(all.path("requests"), "bucket", "slow");
         assertThat(slow.path("operation").asText()).isEqualTo("put");
         assertThat(slow.path("status").asInt()).isEqualTo(204);

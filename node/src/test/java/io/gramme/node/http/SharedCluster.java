@@ -7,6 +7,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** One three-node cluster for all tests of this package that only need a healthy one; started once, stopped at the end. */
 public final class SharedCluster implements BeforeAllCallback {
+    /** For tests that are not about time: on a busy machine a large write can take longer than the defaults allow. */
+    static final Map<String, String> PATIENT = Map.of("timeouts.request", "8s", "timeouts.replica", "7s");
+
     private static final ExtensionContext.Namespace NAMESPACE = ExtensionContext.Namespace.create(SharedCluster.class);
 
     private LiveCluster cluster;
@@ -28,7 +31,7 @@ public final class SharedCluster implements BeforeAllCallback {
 
     private static Held start() {
         try {
-            return new Held(LiveCluster.start(3, Map.of()));
+            return new Held(LiveCluster.start(3, PATIENT));
         } catch (Exception fault) {
             throw new AssertionError("the cluster did not start", fault);
         }
