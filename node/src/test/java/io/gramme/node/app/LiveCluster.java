@@ -69,7 +69,7 @@ public final class LiveCluster implements AutoCloseable {
             cluster.begin(i);
         }
         for (NodeProcess.Running node : cluster.nodes) {
-            cluster.awaitReady(node);
+            Awaiting.until("a node is ready", PATIENCE, () -> waitingFor(node.node()), List::isEmpty);
         }
         for (int i = 0; i < size; i++) {
             cluster.awaitLinks(cluster.node(i));
@@ -101,12 +101,11 @@ public final class LiveCluster implements AutoCloseable {
     }
 
     /**
-     * Until a node is ready and every other one answers it. Founding closes the connections that were made before it, and
+     * Until every other node answers this one. Founding closes the connections that were made before it, and
      * they are dialed again after a pause. A write cannot show that this is over: it may be forwarded, and a replica
      * that it finds unreachable is left out of writes for a second.
      */
     private void awaitLinks(Node from) throws Exception {
-        Awaiting.until("a node is ready", PATIENCE, () -> waitingFor(from), List::isEmpty);
         for (int i = 0; i < size(); i++) {
             NodeId to = node(i).views(0).current().self();
             if (!to.equals(from.views(0).current().self())) {
