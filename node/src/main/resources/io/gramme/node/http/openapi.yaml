@@ -2,36 +2,39 @@ openapi: 3.1.0
 info:
   title: Gramme
   version: "1"
-  summary: The HTTP interface of a node, data and administration.
+  summary: The HTTP API of a Gramme node, for data and administration.
   description: |
-    Two ports. The data port (7070) serves what is tagged `values`, `buckets` and `ring`; the admin port (7071) serves what is
-    tagged `health` and `operations`. A generated client takes the address of either as its host.
-    Every node serves every key.
+    A node listens on two ports. The data port (7070) serves the operations tagged `values`, `buckets` and `ring`; the admin
+    port (7071) serves those tagged `health` and `operations`. Configure a generated client with the address of the port
+    that it needs. Any node accepts requests for any key.
 
-    Buckets and keys are path segments, percent-decoded once, to bytes: `.`, `..`, `%2F` and bytes that are no UTF-8 are
-    keys like any other. Where a key stands in JSON it is `key`, or `keyBase64` when it is no UTF-8.
+    Buckets and keys are path segments, which the node percent-decodes once into bytes. `.`, `..`, `%2F` and bytes that are
+    not valid UTF-8 are ordinary keys. In JSON, a key appears as `key`, or as `keyBase64` if it is not valid UTF-8.
 
-    One admin port is enough for all nodes: every route there takes `node`, the node that the request is meant for, and the
-    answer's `Gramme-Node` says who gave it. `/v1/ring` has that header too.
+    You can administer all nodes through one admin port. Its routes accept the parameter `node`, which selects the target
+    node, and the response header `Gramme-Node` names the node that responded. `/v1/ring` also returns this header.
 
-    The console at `/ui/` is a page of the admin port. That port therefore answers `/v1/kv`, `/v1/buckets` and `/v1/locate` as
-    well, just as the data port does and to the same tokens.
+    The admin port serves the web console at `/ui/`. It therefore also serves `/v1/kv`, `/v1/buckets` and `/v1/locate`, with
+    the same behaviour and access tokens as the data port.
 
-    Every answer carries `Gramme-Request-Id`. To a request with `Gramme-Timing`, whatever its value, the answer says in
-    `Server-Timing` where the time went, replica by replica. A `traceparent` (W3C Trace Context) is
-    followed by nodes that send traces somewhere. Every failure is a problem document (RFC 9457); its `type` ends in the name of
-    a page under docs/reference/problems. `outcome` says whether a write may have happened.
+    Every response carries `Gramme-Request-Id`. If a request has a `Gramme-Timing` header with any value, the response's
+    `Server-Timing` header breaks down the latency by replica. Nodes that export traces honour `traceparent` (W3C Trace
+    Context).
 
-    Reads of the data port carry `Cache-Control: no-cache`: a cache may keep them and asks with `If-None-Match` each time; the
-    admin port's carry `no-store`. `OPTIONS` answers with `Allow`. A header that would change what a write means and is not
-    followed here is refused by name (`unsupported-header`).
+    Every error response is a problem document (RFC 9457). Its `type` ends in the name of a page under
+    docs/reference/problems, and its `outcome` states whether a write may have been applied.
 
-    Where nodes have a certificate, both ports speak HTTPS, and plain HTTP is answered with 400 (`https-required`). Where they
-    take clients with certificates only, a request without one is answered with 401, except for health, the version and this
-    description.
+    Reads on the data port return `Cache-Control: no-cache`, so a cache may store them but must revalidate with
+    `If-None-Match` each time. Reads on the admin port return `no-store`. `OPTIONS` returns `Allow`. An unsupported header
+    that would change the meaning of a write is rejected with `unsupported-header`, which names the header.
 
-    `x-elsewhere` names the test that reaches statuses which no request alone can. `x-examples` of an operation are replayed, in the order of this file, against a live cluster by the build: what is
-    printed here is what happens. `${name}` stands for a header saved from an earlier answer.
+    If a node has a certificate, both ports use HTTPS and reject plain HTTP with 400 (`https-required`). If it requires
+    client certificates, it rejects a request without one with 401, except for the health checks, the version and this
+    document.
+
+    The build replays the `x-examples` of every operation against a live cluster, in file order, so the examples show actual
+    behaviour. `${name}` stands for a header saved from an earlier response. `x-elsewhere` names the test that covers the
+    statuses that a single request cannot trigger.
   license:
     name: Apache-2.0
     identifier: Apache-2.0
@@ -41,11 +44,11 @@ servers:
   - url: http://127.0.0.1:7071
     description: "Administration: health, operations."
 tags:
-  - {name: values, description: "Keys and what is stored under them."}
-  - {name: buckets, description: Settings of buckets.}
-  - {name: ring, description: Where keys live.}
-  - {name: health, description: What supervisors and monitoring ask.}
-  - {name: operations, description: What operators ask and order.}
+  - {name: values, description: Keys and their values.}
+  - {name: buckets, description: Bucket settings.}
+  - {name: ring, description: The placement of keys on nodes.}
+  - {name: health, description: Endpoints for supervisors and monitoring.}
+  - {name: operations, description: Cluster administration and diagnostics.}
 security:
   - {}
   - token: []
@@ -60,21 +63,23 @@ paths:
       operationId: put
       summary: Stores a value.
       description: |
-        Replaces exactly what `Gramme-Context` covers; without one it replaces nothing, and the value becomes a sibling of
-        what is there. Answered at W fsynced acknowledgements of distinct nodes. Conditions are judged on what a quorum
-        shows; two coordinators may judge at once, so a condition is best effort, and the siblings tell.
+        Replaces exactly the versions that `Gramme-Context` covers. A write without a context replaces nothing and becomes a
+        sibling of the existing values. The coordinator responds once W distinct nodes have fsynced the write.
+
+        Preconditions are evaluated against a quorum read and are best effort: two coordinators may evaluate them
+        concurrently, and if both writes pass, they become siblings.
       parameters:
         - $ref: "#/components/parameters/w"
         - $ref: "#/components/parameters/pw"
         - $ref: "#/components/parameters/timeout"
         - {name: ttl, in: query, schema: {type: string}, description: "Time to live with its unit, such as `30m`; up to 20 years."}
-        - {name: returnbody, in: query, schema: {type: boolean}, description: Answer with what is stored now.}
-        - {name: siblings, in: query, schema: {type: string, enum: [keep, reject]}, description: "`reject`: refuse a write that would leave siblings."}
+        - {name: returnbody, in: query, schema: {type: boolean}, description: Returns the key's state after the write.}
+        - {name: siblings, in: query, schema: {type: string, enum: [keep, reject]}, description: "`reject` fails a write that would leave siblings."}
         - $ref: "#/components/parameters/context"
-        - {name: If-Match, in: header, schema: {type: string}, description: "ETags of which one must be the present one; `*`: the key must exist."}
+        - {name: If-Match, in: header, schema: {type: string}, description: "The current ETag must be one of these; with `*`, the key must exist."}
         - {name: If-None-Match, in: header, schema: {type: string, const: "*"}, description: The key must not exist.}
-        - {name: Idempotency-Key, in: header, schema: {type: string}, description: "The write's name across retries: a retry makes no second sibling, whichever node it goes to."}
-        - {name: Gramme-Meta-Name, in: header, schema: {type: string}, description: "`Gramme-Meta-*`: metadata kept with the value, 8 KiB in all."}
+        - {name: Idempotency-Key, in: header, schema: {type: string}, description: "Identifies the write across retries. A retry creates no second sibling, even if it goes to another node."}
+        - {name: Gramme-Meta-Name, in: header, schema: {type: string}, description: "`Gramme-Meta-*` headers are stored with the value as metadata, up to 8 KiB in total."}
       requestBody: {$ref: "#/components/requestBodies/Value"}
       responses:
         "200": {$ref: "#/components/responses/Value"}
@@ -95,7 +100,7 @@ paths:
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/Problem"}
         "507": {$ref: "#/components/responses/Problem"}
-        # Last everywhere: generated clients accept the first type with json in its name, and no more.
+        # Always listed last, because generated clients accept only the first type with json in its name.
         "300": {$ref: "#/components/responses/Siblings"}
       x-elsewhere: {statuses: ["501"], test: HttpSemanticsTest}
       x-examples:
@@ -117,20 +122,22 @@ paths:
       operationId: get
       summary: Reads a value, or all siblings.
       description: |
-        One value comes as it was stored. Several come as a document with 300, or 200 where the client accepts only
-        `application/vnd.gramme.siblings+json`. With `If-None-Match` and `Prefer: wait=n` (up to 60) an unchanged key is
-        answered when it changes, or after n seconds; the ETag of a 404 waits for a first value.
+        A single value is returned as it was stored. Siblings are returned as a document with status 300, or with 200 if the
+        client accepts only `application/vnd.gramme.siblings+json`.
+
+        To watch a key, send `If-None-Match` and `Prefer: wait=n` (n is at most 60). The node responds when the key changes,
+        or after n seconds. To wait for a key's first value, use the ETag of the 404 response.
       parameters:
         - $ref: "#/components/parameters/r"
-        - {name: pr, in: query, schema: {type: integer}, description: How many of R must be owners.}
+        - {name: pr, in: query, schema: {type: integer}, description: The number of the R responses that must come from owners.}
         - $ref: "#/components/parameters/timeout"
         - {name: sibling, in: query, schema: {type: string}, description: The tag of one sibling.}
-        - {name: consistent, in: query, schema: {type: boolean}, description: What is answered is on R owners first.}
+        - {name: consistent, in: query, schema: {type: boolean}, description: Ensures that the result is stored on R owners before it is returned.}
         - {name: Accept, in: header, schema: {type: string}}
         - {name: If-Match, in: header, schema: {type: string}}
         - {name: If-None-Match, in: header, schema: {type: string}}
-        - {name: Prefer, in: header, schema: {type: string}, description: "`wait=n`: long poll."}
-        - {name: Gramme-Read-After, in: header, schema: {type: string}, description: A context that the answer must cover.}
+        - {name: Prefer, in: header, schema: {type: string}, description: "`wait=n` makes the request a long poll."}
+        - {name: Gramme-Read-After, in: header, schema: {type: string}, description: A context that the result must cover.}
       responses:
         "200": {$ref: "#/components/responses/Value"}
         "304": {description: Unchanged., headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}}}
@@ -154,14 +161,14 @@ paths:
         - {path: /v1/kv/cart/session, headers: {If-None-Match: "${sessionTag}", Prefer: wait=1}, status: 304}
         - {path: /v1/kv/cart/alice, status: 300, type: application/vnd.gramme.siblings+json}
         - {path: "/v1/kv/cart/alice?r=9", status: 400, problem: invalid-parameter}
-        - {path: /v1/kv/cart/nobody, status: 404, problem: key-not-found}
+        - {path: /v1/kv/cart/no-such-key, status: 404, problem: key-not-found}
         - {path: /v1/kv/cart/session, headers: {If-Match: "*"}, status: 200}
         - {path: "/v1/kv/cart/%2E%2E", headers: {Accept: image/png}, status: 406, problem: not-acceptable}
         - {path: /v1/kv/cart/session, headers: {If-Match: '"0000000000000000"'}, status: 412, problem: precondition-failed}
     head:
       tags: [values]
       operationId: head
-      summary: As GET, without the body.
+      summary: Same as GET, without the body.
       responses:
         "200": {$ref: "#/components/responses/Value"}
         "304": {description: Unchanged.}
@@ -171,16 +178,16 @@ paths:
         - {path: /v1/kv/cart/session, status: 200}
         - {path: /v1/kv/cart/alice, status: 300}
         - {path: /v1/kv/cart/session, headers: {If-None-Match: "${sessionTag}"}, status: 304}
-        - {path: /v1/kv/cart/nobody, status: 404}
+        - {path: /v1/kv/cart/no-such-key, status: 404}
     delete:
       tags: [values]
       operationId: delete
-      summary: Deletes what the context covers.
+      summary: Deletes the versions that the context covers.
       parameters:
         - $ref: "#/components/parameters/w"
         - $ref: "#/components/parameters/pw"
         - $ref: "#/components/parameters/timeout"
-        - {name: force, in: query, schema: {type: boolean}, description: Without a context; deletes exactly what a read at R shows.}
+        - {name: force, in: query, schema: {type: boolean}, description: "Deletes without a context, removing exactly the versions that a read at R returns."}
         - $ref: "#/components/parameters/context"
         - {name: If-Match, in: header, schema: {type: string}}
       responses:
@@ -198,7 +205,7 @@ paths:
         - {path: /v1/kv/cart/session, headers: {Gramme-Context: forged}, status: 400, problem: invalid-context}
         - {path: "/v1/kv/cart/session?force=true", headers: {If-Match: '"0000000000000000"'}, status: 412, problem: precondition-failed}
         - {path: /v1/kv/cart/session, headers: {Gramme-Context: "${session}"}, status: 204}
-        - {path: "/v1/kv/cart/nobody?force=true", status: 204}
+        - {path: "/v1/kv/cart/no-such-key?force=true", status: 204}
 
   /v1/kv/{bucket}:
     parameters:
@@ -206,7 +213,7 @@ paths:
     post:
       tags: [values]
       operationId: post
-      summary: Stores a value under a key that the node makes; the same one for the same Idempotency-Key.
+      summary: Stores a value under a generated key. The same Idempotency-Key yields the same key.
       parameters:
         - $ref: "#/components/parameters/w"
         - $ref: "#/components/parameters/pw"
@@ -235,14 +242,15 @@ paths:
       operationId: list
       summary: Lists the keys of a bucket, in ring order.
       description: |
-        A page, or with `Accept: application/x-ndjson` all of them, a key a line; the last line tells how it ended. Work is
-        bounded: a page may be short, even empty, and has a `cursor` while there is more. `Gramme-Coverage: partial` (a
-        trailer of lines) says that R owners of a partition did not answer and its keys are missing.
+        Returns one page of keys. With `Accept: application/x-ndjson`, it streams all keys, one per line, and the last line
+        reports how the list ended. The work per page is bounded, so a page may be short or even empty; it has a `cursor` if
+        the list continues. `Gramme-Coverage: partial` (a trailer in an NDJSON response) means that fewer than R owners of
+        some partition responded, so its keys are missing.
       parameters:
-        - {name: prefix, in: query, schema: {type: string}, description: "Of the keys; any bytes, percent-encoded."}
-        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}, description: "Of lines: all by default."}
-        - {name: cursor, in: query, schema: {type: string}, description: "From the page before; opaque, good for its bucket and prefix."}
-        - {name: values, in: query, schema: {type: boolean}, description: "With siblings and context, as in the siblings document."}
+        - {name: prefix, in: query, schema: {type: string}, description: "Lists only keys with this prefix, which may be any bytes, percent-encoded."}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}, description: The maximum number of keys. An NDJSON response is unlimited by default.}
+        - {name: cursor, in: query, schema: {type: string}, description: The opaque cursor from the previous page. It is valid only for the same bucket and prefix.}
+        - {name: values, in: query, schema: {type: boolean}, description: "Includes each key's siblings and context, as in the siblings document."}
         - $ref: "#/components/parameters/r"
         - $ref: "#/components/parameters/timeout"
       responses:
@@ -268,9 +276,9 @@ paths:
     head:
       tags: [values]
       operationId: listHead
-      summary: As GET of a page, without the body.
+      summary: Same as GET of a page, without the body.
       responses:
-        "200": {description: As GET.}
+        "200": {description: Same as GET.}
       x-examples:
         - {path: /v1/kv/cart, status: 200}
 
@@ -278,14 +286,17 @@ paths:
     post:
       tags: [values]
       operationId: batch
-      summary: Up to 1000 operations, each with a result of its own.
+      summary: Executes up to 1000 operations and returns a result for each.
       description: |
-        No atomicity: some may happen and others not. Operations on one key are done in order. An operation is `op` (get,
-        put, delete), `bucket`, `key` (or `bucketBase64`, `keyBase64`), and what the single request has as parameters and
-        headers: `r`, `w`, `pw`, `context`, `contentType`, `metadata`, `ttl`, `ifMatch`, `ifNoneMatch`, `siblings`, `force`,
-        `idempotencyKey`; a put has one of `value` (JSON, stored as it is sent), `text` and `base64`. A result has `op`,
-        `bucket`, `key`, `status` and, by what happened, `context`, `etag`, `siblings` or `problem`. As
-        `application/x-ndjson` both are one a line.
+        A batch is not atomic: some operations may succeed while others fail. Operations on the same key run in order.
+
+        An operation consists of `op` (get, put or delete), `bucket` and `key` (or `bucketBase64` and `keyBase64`). It may
+        also have the parameters and headers of the corresponding single request: `r`, `w`, `pw`, `context`, `contentType`,
+        `metadata`, `ttl`, `ifMatch`, `ifNoneMatch`, `siblings`, `force` and `idempotencyKey`. A put has one of `value`
+        (JSON, stored verbatim), `text` and `base64`.
+
+        A result has `op`, `bucket`, `key` and `status` and, depending on the outcome, `context`, `etag`, `siblings` or
+        `problem`. With `application/x-ndjson`, each operation and each result is one line.
       parameters:
         - $ref: "#/components/parameters/timeout"
       requestBody:
@@ -302,7 +313,7 @@ paths:
         "503": {$ref: "#/components/responses/Unavailable"}
       x-examples:
         - {path: /v1/batch, headers: {Content-Type: application/json}, body: '{"operations":[{"op":"put","bucket":"cart","key":"carol","text":"hi"},{"op":"get","bucket":"cart","key":"carol"}]}', status: 200, contains: '"text":"hi"'}
-        - {path: /v1/batch, headers: {Content-Type: application/x-ndjson}, body: '{"op":"get","bucket":"cart","key":"nobody"}', status: 200, type: application/x-ndjson, contains: '"status":404'}
+        - {path: /v1/batch, headers: {Content-Type: application/x-ndjson}, body: '{"op":"get","bucket":"cart","key":"no-such-key"}', status: 200, type: application/x-ndjson, contains: '"status":404'}
         - {path: /v1/batch, body: nonsense, status: 400, problem: invalid-parameter}
         - {path: /v1/batch, headers: {Accept: text/html}, body: "[]", status: 406, problem: not-acceptable}
         - {path: /v1/batch, repeat: 16777217, status: 413, problem: value-too-large}
@@ -311,7 +322,7 @@ paths:
     get:
       tags: [buckets]
       operationId: buckets
-      summary: Buckets that have settings. Others exist without.
+      summary: Lists the buckets that have settings. Other buckets exist implicitly.
       responses:
         "200": {description: Settings., content: {application/json: {schema: {type: object, required: [buckets], properties: {buckets: {type: array, items: {type: object}}}}}}}
         "401": {$ref: "#/components/responses/Unauthorized"}
@@ -322,8 +333,8 @@ paths:
     head:
       tags: [buckets]
       operationId: bucketsHead
-      summary: As GET, without the body.
-      responses: {"200": {description: As GET.}}
+      summary: Same as GET, without the body.
+      responses: {"200": {description: Same as GET.}}
       x-examples:
         - {path: /v1/buckets, status: 200}
   /v1/buckets/{bucket}:
@@ -332,7 +343,7 @@ paths:
     get:
       tags: [buckets]
       operationId: bucket
-      summary: The settings of a bucket; null where the node's default is in force.
+      summary: Returns a bucket's settings. Null means that the node's default applies.
       responses:
         "200": {$ref: "#/components/responses/Bucket"}
         "400": {$ref: "#/components/responses/Problem"}
@@ -347,14 +358,14 @@ paths:
     head:
       tags: [buckets]
       operationId: bucketHead
-      summary: As GET, without the body.
-      responses: {"200": {description: As GET.}}
+      summary: Same as GET, without the body.
+      responses: {"200": {description: Same as GET.}}
       x-examples:
         - {path: /v1/buckets/sessions, status: 200}
     put:
       tags: [buckets]
       operationId: putBucket
-      summary: Sets all settings; what is not named goes back to the default.
+      summary: Replaces all settings. Omitted settings revert to their defaults.
       requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/Bucket"}}}}
       responses:
         "200": {$ref: "#/components/responses/Bucket"}
@@ -376,7 +387,7 @@ paths:
     patch:
       tags: [buckets]
       operationId: patchBucket
-      summary: Changes some settings (RFC 7396); null takes one back.
+      summary: Changes some settings (RFC 7396). Null resets a setting to its default.
       requestBody: {content: {application/merge-patch+json: {schema: {$ref: "#/components/schemas/Bucket"}}}}
       responses:
         "200": {$ref: "#/components/responses/Bucket"}
@@ -398,10 +409,10 @@ paths:
     delete:
       tags: [buckets]
       operationId: deleteBucket
-      summary: Resets all settings but `siblings`, which is fixed once set. Touches no key.
+      summary: Resets all settings except `siblings`, which is fixed once set. Keys are not affected.
       responses:
         "204":
-          description: Reset.
+          description: The settings were reset.
           headers: {Gramme-Pending-Nodes: {$ref: "#/components/headers/PendingNodes"}}
         "400": {$ref: "#/components/responses/Problem"}
         "401": {$ref: "#/components/responses/Unauthorized"}
@@ -422,9 +433,9 @@ paths:
     get:
       tags: [ring]
       operationId: locate
-      summary: Where a key lives.
+      summary: Returns a key's partition, owners and fallbacks.
       responses:
-        "200": {description: The place., content: {application/json: {schema: {$ref: "#/components/schemas/Place"}}}}
+        "200": {description: The key's location., content: {application/json: {schema: {$ref: "#/components/schemas/Place"}}}}
         "400": {$ref: "#/components/responses/Problem"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "429": {$ref: "#/components/responses/RateLimited"}
@@ -437,19 +448,19 @@ paths:
     head:
       tags: [ring]
       operationId: locateHead
-      summary: As GET, without the body.
-      responses: {"200": {description: As GET.}}
+      summary: Same as GET, without the body.
+      responses: {"200": {description: Same as GET.}}
       x-examples:
         - {path: /v1/locate/cart/alice, status: 200}
   /v1/ring:
     get:
       tags: [ring]
       operationId: ring
-      summary: The ring, for clients that route by themselves.
+      summary: Returns the ring, for clients that route requests themselves.
       parameters:
         - {name: If-None-Match, in: header, schema: {type: string}}
       responses:
-        "200": {description: "Epoch, partitions, rows of owners, members with addresses and state.", content: {application/json: {schema: {$ref: "#/components/schemas/Ring"}}}}
+        "200": {description: "The epoch, the partitions, their replica sets, and the members with their addresses and states.", content: {application/json: {schema: {$ref: "#/components/schemas/Ring"}}}}
         "304": {description: Unchanged.}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "429": {$ref: "#/components/responses/RateLimited"}
@@ -460,8 +471,8 @@ paths:
     head:
       tags: [ring]
       operationId: ringHead
-      summary: As GET, without the body.
-      responses: {"200": {description: As GET.}, "304": {description: Unchanged.}}
+      summary: Same as GET, without the body.
+      responses: {"200": {description: Same as GET.}, "304": {description: Unchanged.}}
       x-examples:
         - {path: /v1/ring, status: 200}
         - {path: /v1/ring, headers: {If-None-Match: "${ring}"}, status: 304}
@@ -470,11 +481,11 @@ paths:
     get:
       tags: [ring]
       operationId: stream
-      summary: "Makes a client stream of the connection: the requests of this port as frames, many at once. `docs/reference/client-stream.md` describes them."
+      summary: Upgrades the connection to a client stream, which carries concurrent requests as binary frames. See `docs/reference/client-stream.md`.
       parameters:
         - {name: Upgrade, in: header, schema: {type: string}, description: "`gramme/1`, with `Connection: Upgrade`."}
       responses:
-        "101": {description: What follows are frames.}
+        "101": {description: The connection now carries frames.}
         "400": {$ref: "#/components/responses/Problem"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "426": {$ref: "#/components/responses/Problem"}
@@ -490,54 +501,54 @@ paths:
     get:
       tags: [health]
       operationId: live
-      summary: The loop turns. Nothing else may make a supervisor restart the process.
-      responses: {"200": {description: It does.}}
+      summary: Checks that the event loop is running. This is the only check that should make a supervisor restart the process.
+      responses: {"200": {description: The node is live.}}
       x-examples: [{path: /health/live, status: 200}]
   /health/ready:
     parameters: [{$ref: "#/components/parameters/node"}]
     get:
       tags: [health]
       operationId: ready
-      summary: "This node serves: its store is open, a ring and the buckets' settings are known, it does not drain. Says nothing of other nodes."
-      responses: {"200": {description: Ready.}, "503": {description: "Not ready; `waitingFor` tells why."}}
+      summary: "Checks that this node can serve requests: its store is open, it has a ring and the bucket settings, and it is not draining. Other nodes are not checked."
+      responses: {"200": {description: Ready.}, "503": {description: Not ready; `waitingFor` gives the reason.}}
       x-examples: [{path: /health/ready, status: 200}]
   /health/cluster:
     parameters: [{$ref: "#/components/parameters/node"}]
     get:
       tags: [health]
       operationId: clusterHealth
-      summary: How many partitions are whole, degraded, without quorum; what is wrong with which node, since when, and what helps.
-      responses: {"200": {description: Every partition has a quorum., content: {application/json: {schema: {$ref: "#/components/schemas/ClusterHealth"}}}}, "503": {description: Some have none., content: {application/json: {schema: {$ref: "#/components/schemas/ClusterHealth"}}}}}
+      summary: Counts the healthy partitions, the degraded ones and those without a quorum, and lists each node's problems with their start time and remedy.
+      responses: {"200": {description: Every partition has a quorum., content: {application/json: {schema: {$ref: "#/components/schemas/ClusterHealth"}}}}, "503": {description: Some partitions have no quorum., content: {application/json: {schema: {$ref: "#/components/schemas/ClusterHealth"}}}}}
       x-examples: [{path: /health/cluster, status: 200}]
   /version:
     parameters: [{$ref: "#/components/parameters/node"}]
     get:
       tags: [health]
       operationId: version
-      summary: Which software this is.
-      responses: {"200": {description: "Name, version, Java."}}
+      summary: Returns the software version.
+      responses: {"200": {description: "The product name, its version and the Java version."}}
       x-examples: [{path: /version, status: 200, contains: gramme}]
   /metrics:
     parameters: [{$ref: "#/components/parameters/node"}]
     get:
       tags: [health]
       operationId: metrics
-      summary: Prometheus text. Takes any token.
+      summary: Returns metrics in the Prometheus text format. Any valid token is accepted.
       responses: {"200": {description: Metrics., content: {text/plain: {schema: {type: string}}}}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}}
       x-examples: [{path: /metrics, status: 200, contains: gramme_}]
   /ui:
     get:
       tags: [health]
       operationId: openConsole
-      summary: Leads to the console, as / does.
-      responses: {"307": {description: To /ui/., headers: {Location: {schema: {type: string}}}}}
+      summary: Redirects to the console, as does /.
+      responses: {"307": {description: A redirect to /ui/., headers: {Location: {schema: {type: string}}}}}
       x-examples: [{path: /ui, status: 307}]
   /ui/{name}:
-    parameters: [{name: name, in: path, required: true, schema: {type: string}, description: "Of a file; none for the page itself."}]
+    parameters: [{name: name, in: path, required: true, schema: {type: string}, description: The file name; empty for the page itself.}]
     get:
       tags: [health]
       operationId: console
-      summary: The console, for people with a browser. Its files take no token.
+      summary: Serves the web console. Its files require no token.
       responses: {"200": {description: A file., content: {text/html: {schema: {type: string}}}}, "304": {description: Unchanged.}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: /ui/, status: 200, type: text/html; charset=utf-8, save: {page: ETag}}
@@ -547,14 +558,14 @@ paths:
     get:
       tags: [operations]
       operationId: whoami
-      summary: What the request's token may do. Takes any token.
-      responses: {"200": {description: Its rights., content: {application/json: {schema: {$ref: "#/components/schemas/Whoami"}}}}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}}
+      summary: Returns the permissions of the request's token. Any valid token is accepted.
+      responses: {"200": {description: The token's permissions., content: {application/json: {schema: {$ref: "#/components/schemas/Whoami"}}}}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}}
       x-examples: [{path: /v1/whoami, status: 200, contains: '"allow"'}]
   /openapi.yaml:
     get:
       tags: [health]
       operationId: openapi
-      summary: This description.
+      summary: Returns this OpenAPI document.
       responses: {"200": {description: OpenAPI 3.1., content: {application/yaml: {schema: {type: string}}}}}
       x-examples: [{path: /openapi.yaml, status: 200, contains: "openapi: 3.1.0"}]
   /v1/admin/cluster:
@@ -562,7 +573,7 @@ paths:
     get:
       tags: [operations]
       operationId: cluster
-      summary: The cluster as this node sees it.
+      summary: Returns this node's view of the cluster.
       responses: {"200": {description: "Epoch, feature level, N, R, W, health, members."}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
       x-examples: [{path: /v1/admin/cluster, status: 200, contains: '"healthy"'}]
   /v1/admin/members:
@@ -570,15 +581,15 @@ paths:
     get:
       tags: [operations]
       operationId: members
-      summary: Ring members.
+      summary: Lists the ring members.
       responses: {"200": {description: Members.}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
       x-examples: [{path: /v1/admin/members, status: 200}]
   /v1/admin/members/{id}:
-    parameters: [{name: id, in: path, required: true, schema: {type: string}, description: Name or id.}, {$ref: "#/components/parameters/node"}]
+    parameters: [{name: id, in: path, required: true, schema: {type: string}, description: The member's name or id.}, {$ref: "#/components/parameters/node"}]
     get:
       tags: [operations]
       operationId: member
-      summary: One of them.
+      summary: Returns one ring member.
       responses: {"200": {description: The member.}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
       x-examples:
         - {path: /v1/admin/members/n1, status: 200}
@@ -588,7 +599,7 @@ paths:
     get:
       tags: [operations]
       operationId: adminRing
-      summary: As /v1/ring.
+      summary: Same as /v1/ring.
       responses: {"200": {description: The ring.}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
       x-examples: [{path: /v1/admin/ring, status: 200}]
   /v1/admin/hints:
@@ -596,7 +607,7 @@ paths:
     get:
       tags: [operations]
       operationId: hints
-      summary: What this node keeps for others.
+      summary: Reports the hints that this node stores for other nodes.
       responses: {"200": {description: Hints by target.}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/hints, status: 200, contains: '"pending"'}]
   /v1/admin/explain/{bucket}/{key}:
@@ -607,10 +618,10 @@ paths:
     get:
       tags: [operations]
       operationId: explain
-      summary: "Replica by replica: dots, siblings, versions, hints, last repair."
+      summary: "Shows a key's state on each replica: dots, siblings, versions, hints and the last repair."
       parameters:
         - $ref: "#/components/parameters/timeout"
-      responses: {"200": {description: The account of every owner and fallback.}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "414": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
+      responses: {"200": {description: The key's state on every owner and fallback.}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "414": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
       x-examples:
         - {path: /v1/admin/explain/cart/alice, status: 200, contains: '"agreement"'}
         - {path: /v1/admin/explain/cart, status: 400, problem: invalid-parameter}
@@ -619,7 +630,7 @@ paths:
     get:
       tags: [operations]
       operationId: config
-      summary: The settings in force and where each comes from; secrets are hidden.
+      summary: Returns the effective settings and the source of each. Secrets are hidden.
       responses: {"200": {description: Settings.}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/config, status: 200, contains: replication.n}]
   /v1/admin/log:
@@ -627,7 +638,7 @@ paths:
     get:
       tags: [operations]
       operationId: log
-      summary: This node's newest log lines, oldest first, none below info; for administrators only.
+      summary: Returns this node's most recent log lines at level info or above, oldest first. Requires the admin permission.
       responses: {"200": {description: Lines., content: {application/json: {schema: {type: object, required: [lines], properties: {lines: {type: array, items: {type: string}}}}}}}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/log, status: 200, contains: '"lines"'}]
   /v1/admin/threads:
@@ -635,7 +646,7 @@ paths:
     get:
       tags: [operations]
       operationId: threads
-      summary: What the threads of this node do now; for administrators only.
+      summary: Returns a thread dump of this node. Requires the admin permission.
       responses: {"200": {description: Threads., content: {application/json: {schema: {type: object, required: [threads], properties: {threads: {type: array, items: {$ref: "#/components/schemas/NodeThread"}}}}}}}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/threads, status: 200, contains: '"stack"'}]
   /v1/admin/snapshot:
@@ -643,7 +654,7 @@ paths:
     post:
       tags: [operations]
       operationId: snapshot
-      summary: Takes this node's part of a snapshot, as a task; gramme snapshot create asks all nodes.
+      summary: Starts a task that takes this node's part of a snapshot. `gramme snapshot create` calls it on every node.
       requestBody: {content: {application/json: {schema: {type: object, properties: {name: {type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9.-]{0,63}$"}}}}}}
       responses: {"202": {$ref: "#/components/responses/Accepted"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
       x-examples:
@@ -653,7 +664,7 @@ paths:
     get:
       tags: [operations]
       operationId: snapshots
-      summary: The snapshots on this node's disk, and how one is restored.
+      summary: Lists the snapshots on this node's disk, with instructions to restore them.
       responses: {"200": {description: Snapshots.}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/snapshot, status: 200, contains: restore}]
   /v1/admin/snapshot/{name}:
@@ -661,10 +672,10 @@ paths:
     put:
       tags: [operations]
       operationId: describeSnapshot
-      summary: Writes down beside this node's part which parts a snapshot of all nodes has; one with a problem is missing.
+      summary: Stores the list of all parts of a cluster snapshot next to this node's part. A part with a `problem` is missing.
       requestBody: {required: true, content: {application/json: {schema: {type: object, required: [id, parts], properties: {id: {type: string}, parts: {type: array, items: {type: object, required: [node], properties: {node: {type: string}, problem: {type: string}}}}}}}}}
       x-elsewhere: {statuses: ["204"], test: SnapshotCommandTest}
-      responses: {"204": {description: It is written down.}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
+      responses: {"204": {description: The list was stored.}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
       x-examples:
         - {path: /v1/admin/snapshot/none, body: '{"id":"x","parts":[{"node":"n1"}]}', status: 404, problem: no-such-snapshot}
         - {path: /v1/admin/snapshot/none, body: "{}", status: 400, problem: invalid-parameter}
@@ -674,7 +685,7 @@ paths:
     post:
       tags: [operations]
       operationId: compact
-      summary: Writes the index out and gets dead space back, as a task.
+      summary: Starts a task that flushes the index and reclaims dead space.
       responses: {"202": {$ref: "#/components/responses/Accepted"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
       x-examples:
         - {path: /v1/admin/compact, status: 202}
@@ -685,8 +696,8 @@ paths:
     post:
       tags: [operations]
       operationId: loglevel
-      summary: Sets the level of this node's log until its next start.
-      requestBody: {content: {application/json: {schema: {type: object, required: [level], properties: {level: {type: string, enum: [error, warn, info, debug, trace]}, logger: {type: string, description: "`root` for all; the node's own by default."}}}}}}
+      summary: Sets this node's log level until it restarts.
+      requestBody: {content: {application/json: {schema: {type: object, required: [level], properties: {level: {type: string, enum: [error, warn, info, debug, trace]}, logger: {type: string, description: "The logger's name, or `root` for all loggers. Defaults to the node's own logger."}}}}}}
       responses: {"202": {$ref: "#/components/responses/Accepted"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: /v1/admin/loglevel, body: '{"level":"warn"}', status: 202}
@@ -697,16 +708,16 @@ paths:
     get:
       tags: [operations]
       operationId: tokens
-      summary: The tokens that are not revoked, those of this node's configuration among them. Never the tokens themselves.
+      summary: Lists the access tokens that are not revoked, including those in this node's configuration. Secrets are never returned.
       responses: {"200": {description: Tokens., content: {application/json: {schema: {type: object, required: [tokens], properties: {tokens: {type: array, items: {$ref: "#/components/schemas/Token"}}}}}}}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/tokens, status: 200, contains: '"tokens"'}]
     post:
       tags: [operations]
       operationId: createToken
-      summary: Makes a token, known to all live nodes when it is answered. The first one has to allow admin for all buckets.
+      summary: Creates an access token and responds once all live nodes have it. The first token must allow admin on all buckets.
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/TokenWish"}}}}
       x-elsewhere: {statuses: ["201"], test: LiveTokensTest}
-      responses: {"201": {description: "The token, this once.", content: {application/json: {schema: {$ref: "#/components/schemas/MadeToken"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}}
+      responses: {"201": {description: The new token. Its secret is returned only once., content: {application/json: {schema: {$ref: "#/components/schemas/MadeToken"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: /v1/admin/tokens, body: '{"name":"app","allow":["read","write"]}', status: 409, problem: no-admin-left}
         - {path: /v1/admin/tokens, body: '{"name":"app"}', status: 400, problem: invalid-parameter}
@@ -716,10 +727,10 @@ paths:
     delete:
       tags: [operations]
       operationId: revokeToken
-      summary: Revokes all tokens of a name, for good and at all nodes.
-      parameters: [{name: force, in: query, schema: {type: boolean}, description: Also the last one that allows admin.}]
+      summary: Permanently revokes all tokens with this name, on all nodes.
+      parameters: [{name: force, in: query, schema: {type: boolean}, description: Allows revoking the last admin token.}]
       x-elsewhere: {statuses: ["200", "409"], test: LiveTokensTest}
-      responses: {"200": {description: "It is revoked, at all nodes but those named.", content: {application/json: {schema: {$ref: "#/components/schemas/Reach"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: The token is revoked on all nodes except those listed., content: {application/json: {schema: {$ref: "#/components/schemas/Reach"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: /v1/admin/tokens/none, status: 404, problem: no-such-token}
         - {path: "/v1/admin/tokens/none?force=perhaps", status: 400, problem: invalid-parameter}
@@ -728,8 +739,8 @@ paths:
     get:
       tags: [operations]
       operationId: audit
-      summary: Who changed what at this node, oldest first; the newest 1,000.
-      parameters: [{name: since, in: query, schema: {type: string}, description: "How far back, such as `1d`."}]
+      summary: Returns this node's latest 1,000 audit events, oldest first.
+      parameters: [{name: since, in: query, schema: {type: string}, description: "The period to look back, such as `1d`."}]
       responses: {"200": {description: Audit events., content: {application/json: {schema: {type: object, required: [events], properties: {events: {type: array, items: {$ref: "#/components/schemas/AuditEvent"}}}}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: "/v1/admin/audit?since=1h", status: 200, contains: '"node loglevel warn"'}
@@ -739,9 +750,9 @@ paths:
     get:
       tags: [operations]
       operationId: slowRequests
-      summary: The slowest requests of this node's clients in the last hour, slowest first, and the slowest fsyncs of its log; the worst few of each minute.
+      summary: Lists the slowest client requests and log fsyncs on this node in the last hour, slowest first. The node keeps the slowest few of each minute.
       parameters:
-        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 50}, description: Most entries of each list.}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 50}, description: The maximum number of entries in each list.}
       responses: {"200": {description: Slow requests and fsyncs., content: {application/json: {schema: {$ref: "#/components/schemas/Slow"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: "/v1/admin/slow?limit=3", status: 200, contains: '"longest"'}
@@ -751,10 +762,10 @@ paths:
     get:
       tags: [operations]
       operationId: topKeys
-      summary: The keys that this node's clients asked for most in the last 30 to 60 seconds.
+      summary: Lists the keys that this node's clients requested most in the last 30 to 60 seconds.
       parameters:
-        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 50}, description: Most entries of each list.}
-        - {name: by, in: query, schema: {type: string, enum: [requests, reads, writes, bytes], default: requests}, description: The most of what comes first.}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 50}, description: The maximum number of entries in each list.}
+        - {name: by, in: query, schema: {type: string, enum: [requests, reads, writes, bytes], default: requests}, description: "The count to sort by, highest first."}
       responses: {"200": {description: Keys., content: {application/json: {schema: {$ref: "#/components/schemas/Top"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: "/v1/admin/top/keys?limit=3&by=writes", status: 200, contains: '"keys"'}
@@ -764,10 +775,10 @@ paths:
     get:
       tags: [operations]
       operationId: topBuckets
-      summary: The buckets that this node's clients asked for most in the last 30 to 60 seconds.
+      summary: Lists the buckets that this node's clients requested most in the last 30 to 60 seconds.
       parameters:
-        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 50}, description: Most entries of each list.}
-        - {name: by, in: query, schema: {type: string, enum: [requests, reads, writes, bytes], default: requests}, description: The most of what comes first.}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 50}, description: The maximum number of entries in each list.}
+        - {name: by, in: query, schema: {type: string, enum: [requests, reads, writes, bytes], default: requests}, description: "The count to sort by, highest first."}
       responses: {"200": {description: Buckets., content: {application/json: {schema: {$ref: "#/components/schemas/Top"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: /v1/admin/top/buckets, status: 200, contains: '"buckets"'}
@@ -777,8 +788,8 @@ paths:
     get:
       tags: [operations]
       operationId: objectives
-      summary: How this node served the clients of each bucket in the last 30 days, or since it started, beside the bucket's objectives, and what is left of the error budgets.
-      responses: {"200": {description: "Two rows for each bucket.", content: {application/json: {schema: {$ref: "#/components/schemas/Objectives"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
+      summary: Compares each bucket's service level on this node with its objectives, and reports the remaining error budgets. Covers the time since the node started, up to 30 days.
+      responses: {"200": {description: Two entries per bucket., content: {application/json: {schema: {$ref: "#/components/schemas/Objectives"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: /v1/admin/objectives, status: 200, contains: '"objectives"'}
         - {path: "/v1/admin/objectives?bucket=x", status: 400, problem: invalid-parameter}
@@ -787,8 +798,8 @@ paths:
     get:
       tags: [operations]
       operationId: events
-      summary: What this node has seen happen to the cluster, oldest first; with `Accept` `text/event-stream` it goes on.
-      parameters: [{name: after, in: query, schema: {type: integer, minimum: 0}, description: "Only later ones than this number, which rises across restarts; `Last-Event-ID` says the same."}]
+      summary: "Lists the cluster events that this node has observed, oldest first. With `Accept: text/event-stream`, it streams new events too."
+      parameters: [{name: after, in: query, schema: {type: integer, minimum: 0}, description: "Returns only events after this sequence number, which keeps rising across restarts. `Last-Event-ID` has the same effect."}]
       responses: {"200": {description: Events.}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
       x-examples:
         - {path: /v1/admin/events, status: 200, contains: '"sequence"'}
@@ -798,7 +809,7 @@ paths:
     post:
       tags: [operations]
       operationId: drain
-      summary: Turns clients of this node away, as a task that ends when it keeps nothing for others; it goes on as a replica.
+      summary: Stops accepting client requests, as a task that ends once the node holds no data for other nodes. The node continues to serve as a replica.
       responses: {"202": {$ref: "#/components/responses/Accepted"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
       x-examples: [{path: /v1/admin/drain, status: 202}]
   /v1/admin/undrain:
@@ -806,7 +817,7 @@ paths:
     post:
       tags: [operations]
       operationId: undrain
-      summary: Lets clients in again.
+      summary: Resumes accepting client requests.
       responses: {"202": {$ref: "#/components/responses/Accepted"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
       x-examples: [{path: /v1/admin/undrain, status: 202}]
   /v1/admin/tasks:
@@ -814,7 +825,7 @@ paths:
     get:
       tags: [operations]
       operationId: tasks
-      summary: Work that was asked for, running and over.
+      summary: Lists running and finished tasks.
       responses: {"200": {description: Tasks.}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/tasks, status: 200, contains: '"tasks"'}]
   /v1/admin/tasks/{id}:
@@ -822,7 +833,7 @@ paths:
     get:
       tags: [operations]
       operationId: task
-      summary: How far one is.
+      summary: Returns a task's progress.
       responses: {"200": {$ref: "#/components/responses/Accepted"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: "${task}", status: 200, contains: snapshot}
@@ -830,7 +841,7 @@ paths:
     delete:
       tags: [operations]
       operationId: cancelTask
-      summary: Asks one to stop.
+      summary: Requests the cancellation of a task.
       x-elsewhere: {statuses: ["202"], test: TasksTest}
       responses: {"202": {$ref: "#/components/responses/Accepted"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}}
       x-examples:
@@ -841,7 +852,7 @@ paths:
     post:
       tags: [operations]
       operationId: planWeight
-      summary: "Stages, beside what is staged already: a member's other share."
+      summary: Adds a change of a member's weight to the staged plan.
       requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/PlannedNode"}}}}
       responses: {"200": {$ref: "#/components/responses/Plan"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}}
       x-examples:
@@ -855,10 +866,10 @@ paths:
     post:
       tags: [operations]
       operationId: commitPlan
-      summary: Proposes the staged plan as the next ring version. Moves follow by themselves.
+      summary: Proposes the staged plan as the next ring version. Partitions then move automatically.
       parameters:
         - {name: If-Match, in: header, required: true, schema: {type: string}, description: The plan's ETag.}
-        - {name: allowFewer, in: query, schema: {type: boolean}, description: Rows may get shorter than N.}
+        - {name: allowFewer, in: query, schema: {type: boolean}, description: Allows replica sets with fewer than N owners.}
       responses: {"200": {description: The epoch that was decided.}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "412": {$ref: "#/components/responses/Problem"}, "428": {$ref: "#/components/responses/Problem"}, "504": {$ref: "#/components/responses/Problem"}}
       x-elsewhere: {statuses: ["200", "404", "409"], test: PlanServiceSimTest}
       x-examples:
@@ -870,7 +881,7 @@ paths:
     get:
       tags: [operations]
       operationId: plan
-      summary: The plan that is staged on this node, with what it moves.
+      summary: Returns the plan staged on this node and the moves that it causes.
       responses: {"200": {$ref: "#/components/responses/Plan"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}}
       x-elsewhere: {statuses: ["404", "409"], test: PlanServiceSimTest}
       x-examples:
@@ -878,9 +889,9 @@ paths:
     delete:
       tags: [operations]
       operationId: clearPlan
-      summary: Forgets what is staged; with `cancel=true` ends the moves under way instead.
+      summary: Discards the staged plan. With `cancel=true`, cancels the moves in progress instead.
       parameters: [{name: cancel, in: query, schema: {type: boolean}}]
-      responses: {"200": {description: A new epoch without the moves.}, "204": {description: Nothing is staged any more.}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "504": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: "The new epoch, in which the moves are cancelled."}, "204": {description: The staged plan was discarded.}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "504": {$ref: "#/components/responses/Problem"}}
       x-elsewhere: {statuses: ["200", "409"], test: PlanServiceSimTest}
       x-examples:
         - {path: "/v1/admin/plan?cancel=maybe", status: 400, problem: invalid-parameter}
@@ -890,7 +901,7 @@ paths:
     post:
       tags: [operations]
       operationId: planJoin
-      summary: "Stages, beside what is staged already: a member without a seat gets its partitions."
+      summary: "Adds a join to the staged plan: a node that has not joined the ring is assigned partitions."
       requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/PlannedNode"}}}}
       responses: {"200": {$ref: "#/components/responses/Plan"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}}
       x-elsewhere: {statuses: ["200", "409"], test: PlanServiceSimTest}
@@ -903,7 +914,7 @@ paths:
     post:
       tags: [operations]
       operationId: planLeave
-      summary: "Stages, beside what is staged already: a member goes."
+      summary: Adds the removal of a member to the staged plan.
       requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/PlannedNode"}}}}
       responses: {"200": {$ref: "#/components/responses/Plan"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}}
       x-elsewhere: {statuses: ["200", "409"], test: PlanServiceSimTest}
@@ -916,7 +927,7 @@ paths:
     post:
       tags: [operations]
       operationId: planReplace
-      summary: "Stages, beside what is staged already: one member takes another's place."
+      summary: Adds the replacement of a member by another node to the staged plan.
       requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/PlannedNode"}}}}
       responses: {"200": {$ref: "#/components/responses/Plan"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}}
       x-elsewhere: {statuses: ["200", "409"], test: PlanServiceSimTest}
@@ -929,7 +940,7 @@ paths:
     post:
       tags: [operations]
       operationId: planZone
-      summary: "Stages, beside what is staged already: a member's other zone."
+      summary: Adds a change of a member's zone to the staged plan.
       requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/PlannedNode"}}}}
       responses: {"200": {$ref: "#/components/responses/Plan"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}}
       x-elsewhere: {statuses: ["200", "409"], test: PlanServiceSimTest}
@@ -942,9 +953,9 @@ paths:
     post:
       tags: [operations]
       operationId: recover
-      summary: Stages a new group of deciders after the majority of the old one is lost for good. Read what it risks first.
+      summary: Forms a new group of voters after a majority of the old group is permanently lost. Read about the risks first, in `docs/how-to/recover-a-lost-majority.md`.
       requestBody: {content: {application/json: {schema: {type: object, required: [lost], properties: {lost: {type: array, items: {type: string}}}}}}}
-      responses: {"200": {description: What was decided.}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "504": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: The result of the recovery.}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "504": {$ref: "#/components/responses/Problem"}}
       x-elsewhere: {statuses: ["200"], test: PlanServiceSimTest}
       x-examples:
         - {path: /v1/admin/recover, body: '{"lost":[]}', status: 400, problem: invalid-parameter}
@@ -956,14 +967,14 @@ paths:
     get:
       tags: [operations]
       operationId: featureLevel
-      summary: The cluster's feature level, what it may rise to now, what this release speaks, and who holds it back.
+      summary: Returns the cluster's feature level, the highest level possible now, the highest level that this release supports, and the nodes that prevent an increase.
       responses: {"200": {description: "`level`, `possible`, `newest`, `heldBackBy`."}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
       x-examples: [{path: /v1/admin/upgrade, status: 200, contains: '"heldBackBy":[]'}]
     post:
       tags: [operations]
       operationId: raiseFeatureLevel
-      summary: Raises the feature level as far as all nodes speak it. Older releases cannot take part any more after that.
-      responses: {"200": {description: "As GET, once the level is decided or was there already."}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "504": {$ref: "#/components/responses/Problem"}}
+      summary: Raises the feature level to the highest that all nodes support. Nodes on older releases can then no longer take part.
+      responses: {"200": {description: "Same as GET. Returned once the new level is decided, or if it was already in effect."}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "504": {$ref: "#/components/responses/Problem"}}
       x-elsewhere: {statuses: ["409"], test: LevelSimTest}
       x-examples: [{path: /v1/admin/upgrade, status: 200, contains: '"level":3'}]
   /v1/admin/transfers:
@@ -971,7 +982,7 @@ paths:
     get:
       tags: [operations]
       operationId: transfers
-      summary: Partitions that come to this node or have left it.
+      summary: Lists the partitions that are moving to this node or have moved away from it.
       responses: {"200": {description: Transfers.}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/transfers, status: 200, contains: '"incoming"'}]
   /v1/admin/repairs:
@@ -979,7 +990,7 @@ paths:
     get:
       tags: [operations]
       operationId: repairs
-      summary: How far anti-entropy is, pair by pair, and the background budget.
+      summary: Reports the progress of anti-entropy for each pair of owners, and the background budget.
       responses: {"200": {description: Rounds and budget.}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/repairs, status: 200, contains: '"pairs"'}]
   /v1/admin/repair:
@@ -987,7 +998,7 @@ paths:
     post:
       tags: [operations]
       operationId: repair
-      summary: A round of this node with the other owners now, of all its partitions or of one, as a task.
+      summary: Starts a task that runs an anti-entropy round with the other owners, for one partition or for all partitions of this node.
       parameters: [{name: partition, in: query, schema: {type: integer}}]
       responses: {"202": {$ref: "#/components/responses/Accepted"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
       x-elsewhere: {statuses: ["409"], test: StatusTableTest}
@@ -998,79 +1009,79 @@ paths:
 components:
   requestBodies:
     Value:
-      description: "The value, any bytes; `Content-Type` is kept with it."
+      description: The value, as arbitrary bytes. Its `Content-Type` is stored with it.
       required: true
       content:
         application/octet-stream: {schema: {$ref: "#/components/schemas/Bytes"}}
         "*/*": {schema: {$ref: "#/components/schemas/Bytes"}}
   securitySchemes:
-    token: {type: http, scheme: bearer, description: "Needed once there is one, made here or configured as `auth.tokens`."}
+    token: {type: http, scheme: bearer, description: An access token. Required once any token has been created through this API or configured in `auth.tokens`.}
   parameters:
     node:
       name: node
       in: query
       schema: {type: string}
-      description: "Name or id of the node that the request is meant for, by default the one that answers. It is passed on to that node: 404 `no-such-member` for one that is not there, 501 `older-release`, 503 `node-unreachable`, 504 `node-timeout`."
+      description: The name or id of the target node; defaults to the node that receives the request. Forwarding to the target can fail with 404 `no-such-member`, 501 `older-release`, 503 `node-unreachable` or 504 `node-timeout`.
     bucket: {name: bucket, in: path, required: true, schema: {type: string}, description: 1 to 128 bytes.}
     key: {name: key, in: path, required: true, schema: {type: string}, description: 1 to 1024 bytes.}
-    r: {name: r, in: query, schema: {type: integer, minimum: 1}, description: Replies needed.}
-    w: {name: w, in: query, schema: {type: integer, minimum: 1}, description: Acknowledgements needed.}
-    pw: {name: pw, in: query, schema: {type: integer, minimum: 0}, description: How many of W must be owners.}
-    timeout: {name: timeout, in: query, schema: {type: string}, description: "Budget, such as `500ms`; up to a minute."}
-    context: {name: Gramme-Context, in: header, schema: {type: string}, description: What the writer was shown; opaque.}
+    r: {name: r, in: query, schema: {type: integer, minimum: 1}, description: The number of replica responses required.}
+    w: {name: w, in: query, schema: {type: integer, minimum: 1}, description: The number of acknowledgements required.}
+    pw: {name: pw, in: query, schema: {type: integer, minimum: 0}, description: The number of the W acknowledgements that must come from owners.}
+    timeout: {name: timeout, in: query, schema: {type: string}, description: "The request's timeout, such as `500ms`; at most one minute."}
+    context: {name: Gramme-Context, in: header, schema: {type: string}, description: "The opaque context from an earlier response, which identifies the versions that the client has seen."}
   headers:
     PendingNodes:
-      description: Names of the nodes that have not got the change yet, separated by commas; absent when all have it.
+      description: The comma-separated names of the nodes that have not received the change yet. Absent if all nodes have it.
       schema: {type: string}
-    ETag: {schema: {type: string}, description: Changes exactly when the set of visible versions does.}
-    Context: {schema: {type: string}, description: "Covers exactly what its holder was shown; opaque, authenticated, good for its key."}
-    Replies: {schema: {type: string}, description: "got/asked"}
+    ETag: {schema: {type: string}, description: Changes if and only if the set of visible versions changes.}
+    Context: {schema: {type: string}, description: "The encoded context, which covers exactly the versions that the client has seen. It is opaque, authenticated and valid only for its key."}
+    Replies: {schema: {type: string}, description: "The number of replicas that responded and the number contacted, such as `2/3`."}
     Durable: {schema: {type: string}, description: "Fsynced acknowledgements, such as `3; owners=2; hinted=1`."}
     Siblings: {schema: {type: integer}}
-    Expires: {schema: {type: string, format: date-time}, description: "When the value's life ends, if it was given one."}
+    Expires: {schema: {type: string, format: date-time}, description: "The value's expiry time, if it has a TTL."}
   responses:
     Value:
-      description: "The value as it was stored; the siblings document where the client accepts only that."
+      description: The stored value, or the siblings document if the client accepts only that type.
       headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}, Gramme-Replies: {$ref: "#/components/headers/Replies"}, Gramme-Siblings: {$ref: "#/components/headers/Siblings"}, Gramme-Expires: {$ref: "#/components/headers/Expires"}, Last-Modified: {schema: {type: string}}}
       content:
         "*/*": {schema: {$ref: "#/components/schemas/Bytes"}}
     Siblings:
-      description: Several values that nobody has resolved yet.
+      description: Several concurrent values that have not been resolved yet.
       headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}}
       content: {application/vnd.gramme.siblings+json: {schema: {$ref: "#/components/schemas/Siblings"}}}
     Written:
-      description: W was reached.
+      description: The write reached W replicas.
       headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}, Gramme-Durable: {$ref: "#/components/headers/Durable"}, Gramme-Replies: {$ref: "#/components/headers/Replies"}}
     Bucket:
-      description: The settings. After a change `pendingNodes` names the nodes that go by the old ones yet.
+      description: The settings. After a change, `pendingNodes` lists the nodes that still use the old settings.
       headers: {Gramme-Pending-Nodes: {$ref: "#/components/headers/PendingNodes"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/Bucket"}}}
     Accepted:
-      description: A task; `Location` is its address.
+      description: A task; `Location` is its URL.
       headers: {Location: {schema: {type: string}}}
       content: {application/json: {schema: {$ref: "#/components/schemas/Task"}}}
     Plan:
-      description: "What is staged: edits, moves, bytes, seconds, loads of nodes, warnings."
-      headers: {ETag: {schema: {type: string}, description: Names the plan for the commit.}}
+      description: "The staged plan: its edits, moves, bytes to transfer, estimated seconds, node loads and warnings."
+      headers: {ETag: {schema: {type: string}, description: Identifies the plan when it is committed.}}
       content: {application/json: {schema: {$ref: "#/components/schemas/Plan"}}}
     Unauthorized:
-      description: No token, or an unknown one; or no client certificate where one is needed.
+      description: The token is missing or unknown, or a required client certificate is missing.
       headers: {WWW-Authenticate: {schema: {type: string}}}
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     RateLimited:
-      description: The token has used up what it may have of this node in a second; `Retry-After` says when there is more.
+      description: The token exceeded its rate limit on this node. Retry after `Retry-After` seconds.
       headers: {Retry-After: {schema: {type: integer}}}
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     Unavailable:
-      description: Not now; `Retry-After` says when.
+      description: Temporarily unavailable. Retry after `Retry-After` seconds.
       headers: {Retry-After: {schema: {type: integer}}}
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     Problem:
-      description: Why not.
+      description: A problem document.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
   schemas:
     Bytes: {type: string, format: binary}
-    Lines: {type: string, description: A JSON document a line.}
+    Lines: {type: string, description: One JSON document per line.}
     Siblings:
       type: object
       required: [context, siblings]
@@ -1089,11 +1100,11 @@ components:
               tag: {type: string}
               contentType: {type: string}
               lastModified: {type: string, format: date-time}
-              expires: {type: string, format: date-time, description: "When its life ends, if it was given one."}
+              expires: {type: string, format: date-time, description: "The expiry time, if the value has a TTL."}
               size: {type: integer}
               metadata: {type: object}
-              value: {description: "JSON inline, to the letter but for line ends and the space around it."}
-              valueBase64: {type: string, description: "Beside a `value` that has lost line ends or space: its bytes as they were stored."}
+              value: {description: "A JSON value, inlined verbatim except for line breaks and surrounding whitespace."}
+              valueBase64: {type: string, description: The exact stored bytes. Present if line breaks or whitespace were removed from `value`.}
               text: {type: string}
               base64: {type: string}
     KeyPage:
@@ -1103,7 +1114,7 @@ components:
         bucket: {type: string}
         bucketBase64: {type: string}
         keys: {type: array, items: {type: object}}
-        cursor: {type: string, description: Only while there is more.}
+        cursor: {type: string, description: Present if the list continues.}
     Place:
       type: object
       required: [partition, hash, owners, fallbacks, epoch]
@@ -1111,7 +1122,7 @@ components:
         partition: {type: integer}
         hash: {type: string}
         owners: {type: array, items: {type: string}}
-        targets: {type: array, items: {type: string}, description: Only while the partition moves.}
+        targets: {type: array, items: {type: string}, description: The target replica set. Present only while the partition is moving.}
         fallbacks: {type: array, items: {type: string}}
         epoch: {type: string}
     Ring:
@@ -1124,8 +1135,8 @@ components:
         n: {type: integer}
         hash: {type: string}
         members: {type: array, items: {type: object}}
-        rows: {type: array, items: {type: array, items: {type: integer}}, description: "The owners of each partition, as indexes of members."}
-        targets: {type: array, items: {type: array, items: {type: integer}}, description: Only while partitions move.}
+        rows: {type: array, items: {type: array, items: {type: integer}}, description: "The replica set of each partition, as indexes of members."}
+        targets: {type: array, items: {type: array, items: {type: integer}}, description: The target replica sets. Present only while partitions are moving.}
     Plan:
       type: object
       required: [etag, base, edits, moves, nodes]
@@ -1139,10 +1150,10 @@ components:
       type: object
       required: [node]
       properties:
-        node: {type: string, description: Name or id.}
-        by: {type: string, description: "Of `replace`: the member that takes its place."}
-        weight: {type: number, description: "Of `join` and `weight`."}
-        zone: {type: string, description: "Of `zone`."}
+        node: {type: string, description: The node's name or id.}
+        by: {type: string, description: "For `replace`: the replacement node."}
+        weight: {type: number, description: For `join` and `weight`.}
+        zone: {type: string, description: For `zone`.}
     Bucket:
       type: object
       properties:
@@ -1157,8 +1168,8 @@ components:
         ttl: {type: [string, "null"]}
         requireContext: {type: [boolean, "null"]}
         maxValueBytes: {type: [integer, "null"]}
-        availability: {type: [string, "null"], description: "Share of its requests that are to be answered, such as `99.95%`."}
-        latency: {type: [string, "null"], description: "Time in which 99% of the answers are to come, such as `50ms`."}
+        availability: {type: [string, "null"], description: "The availability objective: the share of requests that must be served, such as `99.95%`."}
+        latency: {type: [string, "null"], description: "The latency objective for 99% of the responses, such as `50ms`."}
     Task:
       type: object
       required: [id, kind, state, startedAt]
@@ -1182,17 +1193,17 @@ components:
       properties:
         name: {type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$"}
         allow: {type: array, items: {type: string, enum: [read, write, admin]}}
-        buckets: {type: array, maxItems: 32, items: {type: string}, description: Only these; all by default.}
-        expires: {type: string, description: "After this time, such as `90d`; never by default."}
-        requests: {type: string, description: "Most requests a second at each node, such as `100/s`."}
-        bytes: {type: string, description: "Most bytes a second at each node, such as `10MB/s`: of bodies, both ways."}
+        buckets: {type: array, maxItems: 32, items: {type: string}, description: Restricts the token to these buckets. Defaults to all buckets.}
+        expires: {type: string, description: "The period after which the token expires, such as `90d`. By default it never expires."}
+        requests: {type: string, description: "The maximum request rate on each node, such as `100/s`."}
+        bytes: {type: string, description: "The maximum rate of request and response body bytes on each node, such as `10MB/s`."}
     Reach:
       type: object
       properties:
         revoked: {type: string}
-        pendingNodes: {type: array, items: {type: string}, description: Nodes that have not heard of it yet.}
-        olderNodes: {type: array, items: {type: string}, description: "Nodes whose release knows only the tokens of its configuration."}
-        notes: {type: array, items: {type: string}, description: What else there is to know.}
+        pendingNodes: {type: array, items: {type: string}, description: Nodes that have not received the change yet.}
+        olderNodes: {type: array, items: {type: string}, description: Nodes on an older release that supports only the tokens in its configuration.}
+        notes: {type: array, items: {type: string}, description: Additional notes for the operator.}
     MadeToken:
       allOf:
         - {$ref: "#/components/schemas/TokenWish"}
@@ -1207,43 +1218,43 @@ components:
             created: {type: string, format: date-time}
             createdBy: {type: string}
             from: {type: string, enum: [cluster, configuration]}
-            state: {type: string, enum: [active, expired, replaced], description: "`replaced`: the configuration has one of the same name."}
-            lastUsed: {type: string, format: date-time, description: At this node since its start.}
+            state: {type: string, enum: [active, expired, replaced], description: "`replaced` means that the configuration has a token with the same name."}
+            lastUsed: {type: string, format: date-time, description: The last use on this node since it started.}
     Whoami:
       type: object
       required: [name, open, allow, buckets]
       properties:
-        name: {type: string, description: "Of the token, else whom the certificate names, else `anyone`."}
-        open: {type: boolean, description: "There are no tokens yet, so everybody may do everything."}
+        name: {type: string, description: "The token's name, otherwise the client certificate's subject, otherwise `anyone`."}
+        open: {type: boolean, description: "True if no tokens exist yet, so access is unrestricted."}
         allow: {type: array, items: {type: string, enum: [read, write, admin]}}
-        buckets: {type: array, items: {type: string}, description: Only these; all when there are none.}
+        buckets: {type: array, items: {type: string}, description: The buckets to which the token is restricted; empty means all buckets.}
     ClusterHealth:
       type: object
       required: [status, partitions, reasons, troubles]
       properties:
         status: {type: string, enum: [healthy, degraded]}
         partitions: {type: object, properties: {ok: {type: integer}, degraded: {type: integer}, withoutQuorum: {type: integer}}}
-        reasons: {type: array, items: {type: string}, description: "What is wrong and what helps, for people."}
+        reasons: {type: array, items: {type: string}, description: Human-readable problems and their remedies.}
         troubles:
           type: array
-          description: The same one by one.
+          description: The same problems in structured form.
           items:
             type: object
             required: [member, reason, since, text, next]
             properties:
               member: {type: string, description: A node's name.}
-              reason: {type: string, description: "A word, such as `dead` or `disk-full`."}
-              since: {type: string, format: date-time, description: Since when this node has seen it.}
+              reason: {type: string, description: "A code, such as `dead` or `disk-full`."}
+              since: {type: string, format: date-time, description: The time when this node first observed the problem.}
               text: {type: string}
-              next: {type: string, description: The command that helps.}
+              next: {type: string, description: The suggested command.}
     NodeThread:
       type: object
       required: [name, state, cpuMillis, stack]
       properties:
         name: {type: string}
         state: {type: string}
-        cpuMillis: {type: integer, description: Time on a processor so far.}
-        waitsFor: {type: string, description: The lock.}
+        cpuMillis: {type: integer, description: The CPU time used so far.}
+        waitsFor: {type: string, description: The lock that the thread is waiting for.}
         stack: {type: array, items: {type: string}}
     Slow:
       type: object
@@ -1259,41 +1270,41 @@ components:
             properties:
               at: {type: string, format: date-time}
               millis: {type: number}
-              records: {type: integer, description: How many it made durable.}
+              records: {type: integer, description: The number of records that the fsync made durable.}
               bytes: {type: integer}
     SlowRequest:
       type: object
       required: [id, at, operation, bytes, who, millis, longest, phases, replicas]
       properties:
-        id: {type: string, description: The answer's `Gramme-Request-Id`.}
-        at: {type: string, format: date-time, description: When it was answered.}
-        operation: {type: string, description: "Such as `get` or `put`; `batch get` for one of a batch."}
+        id: {type: string, description: The response's `Gramme-Request-Id`.}
+        at: {type: string, format: date-time, description: The time of the response.}
+        operation: {type: string, description: "The operation, such as `get` or `put`, or `batch get` within a batch."}
         bucket: {type: string}
         bucketBase64: {type: string}
-        key: {type: string, description: "Absent for a list; `keyBase64` when it is no UTF-8."}
+        key: {type: string, description: Absent for a list. Replaced by `keyBase64` if the key is not valid UTF-8.}
         keyBase64: {type: string}
-        status: {type: integer, description: Absent where another node answered the client.}
-        bytes: {type: integer, description: Of the bodies of request and answer.}
-        who: {type: string, description: "The name of a token, whom a certificate names, or `anyone`; for a write that another node passed on, that node."}
-        passedOn: {type: boolean, description: Whether another node took it from the client; that node lists it under the same id.}
-        trace: {type: string, description: "Id of the trace that its `traceparent` or this node gave it, 32 hex digits; absent without one."}
-        millis: {type: number, description: From when all of the request was there.}
+        status: {type: integer, description: Absent if another node responded to the client.}
+        bytes: {type: integer, description: The total size of the request and response bodies.}
+        who: {type: string, description: "The token's name, the client certificate's subject, or `anyone`. For a forwarded write, the forwarding node."}
+        passedOn: {type: boolean, description: True if another node forwarded the request. That node lists it under the same id.}
+        trace: {type: string, description: "The trace id (32 hex digits), taken from `traceparent` or generated by this node. Absent if there is no trace."}
+        millis: {type: number, description: "The duration, measured from when the request was fully received."}
         longest:
           type: object
-          description: What was waited for longest.
+          description: The longest wait.
           required: [phase, millis]
           properties:
-            phase: {type: string, description: "`queue`, `answer`, what a replica did, or `all` where nothing finer is known."}
+            phase: {type: string, description: "`queue`, `answer`, the phase of a replica, or `all` if no breakdown is available."}
             node: {type: string, description: The replica.}
             millis: {type: number}
         phases:
           type: object
-          description: Milliseconds, one after the other.
+          description: The duration of each consecutive phase, in milliseconds.
           properties:
-            receive: {type: number, description: Until all of the request was there.}
-            queue: {type: number, description: Until the loop of its key took it.}
-            replicas: {type: number, description: Until R or W was reached or given up.}
-            answer: {type: number, description: Until the answer was sent.}
+            receive: {type: number, description: Until the request was fully received.}
+            queue: {type: number, description: Until the key's event loop started the request.}
+            replicas: {type: number, description: "Until R or W was reached, or the coordinator gave up."}
+            answer: {type: number, description: Until the response was sent.}
         replicas:
           type: array
           items:
@@ -1301,30 +1312,30 @@ components:
             required: [node, phase, after]
             properties:
               node: {type: string}
-              phase: {type: string, enum: [read, read-hint, write, write-hint, forward, repair], description: "What it was asked for; a write ends with its fsync."}
-              after: {type: number, description: Milliseconds after the coordinator began.}
-              millis: {type: number, description: Absent when it had not answered by then.}
+              phase: {type: string, enum: [read, read-hint, write, write-hint, forward, repair], description: The type of request sent to the replica. A write includes its fsync.}
+              after: {type: number, description: Milliseconds after the coordinator started.}
+              millis: {type: number, description: Absent if the replica had not responded by the end of the request.}
               failure: {type: string}
     Top:
       type: object
       required: [seconds, requests, others]
       properties:
         silentShards: {$ref: "#/components/schemas/SilentShards"}
-        seconds: {type: number, description: The time that the counts are of.}
-        requests: {type: integer, description: All of them.}
-        others: {type: integer, description: What is in no list was asked for at most so often.}
+        seconds: {type: number, description: The period that the counts cover.}
+        requests: {type: integer, description: The total number of requests.}
+        others: {type: integer, description: An upper bound on the requests for any key or bucket that is not listed.}
         keys: {type: array, items: {$ref: "#/components/schemas/TopEntry"}}
         buckets: {type: array, items: {$ref: "#/components/schemas/TopEntry"}}
     SilentShards:
       type: array
       items: {type: integer}
-      description: Shards that did not answer within half a second, so that what they know is missing; absent when all did.
+      description: Shards that did not respond within half a second, so their data is missing. Absent if all responded.
     Objectives:
       type: object
       required: [seconds, objectives]
       properties:
         silentShards: {$ref: "#/components/schemas/SilentShards"}
-        seconds: {type: integer, description: "The time that this is of, up to 30 days."}
+        seconds: {type: integer, description: "The period covered, up to 30 days."}
         objectives:
           type: array
           items:
@@ -1333,16 +1344,16 @@ components:
             properties:
               bucket: {type: string}
               bucketBase64: {type: string}
-              others: {type: boolean, description: "In place of a name: all buckets that are not told one by one."}
+              others: {type: boolean, description: Replaces the name in the entry that combines all buckets that are not tracked individually.}
               objective: {type: string, enum: [availability, latency]}
-              withinMillis: {type: integer, description: Of `latency`.}
-              allowed: {type: number, description: The share of requests that may miss it.}
+              withinMillis: {type: integer, description: The threshold of a `latency` objective.}
+              allowed: {type: number, description: The share of requests that may miss the objective.}
               requests: {type: integer}
               missed: {type: integer}
-              hourRequests: {type: integer, description: In the last hour.}
+              hourRequests: {type: integer, description: The number of requests in the last hour.}
               hourMissed: {type: integer}
-              budgetLeft: {type: number, description: "1 is all of the error budget; below 0 more was missed than allowed."}
-              burnRate: {type: number, description: "How fast the last hour used it up; at 1 it lasts as long as it has to."}
+              budgetLeft: {type: number, description: "The remaining share of the error budget: 1 if it is unused, negative if it is exceeded."}
+              burnRate: {type: number, description: "The rate at which the last hour consumed the budget. At 1, the budget lasts exactly its period."}
     TopEntry:
       type: object
       required: [requests, reads, writes, bytes, error]
@@ -1351,22 +1362,22 @@ components:
         bucketBase64: {type: string}
         key: {type: string}
         keyBase64: {type: string}
-        requests: {type: integer, description: Counted since it is watched.}
+        requests: {type: integer, description: The number of requests since tracking of this entry began.}
         reads: {type: integer}
         writes: {type: integer}
-        bytes: {type: integer, description: Of values.}
-        error: {type: integer, description: There were at most so many requests more.}
+        bytes: {type: integer, description: The total size of the values.}
+        error: {type: integer, description: The maximum amount by which `requests` may be too low.}
     AuditEvent:
       type: object
       required: [at, node, who, from, what, outcome]
       properties:
         at: {type: string, format: date-time}
-        node: {type: string, description: Which did it.}
-        who: {type: string, description: "The name of a token, whom a certificate names, or `anyone`."}
-        from: {type: string, description: The address that the request came from.}
+        node: {type: string, description: The node that handled the request.}
+        who: {type: string, description: "The token's name, the client certificate's subject, or `anyone`."}
+        from: {type: string, description: The request's source address.}
         what: {type: string}
         outcome: {type: string, enum: [done, begun, failed, cancelled, refused]}
-        why: {type: string, description: Why it was not done.}
+        why: {type: string, description: The reason why the action was not completed.}
         requestId: {type: string}
     Problem:
       type: object
