@@ -17,16 +17,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lines of text in files that only grow, each on disk before the next one is written. A process begins a file of its own with
- * its first line, and another one when that is full; the oldest make room. What a crash cut off is no line.
+ * An append-only log of text lines, each fsynced before the next is written. A process starts a new file with its first
+ * line and whenever the current file is full; the oldest files are then deleted. A line truncated by a crash is
+ * ignored. Thread-safe: all I/O runs on one serial executor.
  */
 public final class AuditLog {
-    /** Where the files are, in the data directory. */
+    /** The location of the files within the data directory. */
     public static final String DIRECTORY = "audit";
 
-    /** Most bytes of all files together, but for the last line. */
+    /** The maximum total size of the files, which the last line may exceed. */
     public static final long MOST_BYTES = 16 << 20;
-    /** Most files, for processes that ended after a few lines. */
+    /** The maximum number of files, which matters if many processes each write only a few lines. */
     static final int MOST_FILES = 256;
 
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.audit");
@@ -39,19 +40,19 @@ public final class AuditLog {
     private Files.@Nullable AppendFile open;
     private boolean failing;
 
-    /** @param disk where it all happens; blocks for the disk */
+    /** @param disk the executor for blocking file I/O */
     public AuditLog(Files files, SerialExecutor disk) {
         this(files, disk, FILE_BYTES);
     }
 
-    /** @param fileBytes length from which on a file is full */
+    /** @param fileBytes the size at which a file is full */
     AuditLog(Files files, SerialExecutor disk, long fileBytes) {
         this.files = files;
         this.disk = disk;
         this.fileBytes = fileBytes;
     }
 
-    /** Writes a line. Where the disk does not take it, the node's log says so. */
+    /** Appends a line. A write failure is reported in the node's log. */
     public void append(String line) {
         disk.execute(() -> {
             try {
@@ -60,14 +61,14 @@ public final class AuditLog {
             } catch (IOException fault) {
                 closeFile();
                 if (!failing) {
-                    LOG.error("what operators change cannot be written to {}: {}", DIRECTORY, fault.getMessage());
+                    LOG.error("cannot write audit events to {}: {}", DIRECTORY, fault.getMessage());
                 }
                 failing = true;
             }
         });
     }
 
-    /** Lets go of its file. The next line begins another one. */
+    /** Closes the current file. The next line starts a new one. */
     public void close() {
         disk.execute(this::closeFile);
     }
@@ -106,7 +107,7 @@ public final class AuditLog {
         }
     }
 
-    /** Oldest first. */
+    /** Returns the file names, oldest first. */
     private List<String> names() throws IOException {
         return files.list(DIRECTORY).stream()
                 .filter(name -> name.matches("\\d{10}\\" + ENDING))
@@ -124,17 +125,17 @@ public final class AuditLog {
             try {
                 file.close();
             } catch (IOException fault) {
-                LOG.warn("a file of {} could not be closed: {}", DIRECTORY, fault.getMessage());
+                LOG.warn("cannot close a file in {}: {}", DIRECTORY, fault.getMessage());
             }
         }
     }
 
     /**
-     * Reads the newest lines, back to the first that is not wanted.
+     * Reads the newest lines, stopping at the first one that the predicate rejects.
      *
-     * @param isWanted asked of the newest line first
-     * @param most lines
-     * @param onLines gets them on the executor, oldest first; what cannot be read is left out
+     * @param isWanted tested against the newest line first
+     * @param most the maximum number of lines
+     * @param onLines receives the lines on the executor, oldest first; unreadable lines are omitted
      */
     public void read(Predicate<String> isWanted, int most, Consumer<List<String>> onLines) {
         disk.execute(() -> {
@@ -152,7 +153,7 @@ public final class AuditLog {
         });
     }
 
-    /** Whether older files may have more. */
+    /** Collects lines from the end. Returns whether to continue with older files. */
     private static boolean take(List<String> lines, Predicate<String> isWanted, int most, Deque<String> found) {
         for (int i = lines.size() - 1; i >= 0; i--) {
             if (found.size() == most || !isWanted.test(lines.get(i))) {

@@ -1,8 +1,10 @@
 /**
- * What operators changed, kept for long.
+ * Durable storage for the audit log of operators' changes.
  *
- * <p>Invariants: a line that was written stays whole through a crash; all files together have a bound; a disk that does not
- * take a line stops nothing else. Thread rule: any thread writes and reads, one executor does the work.
+ * <p>Invariants: a written line survives a crash intact. The total size of the files is bounded. A failed write stops
+ * nothing else.
+ *
+ * <p>Thread rule: any thread may append and read; one executor does the I/O.
  */
 @NullMarked
 package io.gramme.node.audit;

@@ -18,12 +18,13 @@ import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 /**
- * Keeps the certificate that clients are shown equal to the files it came from. Files that cannot be used, or have ended, leave
- * the old one in force; people are told of them at the second look, for whoever renews a certificate writes one file after
- * the other. Looks are taken on one thread at a time; {@link #secondsLeft} is for any.
+ * Reloads the server certificate when its files change. If the new files are unusable or expired, the old certificate
+ * stays in use. The alarm is raised only on the second check, because a renewal writes the files one after another.
+ *
+ * <p>Checks run on one thread at a time; {@link #secondsLeft} is thread-safe.
  */
 public final class CertificateWatch {
-    /** Between two looks. */
+    /** The interval between checks. */
     public static final long LOOK_MILLIS = 5_000;
 
     private final Tls settings;
@@ -38,14 +39,14 @@ public final class CertificateWatch {
     private volatile Instant end = Instant.MAX;
 
     /**
-     * What it works with.
+     * The watcher's dependencies.
      *
-     * @param control the loop of events and members
-     * @param members told after every look what is wrong now
+     * @param control the control loop, which owns {@code events} and {@code members}
+     * @param members notified of the certificate's conditions after every check
      */
     public record Ports(TextFiles files, Clock clock, Executor control, ClusterEvents events, Members members) {}
 
-    /** Where the node tells its cluster of its state. */
+    /** Publishes this node's conditions to the cluster. */
     public interface Members {
         void onCondition(Condition condition, boolean holds);
     }
@@ -57,9 +58,9 @@ public final class CertificateWatch {
     }
 
     /**
-     * Takes the first certificate, before anybody connects.
+     * Loads the initial certificate, before the ports accept connections.
      *
-     * @throws IOException when there is none; the message is for the operator
+     * @throws IOException if there is no usable certificate; the message is for the operator
      */
     public void begin() throws IOException {
         seen = texts();
@@ -69,7 +70,7 @@ public final class CertificateWatch {
         }
     }
 
-    /** How long the certificate in force is still good, negative when it has ended. */
+    /** Returns the remaining validity of the current certificate; negative if it has expired. */
     public long secondsLeft() {
         return Duration.between(now(), end).toSeconds();
     }
@@ -78,7 +79,7 @@ public final class CertificateWatch {
         return Instant.ofEpochMilli(ports.clock.wallMillis());
     }
 
-    /** Takes up what has changed since the last look. */
+    /** Applies any change to the files since the last check. */
     public void look() {
         Map<String, String> texts = texts();
         boolean settled = texts.equals(seen);
@@ -88,8 +89,8 @@ public final class CertificateWatch {
         }
         boolean ending = endingFrom.isBefore(now());
         if (ending && !endingTold) {
-            alarm("the certificate that clients are shown ends at " + end
-                    + ": renew the file of tls.cert; it is read again by itself");
+            alarm("the server certificate expires at " + end
+                    + ": renew the tls.cert file; it is reloaded automatically");
         }
         endingTold = ending;
         boolean unusable = told;
@@ -110,17 +111,17 @@ public final class CertificateWatch {
     private void takeUp(boolean settled) {
         trouble = show();
         if (trouble.isEmpty()) {
-            tell((told ? "over: the certificate's files can be used again; " : "the certificate was renewed: ")
-                    + "clients that connect from now on are shown one that ends at " + end);
+            tell((told ? "over: the certificate files are usable again; " : "the certificate was renewed: ")
+                    + "new connections use a certificate that expires at " + end);
             told = false;
         } else if (settled && !told) {
-            alarm("the certificate's files have changed and cannot be used, so clients are shown the old one: "
+            alarm("the certificate files have changed and are unusable, so the old certificate stays in use: "
                     + trouble);
             told = true;
         }
     }
 
-    /** Shows clients what the files hold; without success the result says why. */
+    /** Installs the certificate from the files. Returns the reason for a failure, or an empty string. */
     private String show() {
         List<String> faults = new ArrayList<>();
         Optional<TlsFiles> read = TlsFiles.read(settings, this::seen, faults);
@@ -130,7 +131,7 @@ public final class CertificateWatch {
         Instant its = read.get().credentials().end();
         boolean worse = its.isBefore(now()) && end.isAfter(now()) && !end.equals(Instant.MAX);
         if (worse) {
-            return "tls.cert ended at " + its;
+            return "tls.cert expired at " + its;
         }
         try {
             http.show(read.get());
@@ -142,13 +143,13 @@ public final class CertificateWatch {
         return "";
     }
 
-    /** One text for all readings of a look, so that it is judged as a whole. */
+    /** Returns the content read at the start of this check, so that one check sees consistent files. */
     private String seen(String path) throws IOException {
         String text = seen.get(path);
         return text == null ? ports.files.read(path) : text;
     }
 
-    /** The files as they are; those that cannot be read are not there. */
+    /** Reads the current files, omitting unreadable ones. */
     private Map<String, String> texts() {
         Map<String, String> texts = new LinkedHashMap<>();
         Stream.of(settings.cert(), settings.key(), settings.clientCa())

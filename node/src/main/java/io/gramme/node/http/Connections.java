@@ -13,8 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Counts the open connections of one loop. One above the bound is still accepted, told so with its first request and
- * closed, within a second in any case; far above the bound connections are closed at once.
+ * Limits the open connections of one event loop. A connection slightly over the limit is accepted, receives a 503 for
+ * its first request, and is closed within a second. Far over the limit, connections are closed immediately. Confined to
+ * its event loop.
  */
 final class Connections {
     private static final int ANSWERED_ABOVE = 256;
@@ -54,12 +55,12 @@ final class Connections {
         }
     }
 
-    /** Whether the request came over a connection too many; then it was answered, and the connection ends. */
+    /** Rejects the request and closes its connection if the connection is over the limit. Returns whether it did. */
     boolean refuses(HttpServerRequest request) {
         if (above.isEmpty() || !above.contains(request.connection())) {
             return false;
         }
-        Problem problem = Problem.of(503, "overloaded", "this node has " + most + " open connections on this loop");
+        Problem problem = Problem.of(503, "overloaded", "this node has " + most + " open connections on this event loop, which is the limit");
         HttpExchange.bare(request, problem, requestIds.get());
         return true;
     }

@@ -8,11 +8,11 @@ import io.vertx.core.http.HttpServerResponse;
 import java.util.function.Consumer;
 
 /**
- * Values, places of keys and settings of buckets on the admin port too, by the same routes and the same rights as on the data
- * port: the console is a page of the admin port, and a browser lets it ask no other one.
+ * Serves the value, locate and bucket routes on the admin port too, with the same permissions as on the data port. The
+ * console is served from the admin port, and browsers do not let it call another origin.
  *
- * <p>A value may be a page with scripts. Opened here in a browser it must not act as the console does, so it gets an origin of
- * its own and runs nothing.
+ * <p>A stored value may be an HTML page with scripts. So that it cannot act with the console's privileges, it is
+ * sandboxed in an origin of its own and may not run scripts.
  */
 record ConsoleValues(Consumer<HttpServerRequest> data, Consumer<HttpServerRequest> admin)
         implements Consumer<HttpServerRequest> {

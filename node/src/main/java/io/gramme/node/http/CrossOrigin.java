@@ -9,8 +9,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which web pages a browser lets use this node (Fetch standard, "CORS protocol"). Tokens travel in {@code Authorization},
- * never in cookies, so nothing a browser adds by itself is allowed: a page has to know its token.
+ * Decides which origins may call this node from a browser (Fetch standard, "CORS protocol"). Access tokens travel in
+ * {@code Authorization}, never in cookies, so credentials that a browser adds automatically are not allowed: a page
+ * must supply its own token.
  */
 final class CrossOrigin {
     private static final String EVERY = "*";
@@ -20,13 +21,13 @@ final class CrossOrigin {
     private final List<String> allowed;
     private final boolean everybody;
 
-    /** @param origins as browsers send them, or {@code *}; none allows no page */
+    /** @param origins the allowed origins as browsers send them, or {@code *}; an empty list allows none */
     CrossOrigin(List<String> origins) {
         allowed = List.copyOf(origins);
         everybody = allowed.contains(EVERY);
     }
 
-    /** Whether the request asks on behalf of a page what it may send; then {@link #allow} is all of the answer. */
+    /** Whether this is a preflight request, whose response needs only the headers set by {@link #allow}. */
     boolean isPreflight(HttpServerRequest request) {
         return !allowed.isEmpty()
                 && request.method().name().equals("OPTIONS")
@@ -34,14 +35,14 @@ final class CrossOrigin {
                 && request.headers().contains(HttpHeaders.ACCESS_CONTROL_REQUEST_METHOD);
     }
 
-    /** Tells the browser whether the page may see the answer. */
+    /** Adds the CORS headers if the request's origin is allowed. */
     void allow(HttpServerRequest request) {
         if (allowed.isEmpty()) {
             return;
         }
         HttpServerResponse response = request.response();
         if (!everybody) {
-            // Last, for routes have a Vary of their own.
+            // Added last, because routes set their own Vary header.
             response.headersEndHandler(end -> response.headers().add(HttpHeaders.VARY, HttpHeaders.ORIGIN));
         }
         String origin = request.getHeader(HttpHeaders.ORIGIN);
@@ -61,7 +62,7 @@ final class CrossOrigin {
         }
     }
 
-    /** The names asked for, if they are names: whatever a page sends is judged by the routes, as from anybody. */
+    /** Returns the requested header names if all are valid. Any name is allowed; the routes validate requests. */
     private static @Nullable String names(@Nullable String asked) {
         if (asked == null) {
             return null;

@@ -8,11 +8,11 @@ import io.vertx.core.http.HttpServerRequest;
 import java.util.function.Supplier;
 
 /**
- * What holds for every request of a port on one loop, whatever its route: the headers that all answers have, the rules for
- * web pages, and questions about the server as a whole.
+ * Handles the route-independent parts of every request on one port and event loop: common response headers, CORS and
+ * {@code OPTIONS *}.
  *
- * <p>Caches may keep values and have to ask each time whether they still hold: without a word they would make up a lifetime
- * from {@code Last-Modified}. What the admin port tells is of the moment and kept by nobody.
+ * <p>Caches may store values but must revalidate them on every use. Without {@code Cache-Control} they would derive a
+ * freshness lifetime from {@code Last-Modified}. Admin responses are never cached.
  */
 final class Entrance {
     static final String VALIDATE = "no-cache";
@@ -32,7 +32,7 @@ final class Entrance {
         this.caching = caching;
     }
 
-    /** Names a request that no route sees. */
+    /** Returns an id for a request that reaches no route. */
     String requestId() {
         return requestIds.get();
     }
@@ -41,7 +41,7 @@ final class Entrance {
         return dates.text(clock.wallMillis());
     }
 
-    /** Puts what every answer has. */
+    /** Sets the headers that every response has. */
     void stamp(HttpServerRequest request) {
         request.response().putHeader(HttpHeaders.DATE, date());
         String method = request.method().name();
@@ -51,7 +51,7 @@ final class Entrance {
         origins.allow(request);
     }
 
-    /** Answers what is no route's business; {@code false} when it is one's. */
+    /** Responds to a preflight or {@code OPTIONS *} request. Returns {@code false} for any other request. */
     boolean answers(HttpServerRequest request) {
         boolean whole = request.method().name().equals("OPTIONS") && "*".equals(request.uri());
         if (!whole && !origins.isPreflight(request)) {

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Says why TLS with a client did not come about, for so many clients a minute. Stands behind TLS on every connection of one
- * loop.
+ * Logs failed TLS handshakes with clients, at a limited rate. One instance per event loop follows the TLS handler in
+ * the pipeline of every connection.
  */
 @Sharable
 final class HandshakeLog extends ChannelInboundHandlerAdapter {
@@ -44,14 +44,14 @@ final class HandshakeLog extends ChannelInboundHandlerAdapter {
         if (lines.takes()) {
             long more = lines.leftOut();
             LOG.warn(
-                    "no TLS with client {}: {}{}",
+                    "TLS handshake with client {} failed: {}{}",
                     client,
                     reason(cause),
-                    more == 0 ? "" : "; " + more + " others failed since the last such line");
+                    more == 0 ? "" : "; " + more + " more handshakes failed since the last such message");
         }
     }
 
-    /** In words that say who has to change what. */
+    /** Describes the failure so that the operator can see which side needs a change. */
     static String reason(Throwable fault) {
         Throwable deepest = fault;
         for (Throwable cause = fault; cause != null; cause = cause.getCause()) {
@@ -60,20 +60,20 @@ final class HandshakeLog extends ChannelInboundHandlerAdapter {
                 return "its certificate has expired";
             }
             if (cause instanceof CertificateNotYetValidException) {
-                return "its certificate is not good yet; compare the clocks";
+                return "its certificate is not valid yet; compare the clocks";
             }
             if (cause instanceof CertPathBuilderException) {
-                return "its certificate is of an authority that tls.clientCa does not name";
+                return "its certificate was issued by a CA that is not in tls.clientCa";
             }
         }
         String message = deepest.getMessage();
         if (message == null) {
-            return "it hung up, perhaps since it does not trust this node's certificate";
+            return "it closed the connection, perhaps because it does not trust this node's certificate";
         }
         String upper = message.toUpperCase(Locale.ROOT);
         if (upper.contains("UNSUPPORTED_PROTOCOL") || upper.contains("PROTOCOL VERSION")) {
-            return "it speaks no version of TLS that is taken here; 1.2 is the oldest";
+            return "it offers no supported TLS version; the minimum is 1.2";
         }
-        return message.contains("alert") ? "it refuses this node's certificate or version: " + message : message;
+        return message.contains("alert") ? "it rejected this node's certificate or TLS version: " + message : message;
     }
 }

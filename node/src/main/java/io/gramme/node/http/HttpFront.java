@@ -47,8 +47,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the routes of both ports together from what a node offers. Until a node knows its cluster it can make no context
- * token; every data request is answered with {@code starting} till then.
+ * Assembles the routes of both ports from the node's components. A node cannot encode contexts until it knows its
+ * cluster, so until then every data request fails with {@code starting}.
  */
 public final class HttpFront implements HttpParts {
     private final Source source;
@@ -56,9 +56,9 @@ public final class HttpFront implements HttpParts {
     private volatile List<String> adminPaths = List.of();
 
     /**
-     * What one shard's loop offers.
+     * The components of one shard.
      *
-     * @param contextKeys those of the cluster, newest first
+     * @param contextKeys the cluster's keys for encoded contexts, newest first
      */
     public record Shard(
             Coordinator coordinator,
@@ -70,49 +70,49 @@ public final class HttpFront implements HttpParts {
             RecentRequests recent,
             Tracer tracer) {}
 
-    /** What a node offers, each on the loop that asks. */
+    /** Provides the node's components, each on the calling event loop. */
     public interface Source {
-        /** A shard's parts, or {@code null} while the node has no store or that shard no ring yet. */
+        /** Returns a shard's components, or {@code null} until the store is open and the shard has a ring. */
         @Nullable
         Shard shard(int shard);
 
-        /** The control loop's views, from the start. */
+        /** Returns the control loop's cluster views, which are available from startup. */
         ClusterViews views();
 
-        /** Why the node does not serve, empty when it does. On the control loop. */
+        /** Returns the reasons why the node is not ready; empty if it is ready. Control loop only. */
         List<String> notReady();
 
-        /** What this node keeps for others. On the control loop. */
+        /** Returns the pending hints by target node. Control loop only. */
         List<HintTarget> hints();
 
-        /** Live nodes of the cluster that the ring gives no seat. On the control loop. */
+        /** Returns the live nodes that have not joined the ring. Control loop only. */
         List<Newcomer> withoutSeat();
 
-        /** Names of live nodes that hold keys and have no seat. On the control loop. */
+        /** Returns the names of live nodes that hold keys but are not ring members. Control loop only. */
         List<String> seatlessData();
 
-        /** The work that people asked for. On the control loop. */
+        /** Returns the tasks that operators have started. Control loop only. */
         Tasks tasks();
 
-        /** The way to the other nodes. On the control loop. */
+        /** Returns the transport to other nodes. Control loop only. */
         Transport peers();
 
-        /** The tokens as the control loop knows them. */
+        /** Returns the control loop's view of the access tokens. */
         Supplier<TokenBook> tokens();
 
-        /** Where audit events go. From any thread. */
+        /** Returns the audit log. Thread-safe. */
         AuditLog audit();
 
-        /** Routes that parts of the node add to the admin port. */
+        /** Returns the routes that other components add to the admin port. */
         List<AdminRoutes> adminRoutes();
     }
 
     /**
-     * What does not change while the process runs.
+     * Settings and services that are fixed for the life of the process.
      *
-     * @param connectionsPerLoop most open data connections on one loop
-     * @param recorders makes the metrics of one loop
-     * @param metricsText the Prometheus text of the moment
+     * @param connectionsPerLoop the maximum number of open data connections per event loop
+     * @param recorders creates the metrics of one event loop
+     * @param metricsText supplies the current metrics in Prometheus text format
      */
     public record Offers(
             String nodeName,
@@ -129,7 +129,7 @@ public final class HttpFront implements HttpParts {
         this.offers = offers;
     }
 
-    /** The paths of the admin port, once it is open; those that end with a slash stand for everything under them. */
+    /** Returns the paths of the admin port, once it is open. A path with a trailing slash is a prefix. */
     public List<String> adminPaths() {
         return adminPaths;
     }
@@ -164,7 +164,7 @@ public final class HttpFront implements HttpParts {
         return data(shard, "http" + shard);
     }
 
-    /** @param name of the port and loop: two of one name would make the same keys and request ids */
+    /** @param name unique per port and loop; equal names would generate the same keys and request ids */
     private Consumer<HttpServerRequest> data(int shard, String name) {
         HttpMetrics metrics = offers.recorders().get();
         Randomness randomness = offers.randomness().fork(name);

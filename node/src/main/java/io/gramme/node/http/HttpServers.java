@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The data port, served by every shard's loop, and the admin port, served by the control loop. */
+/** Runs the data port on every shard's event loop and the admin port on the control loop. */
 public final class HttpServers {
     private static final int BACKLOG = 1024;
 
@@ -33,34 +33,34 @@ public final class HttpServers {
     private Patience patience = Patience.USUAL;
     private final List<HttpServer> servers = new ArrayList<>();
 
-    /** What answers. */
+    /** The handlers and settings of both ports. */
     public interface HttpParts {
-        /** The handler of the data port on a shard's loop; called once, on that loop. */
+        /** Creates a shard's handler for the data port; called once, on the shard's event loop. */
         Consumer<HttpServerRequest> data(int shard);
 
-        /** The handler of the admin port; called once, on the control loop. */
+        /** Creates the handler of the admin port; called once, on the control loop. */
         Consumer<HttpServerRequest> admin();
 
-        /** Names requests that no route sees; called once for each port and loop. */
+        /** Creates the id generator for requests that reach no route; called once per port and loop. */
         Supplier<String> requestIds(String listener);
 
-        /** Most open connections of the data port, on one loop. */
+        /** The maximum number of open connections to the data port, per event loop. */
         int connectionsPerLoop();
 
-        /** Dates the answers. */
+        /** The clock for the {@code Date} header. */
         Clock clock();
 
-        /** Of web pages that may use the ports, or {@code *}. */
+        /** The origins that may call the ports from a browser, or {@code *}. */
         List<String> allowedOrigins();
 
-        /** Counts the open connections of a port on a loop; called once for each. */
+        /** Creates the connection metrics; called once per port and loop. */
         HttpMetrics connections();
     }
 
     /**
-     * @param loops the shards' contexts, the control loop's first
-     * @param operators most open connections of the admin port
-     * @param tls of both ports
+     * @param loops the shards' contexts, starting with the control loop
+     * @param operators the maximum number of open connections to the admin port
+     * @param tls the TLS state of both ports
      */
     public HttpServers(Vertx vertx, List<Context> loops, HttpParts parts, int operators, HttpTls tls) {
         this.operators = operators;
@@ -70,13 +70,13 @@ public final class HttpServers {
         this.parts = parts;
     }
 
-    /** Another patience, for ports that are opened after this. */
+    /** Overrides the connection timeouts of ports that are opened afterwards. */
     HttpServers with(Patience other) {
         patience = other;
         return this;
     }
 
-    /** Opens the data port on every loop; 0 takes a free one. The result is the port. */
+    /** Opens the data port on every event loop and returns the bound port. Port 0 picks a free one. */
     public CompletionStage<Integer> listenData(String host, int port) {
         Future<Integer> bound = listen(loops.get(0), host, port, data(0));
         for (int shard = 1; shard < loops.size(); shard++) {
@@ -86,20 +86,20 @@ public final class HttpServers {
         return bound.toCompletionStage();
     }
 
-    /** Opens the admin port; 0 takes a free one. The result is the port. */
+    /** Opens the admin port and returns the bound port. Port 0 picks a free one. */
     public CompletionStage<Integer> listenAdmin(String host, int port) {
         Supplier<Entrance> entrance = () -> new Entrance(parts, "admin", Entrance.KEEP_NOTHING);
         return listen(loops.get(0), host, port, bounded(entrance, operators, parts::admin))
                 .toCompletionStage();
     }
 
-    /** The data port of a shard's loop. */
+    /** Configures the data port's server on one shard. */
     private Consumer<HttpServer> data(int shard) {
         Supplier<Entrance> entrance = () -> new Entrance(parts, "data" + shard, Entrance.VALIDATE);
         return bounded(entrance, parts.connectionsPerLoop(), () -> parts.data(shard));
     }
 
-    /** A port on one loop, with its bound of connections. */
+    /** Configures a port's server on one event loop, with a connection limit. */
     private Consumer<HttpServer> bounded(
             Supplier<Entrance> entrances, int most, Supplier<Consumer<HttpServerRequest>> answers) {
         return server -> {
@@ -126,7 +126,7 @@ public final class HttpServers {
         };
     }
 
-    /** A fault of ours must not leave a client without an answer. */
+    /** Ensures that the client receives a response even if a handler throws. */
     private static void guarded(HttpServerRequest request, Entrance entrance, Consumer<HttpServerRequest> answer) {
         try {
             if (!entrance.answers(request)) {
@@ -150,7 +150,7 @@ public final class HttpServers {
                     .setMaxHeaderSize(HttpSettings.MAX_HEADER_BYTES)
                     .setAcceptBacklog(BACKLOG)
                     .setHandle100ContinueAutomatically(false)
-                    // No web sockets here: their handlers would look at every request all the same.
+                    // WebSockets are unused, and their compression handlers would inspect every request.
                     .setPerFrameWebSocketCompressionSupported(false)
                     .setPerMessageWebSocketCompressionSupported(false)
                     .setHttp2ClearTextEnabled(false));
@@ -169,7 +169,7 @@ public final class HttpServers {
         return bound.future();
     }
 
-    /** Takes no new connections and waits for what is being answered. */
+    /** Stops accepting connections and waits for requests in flight. */
     public CompletionStage<Void> shutdown(Duration patience) {
         List<Future<Void>> closing = new ArrayList<>();
         synchronized (servers) {

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What both HTTP ports know of TLS: whether plain HTTP is taken, and the certificate that new connections are shown. It may
- * be renewed while they serve; open connections go on with theirs. Any thread.
+ * The TLS state of both HTTP ports: whether plain HTTP is accepted, and the certificate for new connections. The
+ * certificate can be replaced at run time; open connections keep the old one. Thread-safe.
  */
 public final class HttpTls {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.http");
@@ -31,21 +31,21 @@ public final class HttpTls {
     private static final Problem NO_CERTIFICATE = Problem.of(
             401,
             "unauthorized",
-            "this cluster takes clients with a certificate only: one that tls.clientCa has issued");
+            "this cluster requires a client certificate issued by a CA in tls.clientCa");
 
     private final TlsMode mode;
     private final AtomicBoolean toldOfNone = new AtomicBoolean();
     private volatile @Nullable Shown shown;
 
-    /** @param toKnown clients need certificates too */
+    /** @param toKnown whether client certificates are required */
     private record Shown(SslContext context, boolean toKnown) {}
 
-    /** Ports that speak plain HTTP, until {@link #show} gives them a certificate. */
+    /** The ports use plain HTTP until {@link #show} installs a certificate. */
     public HttpTls(TlsMode mode) {
         this.mode = mode;
     }
 
-    /** Shows this to every client that connects from now on. */
+    /** Installs the certificate for all new connections. */
     public void show(TlsFiles files) throws SSLException {
         SslContextBuilder builder = SslContextBuilder.forServer(
                         files.credentials().key(), files.credentials().chain())
@@ -57,18 +57,18 @@ public final class HttpTls {
                         ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
                         ApplicationProtocolNames.HTTP_1_1));
         if (!files.clientCa().isEmpty()) {
-            // Who comes without one is told so by HTTP: load balancers ask for the node's health without.
+            // Enforced at the HTTP level instead, because load balancers check health without a certificate.
             builder.trustManager(files.clientCa()).clientAuth(ClientAuth.OPTIONAL);
         }
         shown = new Shown(builder.build(), !files.clientCa().isEmpty());
     }
 
-    /** Whether clients have to use TLS. */
+    /** Whether clients must use TLS. */
     boolean isRequired() {
         return shown != null && mode == TlsMode.ON;
     }
 
-    /** Answers a request that needs a client's certificate and came without; {@code false} when it may go on. */
+    /** Rejects a request that lacks a required client certificate. Returns {@code false} if it may proceed. */
     boolean refuses(HttpServerRequest request, Supplier<String> requestIds) {
         Shown current = shown;
         if (current == null
@@ -78,17 +78,17 @@ public final class HttpTls {
             return false;
         }
         request.response().putHeader("WWW-Authenticate", "ClientCertificate realm=\"gramme\"");
-        // Another connection is needed to show one.
+        // Closes the connection: presenting a certificate needs a new handshake.
         HttpExchange.bare(request, NO_CERTIFICATE, requestIds.get());
         return true;
     }
 
-    /** What load balancers and probes ask, and what says how to come in. */
+    /** Whether the path is public: health checks, the version and the API description. */
     private static boolean isForEverybody(@Nullable String path) {
         return path != null && (path.startsWith("/health/") || path.equals("/version") || path.equals("/openapi.yaml"));
     }
 
-    /** The server's side of a connection whose client speaks TLS; {@code null} where there is no certificate for it. */
+    /** Returns a TLS handler for a new connection, or {@code null} if no certificate is installed. */
     @Nullable
     SslHandler handler(ByteBufAllocator allocator, Object client) {
         Shown current = shown;
@@ -97,7 +97,7 @@ public final class HttpTls {
         }
         if (!toldOfNone.getAndSet(true)) {
             LOG.warn(
-                    "client {} speaks TLS, but {}: such connections are closed; clients use http:// here",
+                    "client {} attempted TLS, but {}; such connections are closed, so clients must use http://",
                     client,
                     mode == TlsMode.OFF ? "tls.mode is off" : "there is no certificate (tls.cert)");
         }

@@ -34,36 +34,40 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Stands between the decoder and Vert.x on each connection. It judges heads ({@link RequestHead}), and sees to the two kinds
- * of bad requests that Vert.x would not let the routes answer: those of an unknown version, which it answers with a bare
- * 501, and those whose body breaks off in a way that cannot be decoded, at which it closes the connection without an answer.
+ * Enforces HTTP/1.1 rules between the decoder and Vert.x on each connection. It validates request heads
+ * ({@link RequestHead}) and handles two kinds of bad request that Vert.x hides from the routes: an unknown HTTP
+ * version, for which Vert.x sends a bare 501, and an undecodable body, for which it closes the connection without a
+ * response.
  *
- * <p>A connection that ends with a refusal is closed in two steps: the answer's end at once, the rest when the client has
- * read it or after a while. A close at once while the client still sends would be a reset, and the answer would be lost.
+ * <p>After an error response that ends the connection, the guard closes in two steps: the output immediately, and the
+ * rest when the client closes or a timeout expires. A full close while the client is still sending would cause a TCP
+ * reset and lose the response.
  *
- * <p>A client that announces a body and waits to be asked for it may not send it after a refusal, and what comes next would
- * be taken for it: so the connection ends there.
+ * <p>A client that sent {@code Expect: 100-continue} may omit the body after a rejection, and its next request would be
+ * mistaken for that body. The guard therefore closes the connection.
  *
- * <p>A connection on which nothing moves is closed. A value that a slow client still takes moves, though it was written in
- * one piece long ago.
+ * <p>Idle connections are closed. A slow client that is still reading a large response is not idle, even if the
+ * response was written in one call long ago.
  *
- * <p>A broken body is answered with 400 where the method takes one, for then nothing has been done; other methods do not
- * look at their body, so their answer, which tells what was done, still goes out. Either way the connection ends: what
- * comes after cannot be told apart. On the loop of the connection.
+ * <p>An undecodable body gets a 400 if the method takes a body, because the request has had no effect yet. Other
+ * methods ignore their body, so their normal response is still sent. In both cases the connection is closed, because
+ * the start of the next request cannot be found.
+ *
+ * <p>Confined to the connection's event loop.
  */
 final class ProtocolGuard extends ChannelDuplexHandler {
     private static final Set<HttpMethod> WITH_BODY = Set.of(HttpMethod.PUT, HttpMethod.POST, HttpMethod.PATCH);
 
     private static final Problem HTTPS_REQUIRED =
-            Problem.of(400, "https-required", "this port speaks TLS: use https:// in place of http://");
+            Problem.of(400, "https-required", "this port requires TLS: use https:// instead of http://");
 
-    /** What follows it has been taken for HTTP already. */
+    /** Rejects a pipelined upgrade, because the bytes after it have already been decoded as HTTP. */
     private static final Problem EARLY = Problem.of(
             400,
             "malformed-request",
-            "a client stream begins when all requests before it on the connection are answered");
+            "a client stream can only start after all earlier requests on the connection have completed");
 
-    /** Requests whose answer has not ended. */
+    /** The number of requests whose response is not complete. */
     private int awaiting;
 
     private final Entrance entrance;
@@ -71,16 +75,16 @@ final class ProtocolGuard extends ChannelDuplexHandler {
 
     private boolean begun;
     private boolean withBody;
-    /** The client holds a body back until it is asked for it. */
+    /** Whether the client is waiting for 100 Continue before it sends the body. */
     private boolean holdsBack;
 
     private boolean broken;
     private boolean refuses;
-    /** The last answer was a refusal that ends the connection. */
+    /** Whether the last response was an error that ends the connection. */
     private boolean lastWord;
 
     private boolean leaving;
-    /** The client speaks plain HTTP where it has to use TLS. */
+    /** Whether the client uses plain HTTP although TLS is required. */
     private boolean plain;
 
     private ProtocolGuard(Entrance entrance, Patience patience) {
@@ -89,11 +93,11 @@ final class ProtocolGuard extends ChannelDuplexHandler {
     }
 
     /**
-     * How long connections are kept.
+     * Connection timeouts.
      *
-     * @param idleMillis after which one is closed on which no byte has moved
-     * @param farewellMillis for which a client may still read a refusal that ends its connection
-     * @param handshakeMillis after which one is closed that does not come to speak TLS
+     * @param idleMillis how long a connection may stay open without traffic
+     * @param farewellMillis how long a client has to read an error response that ends its connection
+     * @param handshakeMillis how long a client has to establish TLS
      */
     record Patience(long idleMillis, long farewellMillis, long handshakeMillis) {
         static final Patience USUAL = new Patience(120_000, 1_000, 10_000);
@@ -106,13 +110,13 @@ final class ProtocolGuard extends ChannelDuplexHandler {
             context.pipeline().addBefore(context.name(), "guard", guard);
             context.pipeline()
                     .addFirst("door", new TlsDoor(tls, log, () -> guard.plain = true, patience.handshakeMillis));
-            // Tells of every half; its first word of a silence does not yet look at what is being written.
+            // Fires twice per idle timeout, because the first event ignores the progress of pending writes.
             context.pipeline()
                     .addFirst("idle", new IdleStateHandler(true, 0, 0, patience.idleMillis / 2, TimeUnit.MILLISECONDS));
         }
     }
 
-    /** Leaves a connection that speaks HTTP no more; what is silent on it from now on is another's business. */
+    /** Removes the guard and the idle timeout from a connection that has been upgraded from HTTP. */
     static void leave(ChannelPipeline pipeline) {
         pipeline.remove("guard");
         pipeline.remove("idle");
@@ -133,7 +137,7 @@ final class ProtocolGuard extends ChannelDuplexHandler {
             context.close(promise);
             return;
         }
-        // Vert.x closes more than once; none of them may come before the time is over.
+        // Vert.x calls close more than once; no call may take effect before the timeout.
         channel.closeFuture().addListener(closed -> promise.trySuccess());
         if (!leaving) {
             leaving = true;
@@ -143,7 +147,7 @@ final class ProtocolGuard extends ChannelDuplexHandler {
         }
     }
 
-    /** Says that nothing follows, by TLS too: a client takes a bare end for a broken connection. */
+    /** Half-closes the connection. Sends TLS close_notify first, or the client would report an error. */
     static void endOutput(ChannelHandlerContext context, DuplexChannel channel) {
         SslHandler tls = context.pipeline().get(SslHandler.class);
         if (tls == null) {
@@ -173,7 +177,7 @@ final class ProtocolGuard extends ChannelDuplexHandler {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // Vert.x knows the two constants only, not what equals them (http/1.1)
+    @SuppressWarnings("ReferenceEquality") // Vert.x accepts only the two constants, not equal values (http/1.1)
     private void judge(HttpRequest request) {
         if (plain) {
             request.setProtocolVersion(HttpVersion.HTTP_1_1);
@@ -243,7 +247,7 @@ final class ProtocolGuard extends ChannelDuplexHandler {
     }
 
     private void refuse(ChannelHandlerContext context) {
-        Problem problem = Problem.of(400, "malformed-request", "the body's encoding is broken");
+        Problem problem = Problem.of(400, "malformed-request", "the request body's transfer encoding is malformed");
         String id = entrance.requestId();
         byte[] body = Json.bytes(problem.document("request", "", id));
         DefaultFullHttpResponse answer = new DefaultFullHttpResponse(

@@ -12,34 +12,37 @@ import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.impl.HttpServerConnection;
 import io.vertx.core.internal.ContextInternal;
 
-/** Makes client streams of connections that ask for it (RFC 9110 §7.8). One for each loop, whose routes have let them in. */
+/**
+ * Upgrades HTTP connections to client streams (RFC 9110 §7.8). There is one instance per event loop; the loop's routes
+ * have already authenticated the request.
+ */
 final class StreamDoor {
     private final Streams streams;
     private final ContextInternal loop;
     private final byte[] chunk = new byte[StreamSocket.PIECE_BYTES];
 
-    /** @param loop on which the connections of this door live */
+    /** @param loop the event loop of the connections */
     StreamDoor(Streams streams, ContextInternal loop) {
         this.streams = streams;
         this.loop = loop;
     }
 
-    /** Answers a request for {@link Frame#PATH}. */
+    /** Handles a request for {@link Frame#PATH}. */
     void open(HttpExchange exchange) {
         exchange.named(Frame.PATH, "stream");
         if (!exchange.method().name().equals("GET")) {
             exchange.methodNotAllowed("GET");
         } else if (!exchange.takesPieces()) {
-            exchange.problem(Problem.of(400, "malformed-request", "this is a client stream already"));
+            exchange.problem(Problem.of(400, "malformed-request", "this connection is already a client stream"));
         } else if (!asks(exchange.request())) {
             exchange.put(HttpHeaders.UPGRADE, Frame.PROTOCOL);
             exchange.put(HttpHeaders.CONNECTION, "Upgrade");
             exchange.problem(Problem.of(
                     426,
                     "upgrade-required",
-                    "a client stream begins with the headers Connection: Upgrade and Upgrade: " + Frame.PROTOCOL));
+                    "a client stream requires the headers Connection: Upgrade and Upgrade: " + Frame.PROTOCOL));
         } else if (hasBody(exchange)) {
-            exchange.problem(Problem.of(400, "malformed-request", "a request for a client stream has no body"));
+            exchange.problem(Problem.of(400, "malformed-request", "a request for a client stream must not have a body"));
         } else {
             begin(exchange);
         }

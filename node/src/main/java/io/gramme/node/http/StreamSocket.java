@@ -21,11 +21,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection of a client stream. It stands before Vert.x' own handler, which sees nothing of the stream but its end: so the
- * connection stays one of the server, which counts it and closes it when it stops.
+ * Adapts a Netty channel to a client stream. It precedes the Vert.x handler, which sees only the end of the stream. The
+ * server therefore still counts the connection and closes it on shutdown. Confined to the connection's event loop.
  */
 final class StreamSocket extends ChannelInboundHandlerAdapter implements StreamPort {
-    /** What is read or written in one piece: a slow client's progress shows piece by piece. */
+    /** The size of one read or write. Splitting writes makes a slow client's progress visible. */
     static final int PIECE_BYTES = 1 << 16;
 
     private static final WriteBufferWaterMark MARKS =
@@ -39,8 +39,8 @@ final class StreamSocket extends ChannelInboundHandlerAdapter implements StreamP
     private @Nullable StreamSession session;
 
     /**
-     * @param server Vert.x' handler of the connection
-     * @param chunk room to read into, shared by all connections of the loop
+     * @param server the context of the connection's Vert.x handler
+     * @param chunk a read buffer shared by all connections of the event loop
      */
     StreamSocket(ChannelHandlerContext server, ContextInternal loop, byte[] chunk) {
         this.server = server;
@@ -49,7 +49,7 @@ final class StreamSocket extends ChannelInboundHandlerAdapter implements StreamP
         this.chunk = chunk;
     }
 
-    /** Answers that the connection changes its protocol, and changes it. What the client has sent on is read at once. */
+    /** Sends 101 Switching Protocols and starts the session. Bytes already received are processed immediately. */
     void begin(String requestId, Function<StreamPort, StreamSession> opener) {
         ChannelPipeline pipeline = channel.pipeline();
         channel.config().setWriteBufferWaterMark(MARKS);
@@ -61,11 +61,11 @@ final class StreamSocket extends ChannelInboundHandlerAdapter implements StreamP
                 .getBytes(StandardCharsets.ISO_8859_1);
         send(answer, answer.length);
         session = opener.apply(this);
-        // Hands on what it has read beyond the request.
+        // Removing the decoder forwards any bytes that it read past the request.
         pipeline.remove("httpDecoder");
     }
 
-    /** The server stops. */
+    /** Notifies the session that the server is shutting down. */
     void leave() {
         told(StreamSession::leave);
     }
@@ -136,7 +136,7 @@ final class StreamSocket extends ChannelInboundHandlerAdapter implements StreamP
         reads(true);
         server.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(gone -> {
             if (channel instanceof DuplexChannel duplex && channel.isActive()) {
-                // A close at once while the client still sends would be a reset, and the last answer would be lost.
+                // A full close while the client is sending would cause a reset and lose the last response.
                 ProtocolGuard.endOutput(server, duplex);
                 channel.eventLoop().schedule(this::close, FAREWELL_MILLIS, TimeUnit.MILLISECONDS);
             }

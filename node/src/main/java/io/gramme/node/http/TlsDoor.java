@@ -10,11 +10,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * First on each connection until it has seen the first byte, which tells TLS from HTTP: no method begins with that of a
- * handshake. Then it puts TLS in its place, or nothing. A client has to begin, and to end its handshake, within a time.
+ * Detects TLS from the first byte of a connection; no HTTP method starts with the byte of a handshake record. It then
+ * removes itself from the pipeline and, for TLS, installs the TLS handler. Timeouts apply to the first byte and to the
+ * handshake.
  */
 final class TlsDoor extends ChannelInboundHandlerAdapter {
-    /** Type of the record that a client's first message is in (RFC 8446 §5.1). */
+    /** The record type of a ClientHello (RFC 8446 §5.1). */
     private static final int HANDSHAKE = 22;
 
     private final HttpTls tls;
@@ -24,8 +25,8 @@ final class TlsDoor extends ChannelInboundHandlerAdapter {
     private @Nullable ScheduledFuture<?> silence;
 
     /**
-     * @param onPlain told when a client that has to use TLS does not
-     * @param patienceMillis for a client's first byte where it has to use TLS, and for a handshake
+     * @param onPlain called if a client uses plain HTTP although TLS is required
+     * @param patienceMillis the timeout for the handshake and, if TLS is required, for the first byte
      */
     TlsDoor(HttpTls tls, HandshakeLog log, Runnable onPlain, long patienceMillis) {
         this.tls = tls;

@@ -1,10 +1,12 @@
 /**
  * The HTTP API: the data port (values, buckets, ring) and the admin port (health, metrics, cluster views).
  *
- * <p>Invariants: keys are bytes and are taken from the raw path before anything normalises it; nothing a client sends ends
- * a connection without an answer, shows a stack trace or stops the node; every failure is a problem document that says
- * whether a write may have happened. Thread rule: one {@link io.gramme.node.http.data.DataApi} a shard loop; a request stays on
- * the loop its connection arrived on.
+ * <p>Invariants: keys are bytes, taken from the raw path before any normalisation. No client input closes a connection
+ * without a response, exposes a stack trace or stops the node. Every failure is a problem document that states whether
+ * a write may have taken effect.
+ *
+ * <p>Thread rule: each shard has one {@link io.gramme.node.http.data.DataApi}. A request stays on the event loop of its
+ * connection.
  */
 @NullMarked
 package io.gramme.node.http;

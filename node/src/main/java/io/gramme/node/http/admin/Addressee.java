@@ -8,11 +8,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which node an admin request is meant for: the parameter {@code node} of its query, which every route takes.
+ * The target node of an admin request, from the {@code node} query parameter that every route accepts.
  *
- * @param node its name or id, {@code null} for the one that answers
- * @param rest the query without it, {@code null} when nothing is left
- * @param problem what is wrong with it, or {@code null}
+ * @param node the target's name or id, or {@code null} for the receiving node
+ * @param rest the remaining query, or {@code null} if it is empty
+ * @param problem the validation error, or {@code null}
  */
 record Addressee(
         @Nullable String node,
@@ -42,7 +42,7 @@ record Addressee(
         byte[] bytes = KvPath.decode(found, 0, found.length());
         String name = bytes == null ? null : Json.text(bytes);
         return name == null || name.isEmpty()
-                ? new Addressee(null, rest, Problem.invalidParameter("node=" + found + " is no name of a node"))
+                ? new Addressee(null, rest, Problem.invalidParameter("node=" + found + " is not a valid node name"))
                 : new Addressee(name, rest, null);
     }
 }

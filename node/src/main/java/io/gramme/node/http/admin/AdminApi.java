@@ -29,7 +29,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The admin port: health, metrics and what the node knows of its cluster. Lives on the control loop. */
+/** Serves the admin port: health, metrics and this node's view of the cluster. Confined to the control loop. */
 public final class AdminApi {
     private static final String MEMBERS = "/v1/admin/members";
 
@@ -42,7 +42,7 @@ public final class AdminApi {
     private final HealthWatch watch;
     private final RouteTable routes = new RouteTable();
 
-    /** @param trail of all that may change anything */
+    /** @param trail records every request that may change state */
     public AdminApi(AdminServices services, OtherNodes others, HttpMetrics metrics, Access access, AuditTrail trail) {
         this.services = services;
         this.others = others;
@@ -65,17 +65,17 @@ public final class AdminApi {
         others.serve(this::handlePassedOn);
     }
 
-    /** Where parts of the node add their routes, before the first request. */
+    /** Returns the route table, to which components add their routes before the first request. */
     public RouteTable routes() {
         return routes;
     }
 
-    /** Every path, as registered. */
+    /** Returns all registered path patterns. */
     public List<String> patterns() {
         return routes.patterns();
     }
 
-    /** Serves one request, or has the node serve it that it names. */
+    /** Serves a request, or forwards it to the node that it names. */
     public void handle(HttpServerRequest request) {
         HttpExchange exchange = new HttpExchange(request, requestIds.next(), metrics, services.clock());
         exchange.put(Headers.ANSWERED_BY, others.ownName());
@@ -87,7 +87,7 @@ public final class AdminApi {
         if (!mayPass(exchange)) {
             return;
         }
-        // What comes of it is for the node to tell that serves it.
+        // The node that serves the request writes the audit event for its outcome.
         exchange.follow(HttpExchange.NOBODY);
         Addressee addressee = Addressee.of(exchange.query());
         exchange.query(addressee.rest());
@@ -96,12 +96,12 @@ public final class AdminApi {
         } else if (addressee.node() == null
                 || exchange.path().equals(WhoamiRoutes.PATH)
                 || !others.passedOn(exchange, addressee.node())) {
-            // Only this node has seen the token.
+            // Whoami is never forwarded, because only this node has seen the access token.
             route(exchange);
         }
     }
 
-    /** Serves a request that another node let in and passed on. */
+    /** Serves a request that another node authorized and forwarded. */
     private void handlePassedOn(PassedCall call) {
         String id = call.header(Headers.REQUEST_ID);
         HttpExchange exchange = new HttpExchange(call, id == null ? requestIds.next() : id, metrics, services.clock());
@@ -118,7 +118,7 @@ public final class AdminApi {
             ConsoleRoutes.show(exchange);
             return;
         } else if (entry == null) {
-            exchange.problem(Problem.of(404, "no-such-route", "there is nothing under this path; see /openapi.yaml"));
+            exchange.problem(Problem.of(404, "no-such-route", "no route matches this path; see /openapi.yaml"));
             return;
         }
         exchange.named(entry.pattern(), "admin");
@@ -132,9 +132,9 @@ public final class AdminApi {
     }
 
     /**
-     * Health, version, the API's description and the console's files are open: load balancers and browsers ask them. Metrics
-     * take any token; what is under {@code /v1/admin} one for all buckets, to read or to administer. What a process does inside
-     * is for administrators.
+     * Authorizes a request. Health, version, the API description and the console's files are public, for load balancers
+     * and browsers. Metrics accept any access token. Routes under {@code /v1/admin} need read or admin permission for
+     * all buckets. Logs and thread dumps need admin permission.
      */
     private boolean mayPass(HttpExchange exchange) {
         String path = exchange.path();
@@ -150,7 +150,7 @@ public final class AdminApi {
         return !admin || Access.permits(exchange, reader ? Permission.READ : Permission.ADMIN, null);
     }
 
-    /** This very answer proves that the loop turns; nothing else may make a supervisor restart the process. */
+    /** Always reports "up": responding proves that the event loop runs, and nothing else justifies a restart. */
     private void live(HttpExchange exchange) {
         exchange.json(200, Json.object().put("status", "up"));
     }
@@ -201,7 +201,7 @@ public final class AdminApi {
 
     private static void openApi(HttpExchange exchange) {
         try (InputStream in = AdminApi.class.getResourceAsStream("/io/gramme/node/http/openapi.yaml")) {
-            byte[] text = Invariants.present(in, "the description of the API is part of this software")
+            byte[] text = Invariants.present(in, "openapi.yaml must be packaged in the jar")
                     .readAllBytes();
             exchange.put(HttpHeaders.CONTENT_TYPE, "application/yaml");
             exchange.send(200, text);

@@ -10,16 +10,16 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * What the admin routes work with, on the control loop.
+ * The dependencies of the admin routes, for use on the control loop.
  *
- * @param views cluster snapshots of the control loop
+ * @param views the control loop's cluster views
  * @param nodeName this node's name
- * @param notReady why the node does not serve yet or any more, empty when it does
- * @param metrics the Prometheus text of this moment
- * @param hints what this node keeps for others
- * @param withoutSeat live nodes that the ring gives no seat
- * @param seatlessData names of those among them that hold keys
- * @param quorum N, R and W in force, for people
+ * @param notReady the reasons why the node is not ready; empty if it is ready
+ * @param metrics the current metrics in Prometheus text format
+ * @param hints the pending hints by target node
+ * @param withoutSeat the live nodes that have not joined the ring
+ * @param seatlessData the names of those that hold keys
+ * @param quorum the effective N, R and W, for display
  */
 public record AdminServices(
         ClusterViews views,
@@ -33,6 +33,6 @@ public record AdminServices(
         HttpSettings settings,
         Clock clock,
         Randomness randomness) {
-    /** Copies, replies a read needs, acknowledgements a write needs. */
+    /** The number of replicas, of responses that a read needs, and of acknowledgements that a write needs. */
     public record Quorum(int n, int r, int w) {}
 }

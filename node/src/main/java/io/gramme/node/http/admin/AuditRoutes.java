@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** {@code /v1/admin/audit}: what operators changed at this node, oldest first. */
+/** {@code /v1/admin/audit}: lists this node's audit events, oldest first. */
 public final class AuditRoutes implements AdminRoutes {
     private static final long MOST_MILLIS = TimeUnit.DAYS.toMillis(20 * 366);
     private static final int MOST = 1_000;
@@ -64,7 +64,7 @@ public final class AuditRoutes implements AdminRoutes {
         };
     }
 
-    /** A line that is none of ours is as old as can be. */
+    /** Returns the time of an event, or {@link Instant#MIN} if the line cannot be parsed. */
     private static Instant at(String line) {
         JsonNode event = Json.parse(line.getBytes(StandardCharsets.UTF_8));
         try {

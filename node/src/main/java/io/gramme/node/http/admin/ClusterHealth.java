@@ -7,15 +7,15 @@ import io.gramme.ring.Row;
 import java.util.List;
 
 /**
- * How the partitions stand, by the failure detector's word, and what is wrong.
+ * The availability of the partitions according to the failure detector, and the cluster's problems.
  *
- * @param whole partitions with every owner present
- * @param degraded partitions that miss an owner and still have a majority
- * @param withoutQuorum partitions without a majority of their owners
- * @param reasons what is wrong with which member
+ * @param whole the number of partitions with all owners up
+ * @param degraded the number of partitions that lack an owner but still have a majority
+ * @param withoutQuorum the number of partitions without a majority of their owners
+ * @param reasons the problems, by member
  */
 record ClusterHealth(int whole, int degraded, int withoutQuorum, List<HealthReason> reasons) {
-    /** @param seatless names of live nodes that hold keys and have no seat */
+    /** @param seatless the names of live nodes that hold keys but are not ring members */
     static ClusterHealth of(ClusterView view, Ring ring, List<String> seatless) {
         int whole = 0;
         int degraded = 0;

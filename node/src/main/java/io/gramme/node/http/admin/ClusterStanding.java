@@ -7,15 +7,15 @@ import io.gramme.node.metrics.ClusterFigures.Trouble;
 import io.gramme.ring.Ring;
 import java.util.List;
 
-/** What {@code GET /health/cluster} tells, as numbers for metrics. */
+/** Converts the result of {@code GET /health/cluster} to metric values. */
 public final class ClusterStanding {
     private ClusterStanding() {}
 
     /**
-     * Looks once.
+     * Computes the current values.
      *
-     * @param seatless names of live nodes that hold keys and have no seat
-     * @param hints what this node keeps for others
+     * @param seatless the names of live nodes that hold keys but are not ring members
+     * @param hints the pending hints by target node
      */
     public static ClusterFigures of(ClusterView view, List<String> seatless, List<HintTarget> hints) {
         long oldest = hints.stream().mapToLong(HintTarget::oldestSeconds).max().orElse(0);

@@ -17,14 +17,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code /ui/}: the console, a page with its scripts out of this software's own jar. It takes no token; what the page asks of
- * the other routes does. On the control loop.
+ * {@code /ui/}: serves the console's static files from the jar. The files need no access token; the console's API calls
+ * do. Confined to the control loop.
  */
 public final class ConsoleRoutes implements AdminRoutes {
-    /** Where the files lie among the resources. */
+    /** The resource directory of the files. */
     public static final String FOLDER = "/ui/";
 
-    /** Scripts and styles of this folder alone, none inside the page, and nothing from or to other servers. */
+    /** Allows only same-origin scripts, styles and connections, and no inline code. */
     static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
             + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
@@ -58,7 +58,7 @@ public final class ConsoleRoutes implements AdminRoutes {
         routes.on("GET", "/ui", ConsoleRoutes::show);
     }
 
-    /** Leads people who opened the port itself to the console; relative, since a proxy may have put a folder before it. */
+    /** Redirects to the console. The location is relative, because a proxy may add a path prefix. */
     static void show(HttpExchange exchange) {
         exchange.put(HttpHeaders.LOCATION, "ui/");
         exchange.empty(307);
@@ -70,12 +70,12 @@ public final class ConsoleRoutes implements AdminRoutes {
         String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
         File file = type == null ? null : file(name);
         if (type == null || file == null) {
-            exchange.problem(Problem.of(404, "no-such-route", "the console has no such file; it begins at /ui/"));
+            exchange.problem(Problem.of(404, "no-such-route", "the console has no such file; its start page is /ui/"));
             return;
         }
         exchange.put(HttpHeaders.CONTENT_TYPE, type);
         exchange.put(HttpHeaders.ETAG, file.etag);
-        // Kept by the browser, which asks each time: after an upgrade all files are of one release.
+        // Browsers cache the files but always revalidate, so they never mix files of two releases.
         exchange.put(HttpHeaders.CACHE_CONTROL, "no-cache");
         exchange.put("Content-Security-Policy", POLICY);
         exchange.put("X-Content-Type-Options", "nosniff");
@@ -88,7 +88,7 @@ public final class ConsoleRoutes implements AdminRoutes {
         }
     }
 
-    /** A name that is no plain one leads nowhere, so none leads out of the folder. */
+    /** Loads a file. Only plain names are accepted, which prevents path traversal. */
     private @Nullable File file(String name) {
         if (!NAME.matcher(name).matches()) {
             return null;

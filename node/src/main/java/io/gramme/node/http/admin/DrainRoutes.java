@@ -3,7 +3,7 @@ package io.gramme.node.http.admin;
 import io.gramme.node.handoff.Drain;
 import io.gramme.node.http.exchange.RouteTable;
 
-/** Taking one node out of the way of clients, and back. */
+/** Routes that drain and undrain this node. */
 public final class DrainRoutes implements AdminRoutes {
     private final Drain drain;
 

@@ -19,18 +19,18 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * What happened to this node's view of the cluster: the newest events as JSON, or with {@code Accept: text/event-stream} as
- * server-sent events that go on. A reader resumes with {@code Last-Event-ID} or {@code ?after=}; one that does not keep
- * up is cut off, since it can do so.
+ * Serves this node's cluster events: the latest ones as JSON, or a continuous stream of server-sent events with
+ * {@code Accept: text/event-stream}. A slow client is disconnected; it can resume with {@code Last-Event-ID} or
+ * {@code ?after=}.
  */
 public final class EventRoutes implements AdminRoutes {
     static final String STREAM = "text/event-stream";
     private static final int MOST_BEHIND_BYTES = 256 * 1024;
 
-    /** Less than what stands between waits before it gives a silent connection up. */
+    /** The heartbeat interval; shorter than the idle timeout of typical proxies. */
     private static final long USUAL_SILENCE_MILLIS = 15_000;
 
-    /** How often a stream asks whether its token is still good. */
+    /** How often a stream checks that its access token is still valid. */
     private static final long LOOK_MILLIS = 1_000;
 
     private final ClusterEvents events;
@@ -40,7 +40,7 @@ public final class EventRoutes implements AdminRoutes {
         this(events, USUAL_SILENCE_MILLIS);
     }
 
-    /** @param silenceMillis after which a stream says that it is still there */
+    /** @param silenceMillis the interval between heartbeats on a stream */
     public EventRoutes(ClusterEvents events, long silenceMillis) {
         this.events = events;
         this.silenceMillis = silenceMillis;
@@ -54,7 +54,7 @@ public final class EventRoutes implements AdminRoutes {
     public void get(HttpExchange exchange) {
         long after = after(exchange);
         if (after < 0) {
-            exchange.problem(Problem.of(400, "invalid-parameter", "after is the number of an event, 0 or more"));
+            exchange.problem(Problem.of(400, "invalid-parameter", "after must be an event number, 0 or greater"));
             return;
         }
         String accept = exchange.header(HttpHeaders.ACCEPT);
@@ -100,7 +100,7 @@ public final class EventRoutes implements AdminRoutes {
         };
         if (!events.follow(follower)) {
             exchange.problem(
-                    Problem.of(503, "overloaded", ClusterEvents.MOST_FOLLOWERS + " readers follow the events already"));
+                    Problem.of(503, "overloaded", ClusterEvents.MOST_FOLLOWERS + " clients are already streaming events, which is the limit"));
             return;
         }
         Vertx vertx = Vertx.currentContext().owner();

@@ -29,7 +29,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v1/admin/explain/{bucket}/{key}}: what each replica keeps of a key. */
+/** {@code /v1/admin/explain/{bucket}/{key}}: shows each replica's state for a key. */
 public final class ExplainRoutes implements AdminRoutes {
     private static final String PREFIX = "/v1/admin/explain/";
     private static final Set<String> PARAMETERS = Set.of("timeout");
@@ -89,7 +89,7 @@ public final class ExplainRoutes implements AdminRoutes {
         exchange.json(200, json);
     }
 
-    /** Whether the owners hold the same versions, as far as they answered. */
+    /** Reports whether the owners that responded hold the same versions. */
     private static String agreement(Explanation explanation) {
         Set<Long> hashes = new HashSet<>();
         boolean unknown = false;

@@ -1,15 +1,15 @@
 package io.gramme.node.http.admin;
 
 /**
- * One thing that is wrong with one node, for people.
+ * One problem of one node.
  *
  * @param member the node's name
- * @param reason a word for programs, as in {@code dead}; frozen
- * @param text the cause in words, the node's name first
- * @param next the command that helps, or the place to look at
+ * @param reason a stable code for programs, such as {@code dead}
+ * @param text a description that starts with the node's name
+ * @param next the remedy: a command to run or a place to check
  */
 record HealthReason(String member, String reason, String text, String next) {
-    /** Cause and help in one. */
+    /** Returns the description followed by the remedy. */
     String whole() {
         return text + "; " + next;
     }

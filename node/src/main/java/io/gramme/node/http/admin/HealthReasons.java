@@ -10,11 +10,11 @@ import io.gramme.ring.Ring;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Why a cluster is not healthy, member by member, for people: what is wrong, and the command that helps. */
+/** Lists the problems of an unhealthy cluster by member, each with a remedy for the operator. */
 final class HealthReasons {
     private HealthReasons() {}
 
-    /** @param seatless names of live nodes that hold keys and have no seat */
+    /** @param seatless the names of live nodes that hold keys but are not ring members */
     static List<HealthReason> of(ClusterView view, Ring ring, List<String> seatless) {
         List<HealthReason> reasons = new ArrayList<>();
         String self = view.selfName();
@@ -23,7 +23,7 @@ final class HealthReasons {
                     self,
                     "no-majority",
                     view.lostMajority(),
-                    "gramme cluster status at one of them says which it is; start them, or mend the network"));
+                    "run gramme cluster status against one of them to find the cause; start them, or fix the network"));
         }
         for (Member member : ring.members().all()) {
             PeerView peer = view.peer(member.index());
@@ -45,7 +45,7 @@ final class HealthReasons {
                     reasons,
                     name,
                     Condition.SEATLESS_DATA.text(),
-                    "holds keys and has no seat in the ring: it serves no client",
+                    "holds keys but has not joined the ring: it serves no clients",
                     "gramme plan join " + name + ", then gramme plan commit");
         }
         return reasons;
@@ -62,52 +62,52 @@ final class HealthReasons {
                         to,
                         name,
                         "dead",
-                        "is dead: writes meant for it are kept as hints until it is back",
+                        "is dead: its writes are stored as hints until it returns",
                         "gramme node start on its machine, or gramme plan replace " + name + " NEW if it is lost");
             case LEFT ->
                 add(
                         to,
                         name,
                         "stopped",
-                        "is stopped: writes meant for it are kept as hints until it is back",
-                        "gramme node start on its machine, or gramme plan leave " + name + " if it is to stay away");
+                        "is stopped: its writes are stored as hints until it returns",
+                        "gramme node start on its machine, or gramme plan leave " + name + " to remove it permanently");
             case UNKNOWN ->
                 add(
                         to,
                         name,
                         "unknown",
-                        "has not been heard of since this node started",
+                        "has not been seen since this node started",
                         "gramme node start on its machine, unless it is starting");
             case ALIVE, SUSPECT -> {}
         }
     }
 
-    /** Nothing for what somebody ordered. */
+    /** Describes a condition. Returns an empty string for conditions that an operator set deliberately. */
     private static String text(Condition condition) {
         return switch (condition) {
-            // A node without a seat is no member: it is named after them.
+            // A node that has not joined the ring is reported separately, after the members.
             case READ_ONLY, DRAINING, SEATLESS_DATA -> "";
-            case DISK_FULL -> "takes no new values, its disk is full: free space on it, or give it a larger one";
-            case SHARD_STUCK -> "does not turn: one of its loops, or its disk, hangs";
-            case RESTORED -> "runs on a restored disk and waits for its new generation";
+            case DISK_FULL -> "rejects new values because its disk is full: free some space or use a larger disk";
+            case SHARD_STUCK -> "is stalled: an event loop or its disk is not making progress";
+            case RESTORED -> "is running on a restored disk and is waiting for its new generation";
             case CERTIFICATE_FILES ->
-                "shows clients its old certificate: the files of its TLS settings cannot be used,"
-                        + " and its log says why";
+                "still uses its old certificate: its TLS files are unusable;"
+                        + " see its log for the cause";
             case CERTIFICATE_ENDS ->
-                "shows clients a certificate that ends soon, or has ended: renew the" + " file of its tls.cert";
-            case CLOCK_AHEAD -> "does not stamp versions: its clock is ahead of its peers'";
+                "uses a certificate that has expired or expires soon: renew its" + " tls.cert file";
+            case CLOCK_AHEAD -> "does not timestamp new versions: its clock is ahead of its peers' clocks";
         };
     }
 
     private static String next(Condition condition, String name) {
         return switch (condition) {
             case DISK_FULL ->
-                "gramme node compact " + name + " gets dead space back, gramme node info " + name + " says how much";
+                "gramme node compact " + name + " reclaims dead space; gramme node info " + name + " shows how much";
             case SHARD_STUCK ->
-                "gramme debug bundle keeps what its threads do, then gramme node restart on its machine";
+                "gramme debug bundle to save a thread dump, then gramme node restart on its machine";
             case RESTORED -> "gramme cluster events --node " + name + "; it needs a majority of the nodes";
             case CERTIFICATE_FILES -> "gramme cluster events --node " + name + " --alarms";
-            case CERTIFICATE_ENDS -> "gramme cert renew, where the authority is";
+            case CERTIFICATE_ENDS -> "gramme cert renew on the machine that has the CA";
             case CLOCK_AHEAD -> "timedatectl on its machine; gramme doctor shows the difference";
             case READ_ONLY, DRAINING, SEATLESS_DATA -> "";
         };
@@ -120,7 +120,7 @@ final class HealthReasons {
             case UNCONNECTED -> "nc -vz " + peer.replaceFirst(":([0-9]+)$", " $1") + " on the machine of " + self;
             case NO_DATAGRAMS -> "open UDP as well as TCP to " + peer;
             case LOSSY -> "ping -c 100 " + peer.replaceFirst(":[0-9]+$", "") + " on the machine of " + self;
-            case UNHEARD, DEAF -> "open UDP and TCP between " + self + " and " + peer + ", both ways";
+            case UNHEARD, DEAF -> "open UDP and TCP between " + self + " and " + peer + ", in both directions";
         };
     }
 }

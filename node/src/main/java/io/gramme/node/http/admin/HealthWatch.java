@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Knows since when something is wrong, as this node has seen it. Lives on the control loop. */
+/** Tracks when this node first observed each health problem. Confined to the control loop. */
 final class HealthWatch {
     private final Supplier<List<String>> seatless;
     private final Clock clock;
@@ -17,7 +17,7 @@ final class HealthWatch {
 
     private record Cause(String member, String reason) {}
 
-    /** @param seatless names of live nodes that hold keys and have no seat */
+    /** @param seatless the names of live nodes that hold keys but are not ring members */
     HealthWatch(ClusterViews views, Supplier<List<String>> seatless, Clock clock) {
         this.seatless = seatless;
         this.clock = clock;
@@ -28,7 +28,7 @@ final class HealthWatch {
         });
     }
 
-    /** How the cluster stands now. */
+    /** Computes the current health and updates the start times. */
     ClusterHealth look(ClusterView view, Ring ring) {
         ClusterHealth health = ClusterHealth.of(view, ring, seatless.get());
         Map<Cause, Long> now = new HashMap<>();
@@ -40,7 +40,7 @@ final class HealthWatch {
         return health;
     }
 
-    /** Since when that is so, as milliseconds since the Unix epoch; of the newest look. */
+    /** Returns when a problem of the latest {@link #look} began, in milliseconds since the Unix epoch. */
     long since(HealthReason reason) {
         return since.getOrDefault(new Cause(reason.member(), reason.reason()), clock.wallMillis());
     }

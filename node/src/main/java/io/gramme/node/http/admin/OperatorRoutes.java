@@ -20,12 +20,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What an operator does with one node, or looks at in it: compaction, log, configuration in force, threads. */
+/** Routes for operating one node: compaction, log, effective configuration and thread dumps. */
 public final class OperatorRoutes implements AdminRoutes {
     private static final String LOG = "/v1/admin/log";
     private static final String THREADS = "/v1/admin/threads";
 
-    /** What only administrators may read. */
+    /** The paths that need admin permission even for reading. */
     static final Set<String> INSIDE = Set.of(LOG, THREADS);
 
     private static final int MAX_DOCUMENT_BYTES = 16 << 10;
@@ -34,18 +34,18 @@ public final class OperatorRoutes implements AdminRoutes {
     private final Settings settings;
 
     /**
-     * What it works with.
+     * The routes' dependencies.
      *
-     * @param engine {@code null} before the store is open
+     * @param engine supplies {@code null} until the store is open
      */
     public record Ports(Supplier<@Nullable Engine> engine, Tasks tasks, SerialExecutor control) {}
 
     /**
-     * The process's settings.
+     * Access to the process's configuration and logging.
      *
-     * @param inForce in order; secrets are hidden
-     * @param levels sets the level of a logger; without a name, of the node's own as a whole
-     * @param newest log lines, oldest first
+     * @param inForce the effective settings in order, with secrets hidden
+     * @param levels sets a logger's level; an empty name selects all of the node's own loggers
+     * @param newest the latest log lines, oldest first
      */
     public record Settings(List<Shown> inForce, BiConsumer<String, LogLevel> levels, Supplier<List<String>> newest) {}
 
@@ -68,16 +68,16 @@ public final class OperatorRoutes implements AdminRoutes {
         exchange.body(MAX_DOCUMENT_BYTES, body -> {
             JsonNode json = body.length == 0 ? Json.object() : Json.parse(body);
             if (json == null || !json.isObject()) {
-                exchange.problem(Problem.invalidParameter("the body is no JSON object"));
+                exchange.problem(Problem.invalidParameter("the body is not a JSON object"));
             } else {
                 then.accept(json);
             }
         });
     }
 
-    /** Nothing can be done with the store now. */
+    /** Returns the error for requests that arrive before the store is open. */
     static Problem noStore() {
-        return Problem.of(503, "starting", "this node has opened no store yet");
+        return Problem.of(503, "starting", "this node has not opened its store yet");
     }
 
     private void compact(HttpExchange exchange) {
@@ -101,7 +101,7 @@ public final class OperatorRoutes implements AdminRoutes {
     private void level(HttpExchange exchange, JsonNode json) {
         String logger = json.path("logger").asText("");
         if (!logger.matches("[A-Za-z0-9_.]{0,200}")) {
-            exchange.problem(Problem.invalidParameter("logger is no name of one"));
+            exchange.problem(Problem.invalidParameter("logger is not a valid logger name"));
             return;
         }
         String wanted = json.path("level").asText();
@@ -116,7 +116,7 @@ public final class OperatorRoutes implements AdminRoutes {
                 return;
             }
         }
-        exchange.problem(Problem.invalidParameter("level is none of error, warn, info, debug, trace"));
+        exchange.problem(Problem.invalidParameter("level must be one of error, warn, info, debug, trace"));
     }
 
     private void log(HttpExchange exchange) {

@@ -27,27 +27,27 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes one admin port enough for all nodes: a request that names another node ({@code ?node=n2}) goes to it over the
- * connections that nodes have anyway, is served there by the same routes, and its answer comes back here. The token is
- * judged where the request comes in. On the control loop.
+ * Forwards admin requests, so that one admin port can reach every node. A request that names another node
+ * ({@code ?node=n2}) travels over the existing peer connection and is served by that node's routes. The node that
+ * receives the HTTP request checks the access token. Confined to the control loop.
  */
 public final class OtherNodes {
     private static final Grant READING = new Grant(List.of(Permission.READ), List.of());
     private static final Grant NOTHING = new Grant(List.of(), List.of());
     private static final int READ_MILLIS = 5_000;
     private static final int CHANGE_MILLIS = 60_000;
-    /** For one that is thought dead: the verdict may be wrong, but nobody is to wait long for it. */
+    /** The timeout for a node that is considered dead. It may be alive, but the caller should not wait long. */
     private static final int DEAD_MILLIS = 2_000;
 
-    /** Who asks, and from where, for the node that serves it. No client's header gets there. */
+    /** Internal headers that carry the caller's identity and address. Clients cannot set them. */
     private static final String WHO = "Gramme-Asked-By";
 
     private static final String FROM = "Gramme-Asked-From";
 
-    /** Whether who asks may administer. Older releases do not say, and let readers ask for whatever is read. */
+    /** Present if the caller has admin permission. Older releases omit it and allow readers every read. */
     private static final String ADMINISTERS = "Gramme-Asked-By-Administrator";
 
-    /** Whether who asks may read all buckets. Older releases do not say, but let nobody else ask under /v1/admin. */
+    /** Present if the caller may read all buckets. Older releases omit it, but require that for /v1/admin. */
     private static final String READS = "Gramme-Asked-By-Reader";
 
     private static final List<CharSequence> PASSED_HEADERS =
@@ -56,7 +56,7 @@ public final class OtherNodes {
     private final AdminServices services;
     private final Transport peers;
 
-    /** A node that a request is meant for. */
+    /** The target node of a request. */
     private record Target(NodeId id, String name, boolean reachable) {}
 
     public OtherNodes(AdminServices services, Transport peers) {
@@ -64,7 +64,7 @@ public final class OtherNodes {
         this.peers = peers;
     }
 
-    /** Serves what other nodes pass on, from now on. */
+    /** Starts serving requests that other nodes forward. */
     void serve(Consumer<PassedCall> routes) {
         peers.handle(AdminAsk.class, (ask, responder) -> {
             Head head = Head.of(ask.head());
@@ -76,13 +76,13 @@ public final class OtherNodes {
         });
     }
 
-    /** This node's name, as the others know it. */
+    /** Returns this node's name as its peers know it. */
     String ownName() {
         ClusterView view = services.views().current();
         return view.selfIndex() == ClusterView.NO_SEAT ? services.nodeName() : view.name(view.selfIndex());
     }
 
-    /** Answers a request that is meant for another node; {@code false} when it is meant for this one. */
+    /** Handles a request that targets another node. Returns {@code false} if it targets this node. */
     public boolean passedOn(HttpExchange exchange, String wanted) {
         Target target = find(wanted);
         if (target == null ? wanted.equals(services.nodeName()) : target.id().equals(self())) {
@@ -94,8 +94,8 @@ public final class OtherNodes {
             exchange.problem(Problem.of(
                     406,
                     "not-acceptable",
-                    "another node's events come as a document, not as a stream; " + target.name()
-                            + " itself streams them"));
+                    "another node's events are only available as JSON; to stream them, connect to " + target.name()
+                            + " directly"));
         } else {
             exchange.body(AdminAsk.MAX_BODY_BYTES, body -> ask(exchange, target, body));
         }
@@ -129,7 +129,7 @@ public final class OtherNodes {
         (ring == null ? List.<Member>of() : ring.members().all()).forEach(member -> names.add(member.name()));
         services.withoutSeat().get().forEach(newcomer -> names.add(newcomer.name()));
         return Problem.of(
-                404, "no-such-member", "there is no node " + wanted + "; there are " + String.join(", ", names));
+                404, "no-such-member", "there is no node " + wanted + "; the nodes are " + String.join(", ", names));
     }
 
     private void ask(HttpExchange exchange, Target target, byte[] body) {
@@ -151,7 +151,7 @@ public final class OtherNodes {
                         .accept(outcome));
     }
 
-    /** Notes who asked the node that passed this on. One of the first release does not say. */
+    /** Copies the original caller's identity to a forwarded request. The first release does not send it. */
     static void sign(HttpExchange exchange, PassedCall call) {
         String who = call.header(WHO);
         String from = call.header(FROM);
@@ -212,8 +212,8 @@ public final class OtherNodes {
                 501,
                 "older-release",
                 target.name() + " runs an older release than "
-                        + services.settings().version() + " of " + ownName()
-                        + " and takes nothing that others pass on; ask it at its own admin address");
+                        + services.settings().version() + " on " + ownName()
+                        + " and does not accept forwarded requests; use its own admin address");
     }
 
     private Problem failed(Target target, @Nullable Failure failure, boolean reads) {
@@ -221,11 +221,11 @@ public final class OtherNodes {
         if (failure instanceof Failure.Refused refused) {
             return refused(target, refused.refusal());
         } else if (failure instanceof Failure.Overloaded) {
-            return Problem.of(503, "overloaded", "too much waits for " + name + " already");
+            return Problem.of(503, "overloaded", "too many requests are queued for " + name);
         } else if (failure instanceof Failure.Unreachable) {
             return Problem.of(503, "node-unreachable", ownName() + " has no connection to " + name);
         }
-        String detail = name + (failure instanceof Failure.Lost ? " broke the connection" : " did not answer in time");
+        String detail = name + (failure instanceof Failure.Lost ? " closed the connection" : " did not respond in time");
         Problem late = Problem.of(504, "node-timeout", detail);
         return reads ? late : late.unsure();
     }
@@ -233,9 +233,9 @@ public final class OtherNodes {
     private Problem refused(Target target, Refusal refusal) {
         Refusal.Reason reason = refusal instanceof NotServed notServed ? notServed.reason() : Refusal.Reason.NOT_READY;
         return switch (reason) {
-            // What an older release cannot read at all.
+            // An older release cannot decode the message.
             case MALFORMED -> olderRelease(target);
-            case OVERLOADED, BUSY, EXPIRED -> Problem.of(503, "overloaded", target.name() + " has too much to do");
+            case OVERLOADED, BUSY, EXPIRED -> Problem.of(503, "overloaded", target.name() + " is overloaded");
             case DRAINING -> Problem.of(503, "draining", target.name() + " is stopping");
             case NOT_READY, UNFOUNDED, UNSUPPORTED -> Problem.of(503, "starting", target.name() + " is starting");
         };

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A request for operators that came to another node's admin port and was passed on to this one, whose routes serve it as if
- * it had come by HTTP. The other node has judged the token.
+ * An admin request that another node forwarded to this one. The routes serve it as if it had arrived by HTTP. The
+ * forwarding node has already checked the access token.
  */
 public final class PassedCall implements Call {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.http");
@@ -33,9 +33,9 @@ public final class PassedCall implements Call {
     private boolean over;
 
     /**
-     * What is asked, beside the body.
+     * The request without its body.
      *
-     * @param target raw path and query
+     * @param target the raw path and query
      */
     public record Head(String method, String target, MultiMap headers) {
         byte[] encoded() {
@@ -44,7 +44,7 @@ public final class PassedCall implements Call {
             return Json.bytes(json);
         }
 
-        /** Reads what {@link #encoded} wrote, here or in another release, or {@code null}. */
+        /** Decodes the output of {@link #encoded} of any release; returns {@code null} if it is malformed. */
         static @Nullable Head of(byte[] encoded) {
             JsonNode json = Json.parse(encoded);
             String method = json == null ? "" : json.path("method").asText();
@@ -55,7 +55,7 @@ public final class PassedCall implements Call {
         }
     }
 
-    /** What is answered, beside the body. */
+    /** The response without its body. */
     record AnswerHead(int status, MultiMap headers) {
         byte[] encoded() {
             ObjectNode json = Json.object().put("status", status);
@@ -131,12 +131,12 @@ public final class PassedCall implements Call {
 
     @Override
     public void hangUp() {
-        // It came whole.
+        // The body arrived in full.
     }
 
     @Override
     public void onGone(Runnable gone) {
-        // An answer to a node that went away goes nowhere.
+        // A response to a disconnected node is simply dropped.
     }
 
     @Override
@@ -152,7 +152,7 @@ public final class PassedCall implements Call {
     @Override
     public void answer(int status, byte @Nullable [] content) {
         if (content != null && content.length > WireLimits.MAX_BODY_BYTES) {
-            broken(new IllegalStateException("an answer of " + content.length + " bytes"));
+            broken(new IllegalStateException("response too large: " + content.length + " bytes"));
             return;
         }
         over = true;
@@ -163,10 +163,10 @@ public final class PassedCall implements Call {
     @Override
     public void broken(RuntimeException fault) {
         String id = String.valueOf(answered.get(Headers.REQUEST_ID));
-        LOG.error("request {} {}, passed on by another node, could not be handled", id, head.method(), fault);
+        LOG.error("request {} {}, forwarded by another node, failed unexpectedly", id, head.method(), fault);
         if (!over) {
             Problem problem = Problem.of(
-                    INTERNAL_ERROR, "internal-error", "this is a defect; the log tells more of request " + id);
+                    INTERNAL_ERROR, "internal-error", "this is a bug in Gramme; search the node's log for request " + id);
             put(io.vertx.core.http.HttpHeaders.CONTENT_TYPE, Headers.PROBLEM_JSON);
             answer(INTERNAL_ERROR, Json.bytes(problem.document("admin", path(), id)));
         }

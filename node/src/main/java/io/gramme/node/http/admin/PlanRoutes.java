@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v1/admin/plan}: staging, looking at and committing changes of the ring; and recovery after a lost majority. */
+/** {@code /v1/admin/plan}: stages, shows and commits ring changes. Also serves recovery after a lost majority. */
 public final class PlanRoutes implements AdminRoutes {
     private static final String PLAN = "/v1/admin/plan";
     private static final int MAX_DOCUMENT_BYTES = 64 * 1024;
@@ -30,7 +30,7 @@ public final class PlanRoutes implements AdminRoutes {
     private final PlanService desk;
     private final ClusterViews views;
 
-    /** @param views of the control loop */
+    /** @param views the control loop's cluster views */
     public PlanRoutes(PlanService desk, ClusterViews views) {
         this.desk = desk;
         this.views = views;
@@ -81,7 +81,7 @@ public final class PlanRoutes implements AdminRoutes {
                     if (wish == null) {
                         exchange.problem(
                                 Problem.invalidParameter(
-                                        "the body of plan/" + kind + " lacks a field or has a wrong one:"
+                                        "the body of plan/" + kind + " has a missing or invalid field; expected:"
                                                 + " join, leave {node}; replace {node, by}; weight {node, weight}; zone {node, zone}"));
                     } else {
                         desk.stage(wish, answer -> answer(exchange, answer));
@@ -94,7 +94,7 @@ public final class PlanRoutes implements AdminRoutes {
         exchange.body(MAX_DOCUMENT_BYTES, body -> {
             JsonNode json = Json.parse(body);
             if (json == null || !json.isObject()) {
-                exchange.problem(Problem.invalidParameter("the body is no JSON object"));
+                exchange.problem(Problem.invalidParameter("the body is not a JSON object"));
             } else {
                 then.apply(json);
             }
@@ -123,7 +123,7 @@ public final class PlanRoutes implements AdminRoutes {
             exchange.problem(query.problem());
         } else if (tags.size() != 1) {
             exchange.problem(Problem.of(
-                    428, "context-required", "a commit names the plan it means: If-Match with the plan's ETag"));
+                    428, "context-required", "a commit must identify its plan: send If-Match with the plan's ETag"));
         } else {
             exchange.follower().onFacts(String.join(", ", desk.edits()));
             desk.commit(tags.get(0), allowFewer, answer -> answer(exchange, answer));
@@ -135,7 +135,7 @@ public final class PlanRoutes implements AdminRoutes {
             List<String> lost = new ArrayList<>();
             json.path("lost").forEach(name -> lost.add(name.asText()));
             if (lost.isEmpty()) {
-                exchange.problem(Problem.invalidParameter("the body names no lost node: {\"lost\": [\"n1\", ...]}"));
+                exchange.problem(Problem.invalidParameter("the body must list the lost nodes: {\"lost\": [\"n1\", ...]}"));
             } else {
                 answer(exchange, desk.recover(lost));
             }
@@ -162,7 +162,7 @@ public final class PlanRoutes implements AdminRoutes {
             return Problem.of(
                     412,
                     "precondition-failed",
-                    "another plan is staged here, \"" + other.etag() + "\": look at it first");
+                    "a different plan is staged on this node, \"" + other.etag() + "\": review it first");
         } else if (answer instanceof PlanAnswer.Lost lost) {
             return Problem.of(409, "conflict", lost.text());
         } else if (answer instanceof PlanAnswer.Unknown unknown) {
@@ -170,8 +170,8 @@ public final class PlanRoutes implements AdminRoutes {
                     504,
                     "quorum-timeout",
                     unknown.mayTakeEffect()
-                            ? "no majority of the deciders answered in time; the change may be decided all the same"
-                            : "no majority of the deciders answered; nothing happened");
+                            ? "no majority of the voters (deciders) responded in time; the change may still take effect"
+                            : "no majority of the voters (deciders) responded; nothing was changed");
         }
         PlanAnswer.Refused refused = (PlanAnswer.Refused) answer;
         int status = refused.reason().equals("unknown-node") ? 404 : 409;

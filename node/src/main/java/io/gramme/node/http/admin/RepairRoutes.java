@@ -17,14 +17,14 @@ import io.gramme.node.repair.RepairView;
 import io.gramme.ring.Ring;
 import java.util.Set;
 
-/** {@code /v1/admin/repairs}: how far anti-entropy is; {@code POST /v1/admin/repair}: a round now. */
+/** {@code /v1/admin/repairs} reports anti-entropy progress; {@code POST /v1/admin/repair} starts a round. */
 public final class RepairRoutes implements AdminRoutes {
     private static final Set<String> PARAMETERS = Set.of("partition");
 
     private final NodeRepair repair;
     private final ClusterViews views;
 
-    /** @param views the control loop's */
+    /** @param views the control loop's cluster views */
     public RepairRoutes(NodeRepair repair, ClusterViews views) {
         this.repair = repair;
         this.views = views;
@@ -49,7 +49,7 @@ public final class RepairRoutes implements AdminRoutes {
             exchange.problem(query.problem());
         } else if (partition != null && !ring.isOwner(partition, views.current().selfIndex())) {
             exchange.problem(Problem.of(
-                    409, "conflict", "this node does not own partition " + partition + "; ask one that does"));
+                    409, "conflict", "this node does not own partition " + partition + "; send the request to one of its owners"));
         } else {
             TaskRoutes.accepted(exchange, repair.start(partition));
         }

@@ -28,7 +28,7 @@ import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The slowest requests of this node, and the keys and buckets that it is asked for most. */
+/** Reports this node's slowest requests, its busiest keys and buckets, and its service level objectives. */
 public final class RequestRoutes implements AdminRoutes {
     private static final int USUAL = 50;
     private static final int MOST = 1_000;
@@ -65,7 +65,7 @@ public final class RequestRoutes implements AdminRoutes {
         }));
     }
 
-    /** Names the shards that say nothing, where there are any. */
+    /** Starts a response document, listing any shards that did not respond. */
     private static ObjectNode document(Heard<?> heard) {
         ObjectNode json = Json.object();
         if (!heard.silent().isEmpty()) {
@@ -139,12 +139,12 @@ public final class RequestRoutes implements AdminRoutes {
                 .put("bytes", sync.bytes());
     }
 
-    /** To a thousandth. */
+    /** Converts to milliseconds with three decimal places. */
     private static double millis(long nanos) {
         return Math.round(Math.max(0, nanos) / 1e3) / 1e3;
     }
 
-    /** How many, and the most of what first. */
+    /** The requested number of entries and their order. */
     private record Wanted(int limit, Comparator<Count> order) {}
 
     private static @Nullable ToLongFunction<Count> measure(String by) {
@@ -166,7 +166,7 @@ public final class RequestRoutes implements AdminRoutes {
             exchange.problem(query.problem());
             return null;
         } else if (measure == null) {
-            exchange.problem(Problem.invalidParameter("by=" + by + " is none of requests, reads, writes, bytes"));
+            exchange.problem(Problem.invalidParameter("by=" + by + " is not one of requests, reads, writes, bytes"));
             return null;
         }
         Comparator<Count> order = Comparator.comparingLong(measure).reversed();

@@ -16,8 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * This node's parts of snapshots. Whoever asks all nodes for theirs under one name writes down on each what became of all:
- * then they are one snapshot, complete or not.
+ * Creates and lists this node's snapshot parts. To take a cluster snapshot, a client requests a part with the same name
+ * from every node, then records the outcome of all parts on each node. That manifest ties the parts into one snapshot,
+ * which may be incomplete.
  */
 public final class SnapshotRoutes implements AdminRoutes {
     private static final String SNAPSHOT = "/v1/admin/snapshot";
@@ -43,7 +44,8 @@ public final class SnapshotRoutes implements AdminRoutes {
         boolean good = name.matches(NAME);
         if (!good) {
             exchange.problem(Problem.invalidParameter(
-                    "a snapshot's name has 1 to 64 letters, digits, dots and dashes, and begins with no mark"));
+                    "a snapshot name must have 1 to 64 letters, digits, dots or dashes, and start with a"
+ + " letter or digit"));
         }
         return good;
     }
@@ -72,7 +74,8 @@ public final class SnapshotRoutes implements AdminRoutes {
             parts.forEach(part -> all.add(document(part)));
             json.put(
                     "restore",
-                    "gramme snapshot restore PATH DIRECTORY makes an empty directory a data directory to start a node with");
+                    "gramme snapshot restore PATH DIRECTORY restores a part into an empty directory, from"
+ + " which a node can start");
             exchange.json(200, json);
         });
     }
@@ -111,21 +114,21 @@ public final class SnapshotRoutes implements AdminRoutes {
             List<Part> parts = json == null ? List.of() : parts(json);
             if (id.isEmpty() || id.length() > MOST_TEXT || parts.isEmpty()) {
                 exchange.problem(Problem.invalidParameter(
-                        "the body is no {\"id\": TEXT, \"parts\": [{\"node\": NAME, \"problem\": TEXT}]}"));
+                        "the body must have the form {\"id\": TEXT, \"parts\": [{\"node\": NAME, \"problem\": TEXT}]}"));
             } else if (isName(exchange, name) && isReady(exchange)) {
                 snapshots.describe(name, id, parts, found -> {
                     if (found) {
                         exchange.empty(204);
                     } else {
                         exchange.problem(Problem.of(
-                                404, "no-such-snapshot", "this node has no complete part of a snapshot " + name));
+                                404, "no-such-snapshot", "this node has no complete part of snapshot " + name));
                     }
                 });
             }
         });
     }
 
-    /** Empty when there are none, or one is wrong. */
+    /** Parses the parts. Returns an empty list if there are none or any is invalid. */
     private static List<Part> parts(JsonNode json) {
         List<Part> parts = new ArrayList<>();
         for (JsonNode part : json.path("parts")) {

@@ -13,7 +13,7 @@ import java.time.Instant;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v1/admin/tasks}: work under way and how it ended. */
+/** {@code /v1/admin/tasks}: lists running and finished tasks, and cancels running ones. */
 public final class TaskRoutes implements AdminRoutes {
     private static final String ALL = "/v1/admin/tasks";
 
@@ -30,10 +30,10 @@ public final class TaskRoutes implements AdminRoutes {
         routes.on("DELETE", ALL + "/", exchange -> with(exchange, task -> cancel(exchange, task)));
     }
 
-    /** 202 with the address of a task that has begun, or 503 when it could not. */
+    /** Responds with 202 and the task's location, or with 503 if the task could not start. */
     static void accepted(HttpExchange exchange, @Nullable Task task) {
         if (task == null) {
-            exchange.problem(Problem.of(503, "overloaded", Tasks.KEPT + " tasks are running already"));
+            exchange.problem(Problem.of(503, "overloaded", Tasks.KEPT + " tasks are already running, which is the limit"));
             return;
         }
         exchange.follower().onTask(task);
@@ -52,7 +52,7 @@ public final class TaskRoutes implements AdminRoutes {
     private void with(HttpExchange exchange, Consumer<Task> then) {
         Task task = tasks.find(exchange.path().substring(ALL.length() + 1));
         if (task == null) {
-            exchange.problem(Problem.of(404, "no-such-task", "this process knows no task of that id"));
+            exchange.problem(Problem.of(404, "no-such-task", "this process has no task with that id"));
         } else {
             then.accept(task);
         }
@@ -63,7 +63,7 @@ public final class TaskRoutes implements AdminRoutes {
             exchange.json(202, document(task));
         } else {
             exchange.problem(Problem.of(
-                    409, "conflict", "the task is over: " + task.state().text()));
+                    409, "conflict", "the task has already ended: " + task.state().text()));
         }
     }
 

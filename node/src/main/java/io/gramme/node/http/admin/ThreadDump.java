@@ -8,7 +8,7 @@ import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
 import java.util.concurrent.TimeUnit;
 
-/** What the threads of this process do now. */
+/** Captures a thread dump of this process as JSON. */
 final class ThreadDump {
     private static final int MOST_FRAMES = 40;
 

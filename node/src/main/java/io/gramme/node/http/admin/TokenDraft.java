@@ -17,27 +17,27 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A token as somebody wishes it.
+ * A parsed request to create an access token.
  *
- * @param lifetimeMillis 0 for no end
+ * @param lifetimeMillis the token's validity period, or 0 if it never expires
  */
 record TokenDraft(TokenTerms terms, long lifetimeMillis) {
     private static final Set<String> FIELDS =
             new TreeSet<>(List.of("name", "allow", "buckets", "expires", "requests", "bytes"));
     private static final long MOST_MILLIS = TimeUnit.DAYS.toMillis(20 * 366);
 
-    /** Throws {@link IllegalArgumentException} with a sentence for people. */
+    /** Parses a request body. Throws {@link IllegalArgumentException} with a message for the client. */
     static TokenDraft of(JsonNode json) {
         json.fieldNames().forEachRemaining(field -> {
             if (!FIELDS.contains(field)) {
                 throw new IllegalArgumentException(
-                        "a token has no field " + field + "; it has " + String.join(", ", FIELDS));
+                        "a token has no field " + field + "; the fields are " + String.join(", ", FIELDS));
             }
         });
         String name = json.path("name").asText("");
         if (!name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
             throw new IllegalArgumentException(
-                    "name has to be 1 to 64 letters, digits, '.', '_' or '-', beginning with a"
+                    "name must be 1 to 64 letters, digits, '.', '_' or '-', beginning with a"
                             + " letter or digit, not \"" + name + "\"");
         }
         TokenTerms terms = new TokenTerms(
@@ -56,10 +56,10 @@ record TokenDraft(TokenTerms terms, long lifetimeMillis) {
                     .filter(one -> one.text().equals(word.toLowerCase(Locale.ROOT)))
                     .findFirst()
                     .orElseThrow(() -> new IllegalArgumentException(
-                            "allow has \"" + word + "\"; a token allows read, write or admin, or several of them")));
+                            "allow contains the unknown permission \"" + word + "\"; use one or more of read, write and admin")));
         }
         if (allow.isEmpty()) {
-            throw new IllegalArgumentException("allow is missing: read, write or admin, or several of them");
+            throw new IllegalArgumentException("allow is missing: use one or more of read, write and admin");
         }
         return allow;
     }
@@ -67,18 +67,18 @@ record TokenDraft(TokenTerms terms, long lifetimeMillis) {
     private static List<String> buckets(JsonNode wanted) {
         List<String> buckets = texts(wanted);
         if (buckets.size() > TokenTerms.MOST_BUCKETS) {
-            throw new IllegalArgumentException("a token names at most " + TokenTerms.MOST_BUCKETS + " buckets");
+            throw new IllegalArgumentException("a token can list at most " + TokenTerms.MOST_BUCKETS + " buckets");
         }
         for (String bucket : buckets) {
             if (bucket.getBytes(StandardCharsets.UTF_8).length > Key.MAX_BUCKET_BYTES) {
                 throw new IllegalArgumentException(
-                        "the name of a bucket has at most " + Key.MAX_BUCKET_BYTES + " bytes");
+                        "a bucket name can have at most " + Key.MAX_BUCKET_BYTES + " bytes");
             }
         }
         return buckets;
     }
 
-    /** An array, or one text with commas. */
+    /** Parses a JSON array or a comma-separated string. */
     private static List<String> texts(JsonNode wanted) {
         List<String> texts = new ArrayList<>();
         if (wanted.isArray()) {
@@ -97,7 +97,7 @@ record TokenDraft(TokenTerms terms, long lifetimeMillis) {
         try {
             return limits.read(text);
         } catch (IllegalArgumentException wrong) {
-            throw new IllegalArgumentException(field + " has to be " + limits.expected() + ", not " + text, wrong);
+            throw new IllegalArgumentException(field + " must be " + limits.expected() + ", not " + text, wrong);
         }
     }
 
@@ -109,7 +109,7 @@ record TokenDraft(TokenTerms terms, long lifetimeMillis) {
         Long millis = Durations.lifetime(text);
         if (millis == null || millis < 1 || millis > MOST_MILLIS) {
             throw new IllegalArgumentException(
-                    "expires has to be a time with its unit, such as 12h or 90d, up to 20 years, not " + text);
+                    "expires must be a duration with a unit, such as 12h or 90d, up to 20 years, not " + text);
         }
         return millis;
     }

@@ -25,10 +25,10 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 
-/** {@code /v1/admin/tokens}: tokens that are made, listed and revoked while the cluster runs. */
+/** {@code /v1/admin/tokens}: creates, lists and revokes access tokens at run time. */
 public final class TokenRoutes implements AdminRoutes {
     private static final String ALL = "/v1/admin/tokens";
-    /** So that people and scanners know one when they see it. */
+    /** Makes tokens recognizable to people and to secret scanners. */
     private static final String PREFIX = "gt_";
 
     private static final int SECRET_LONGS = 4;
@@ -36,7 +36,7 @@ public final class TokenRoutes implements AdminRoutes {
     private final TokenEditor tokens;
     private final Randomness secrets;
 
-    /** @param secrets fit for keys */
+    /** @param secrets a cryptographically secure source of randomness */
     public TokenRoutes(TokenEditor tokens, Randomness secrets) {
         this.tokens = tokens;
         this.secrets = secrets;
@@ -151,19 +151,19 @@ public final class TokenRoutes implements AdminRoutes {
         }));
     }
 
-    /** Which nodes do not go by it yet, and which never will before their next release. */
+    /** Adds the nodes that have not applied the change yet, and those that cannot until they are upgraded. */
     private static ObjectNode reach(ObjectNode json, Done done) {
         names(json.putArray("pendingNodes"), done.reach().pending());
         names(json.putArray("olderNodes"), done.reach().older());
         ArrayNode notes = json.putArray("notes");
         if (done.first()) {
             notes.add(
-                    "this is the first token: from now on every request needs one, also from those who are connected");
+                    "this is the first token: every request now needs one, including those of connected clients");
         }
         if (done.reach().waiting()) {
             notes.add(
-                    "the disk of the node that answers is full: others hear of it once there is room; ask another node"
-                            + " if it has to be now");
+                    "this node's disk is full: other nodes receive the change once space is available; if it is urgent,"
+                            + " send the request to another node");
         }
         return json;
     }

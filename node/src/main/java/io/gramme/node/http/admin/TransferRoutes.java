@@ -9,7 +9,7 @@ import io.gramme.node.rebalance.Transfers;
 import io.gramme.node.rebalance.Transfers.Progress;
 import java.util.List;
 
-/** {@code /v1/admin/transfers}: partitions that come to this node or left it. */
+/** {@code /v1/admin/transfers}: lists partitions that are moving to this node or have moved away. */
 public final class TransferRoutes implements AdminRoutes {
     private final Rebalancer rebalancer;
 

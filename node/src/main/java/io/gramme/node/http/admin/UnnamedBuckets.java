@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Metrics for those who may not know the names of buckets, as a token for Prometheus alone: all buckets are counted as one, the
- * one that has all those without figures of their own. So alerts go off for them too.
+ * Hides bucket names in metrics from callers that may not see them, such as a metrics-only access token. All buckets
+ * are merged into the label {@code other}, so alerts still fire for them.
  */
 final class UnnamedBuckets {
     private static final Pattern BUCKET = Pattern.compile("\\{bucket=\"(?:[^\"\\\\]|\\\\.)*+\"");
@@ -19,10 +19,10 @@ final class UnnamedBuckets {
 
     private UnnamedBuckets() {}
 
-    /** @param metrics in Prometheus' text format, where the bucket is the first label */
+    /** @param metrics metrics in Prometheus text format, with the bucket as the first label */
     static String of(String metrics) {
         Map<String, List<String>> values = new LinkedHashMap<>();
-        // Not by lines(), which also ends them at a carriage return, and a name may have one.
+        // Not lines(): it also splits at a carriage return, which a bucket name may contain.
         for (String line : metrics.split("\n", -1)) {
             if (BUCKET.matcher(line).find()) {
                 int end = line.lastIndexOf(' ');
@@ -39,7 +39,7 @@ final class UnnamedBuckets {
                 .collect(Collectors.joining("\n"));
     }
 
-    /** Counters are summed. Of objectives the one in the middle counts: what is asked of most buckets, if not of all. */
+    /** Sums counters. For objectives, takes the median, which is the setting of most buckets. */
     private static String together(String series, List<String> values) {
         if (series.contains("_total{")) {
             return String.valueOf(values.stream().mapToLong(Long::parseLong).sum());

@@ -12,7 +12,7 @@ import io.gramme.node.topology.LevelService.Standing;
 import io.gramme.node.topology.PlanAnswer;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v1/admin/upgrade}: the cluster's feature level, who holds it back, and raising it. */
+/** {@code /v1/admin/upgrade}: reports the feature level and the nodes that hold it back, and raises it. */
 public final class UpgradeRoutes implements AdminRoutes {
     private static final String UPGRADE = "/v1/admin/upgrade";
 

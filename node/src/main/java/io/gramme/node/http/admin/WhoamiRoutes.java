@@ -8,7 +8,7 @@ import io.gramme.node.http.exchange.Json;
 import io.gramme.node.http.exchange.RouteTable;
 import java.nio.charset.StandardCharsets;
 
-/** {@code /v1/whoami}: what the request's token may do. Any token may ask. */
+/** {@code /v1/whoami}: reports the permissions of the caller's access token. Any valid token is accepted. */
 public final class WhoamiRoutes implements AdminRoutes {
     static final String PATH = "/v1/whoami";
 

@@ -1,5 +1,8 @@
 /**
- * The admin port: health, metrics, views of the cluster, plans and tasks, passed on to the node that is meant.
+ * The routes of the admin port: health, metrics, cluster state, plans and tasks. A request that names another node is
+ * forwarded to it.
+ *
+ * <p>Thread rule: confined to the control loop.
  */
 @NullMarked
 package io.gramme.node.http.admin;

@@ -6,16 +6,16 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 
 /**
- * One thing that somebody changed, or was not let change.
+ * A change or a refused change, as recorded in the audit log.
  *
- * @param who the name of a token, whom a certificate names, or anyone
- * @param from the address that the request came from
+ * @param who the access token's name, the certificate's subject, or "anyone"
+ * @param from the request's source address
  * @param outcome done, begun, failed, cancelled or refused
- * @param why it was not done; empty when it was
- * @param requestId empty where there was no request
+ * @param why the reason for a failure; empty on success
+ * @param requestId empty if no request caused the event
  */
 public record AuditEvent(String who, String from, String what, String outcome, String why, String requestId) {
-    /** As it is kept and shown. */
+    /** Returns the JSON line that is stored and served. */
     String line(Instant at, String node) {
         ObjectNode json = Json.object()
                 .put("at", at.toString())
@@ -33,7 +33,7 @@ public record AuditEvent(String who, String from, String what, String outcome, S
         return new String(Json.bytes(json), StandardCharsets.UTF_8);
     }
 
-    /** For the log. Names that clients sent must not begin a line of their own. */
+    /** Formats the event for the log. Control characters are replaced, so clients cannot forge log lines. */
     @Override
     public String toString() {
         String text = who + " from " + from + ": " + what + ": " + outcome + (why.isEmpty() ? "" : ": " + why);

@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes audit events of the requests of one loop. */
+/** Writes audit events for the requests of one event loop. Confined to that loop. */
 public final class AuditTrail {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.audit");
-    /** Attempts of who may not: anybody can make them. */
+    /** Refused attempts are rate-limited, because any client can cause them. */
     private static final int REFUSED_A_MINUTE = 10;
 
     private static final int MOST_TEXT = 500;
@@ -33,7 +33,7 @@ public final class AuditTrail {
         this.refused = new Sparing(clock, REFUSED_A_MINUTE);
     }
 
-    /** Whether a request of this method may change anything. */
+    /** Whether the request's method may change state. */
     public static boolean changes(HttpExchange exchange) {
         return switch (exchange.method().name()) {
             case "GET", "HEAD", "OPTIONS" -> false;
@@ -42,9 +42,9 @@ public final class AuditTrail {
     }
 
     /**
-     * Makes an event of what comes of a request, if it may change anything. Before its handler runs.
+     * Records the outcome of a request that may change state. Call this before the handler runs.
      *
-     * @param pattern the route's path, as registered
+     * @param pattern the route's registered path pattern
      */
     public void follow(HttpExchange exchange, String pattern) {
         if (changes(exchange)) {
@@ -109,7 +109,7 @@ public final class AuditTrail {
         }
     }
 
-    /** Writes down and logs what happened now. */
+    /** Appends an event with the current time to the audit log, and logs it. */
     public void add(AuditEvent event) {
         log.append(event.line(Instant.ofEpochMilli(clock.wallMillis()), node.get()));
         LOG.info("{}", event);

@@ -11,10 +11,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What a request changes, in the words of the tool's commands. A route without words here is told by method and path. */
+/** Describes an audited request as the equivalent CLI command, or by method and path if the route is not listed. */
 final class DeedWords {
     private static final Map<String, Function<Asked, String>> WORDS = new TreeMap<>();
-    /** No others: somebody may send the token that they wish for. */
+    /** Only these fields are logged, because a client might put a secret in another one. */
     private static final List<String> OF_TOKENS = List.of("allow", "buckets", "expires", "requests", "bytes");
 
     static {
@@ -48,7 +48,7 @@ final class DeedWords {
         WORDS.put(route, words);
     }
 
-    /** Whether a route has words. */
+    /** Whether the route has a description. */
     static boolean knows(String method, String pattern) {
         return WORDS.containsKey(method + " " + pattern);
     }
@@ -60,13 +60,13 @@ final class DeedWords {
                 query == null ? "" : query,
                 path.length() > pattern.length() && path.startsWith(pattern) ? path.substring(pattern.length()) : "");
         Function<Asked, String> words = WORDS.get(method + " " + pattern);
-        // Not with its body: nobody here knows what may be secret in it.
+        // Omit the body of an unlisted route: it may contain secrets.
         return words == null ? method + " " + path + asked.query() : words.apply(asked);
     }
 
-    /** @param under what follows the route's path */
+    /** @param under the part of the path after the route's prefix */
     private record Asked(ObjectNode body, String rawQuery, String under) {
-        /** A field, or a question mark. */
+        /** Returns a field's value, or a question mark if it is missing. */
         String text(String field) {
             String text = value(body.path(field));
             return text.isEmpty() ? "?" : text;
@@ -76,7 +76,7 @@ final class DeedWords {
             return value(body.path(field));
         }
 
-        /** A field behind a space, or nothing. */
+        /** Returns a field's value after a space, or an empty string if it is missing. */
         String after(String field) {
             String text = value(body.path(field));
             return text.isEmpty() ? "" : " " + text;
@@ -86,7 +86,7 @@ final class DeedWords {
             return body.properties().stream().map(Map.Entry::getKey).toList();
         }
 
-        /** Those of the fields that are there, as {@code name=value}. */
+        /** Formats the given fields as {@code name=value}, skipping missing ones. */
         String fields(List<String> names) {
             StringBuilder all = new StringBuilder();
             for (String name : names) {

@@ -1,9 +1,9 @@
 /**
- * Who changed what, as audit events: every request that may change something other than values is followed from where it
- * is routed to its answer.
+ * Produces audit events. Every request that may change state other than values is tracked from routing to response.
  *
- * <p>Invariant: a request that another node passed on makes one event, at the node that served it. Thread rule: the loop of
- * the request's port.
+ * <p>Invariant: a forwarded request produces one event, on the node that serves it.
+ *
+ * <p>Thread rule: confined to the event loop that handles the request.
  */
 @NullMarked
 package io.gramme.node.http.audit;

@@ -27,11 +27,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation of a batch, read from its JSON. What is wrong with it is its own result, not the batch's.
+ * One operation of a batch, parsed from JSON. An invalid operation fails alone, without failing the batch.
  *
- * @param name get, put or delete, or empty when that is what is wrong
- * @param quorum r or w, {@code null} for the default
- * @param problem why it cannot be done, or {@code null}
+ * @param name get, put or delete; empty if the operation's name is invalid
+ * @param quorum r or w, or {@code null} for the default
+ * @param problem the reason why the operation cannot run, or {@code null}
  */
 record BatchOperation(
         String name,
@@ -65,16 +65,16 @@ record BatchOperation(
             "force",
             "idempotencyKey");
 
-    /** What all operations of a batch share. */
+    /** The state that all operations of a batch share. */
     record Terms(ContextTokens tokens, Grant grant, long nowMillis) {}
 
-    /** Reads one; never throws for its content. */
+    /** Parses one operation. Invalid input is reported in {@code problem}, never thrown. */
     static BatchOperation read(JsonNode json, Terms terms) {
         String name = json.path("op").asText("");
         Key key = null;
         try {
             if (!json.isObject() || !NAMES.contains(name)) {
-                throw new Refused(Problem.invalidParameter("op is none of get, put, delete"));
+                throw new Refused(Problem.invalidParameter("op must be one of get, put, delete"));
             }
             for (Map.Entry<String, JsonNode> field : json.properties()) {
                 if (!FIELDS.contains(field.getKey())) {
@@ -100,7 +100,7 @@ record BatchOperation(
         }
     }
 
-    /** Carries the first fault out of the reading. */
+    /** Aborts parsing at the first error. */
     private static final class Refused extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -155,7 +155,7 @@ record BatchOperation(
         String usual = json.has("value") ? "application/json" : json.has("text") ? "text/plain; charset=utf-8" : "";
         String type = json.has("contentType") ? text(json, "contentType") : usual;
         if (type.length() > KvWrites.MAX_CONTENT_TYPE || !HttpText.isHeaderValue(type)) {
-            throw new Refused(Problem.invalidParameter("contentType is no header value of at most 255 characters"));
+            throw new Refused(Problem.invalidParameter("contentType must be a valid header value of at most 255 characters"));
         }
         byte[] value = json.has("value")
                 ? SentJson.value(json).getBytes(StandardCharsets.UTF_8)
@@ -165,7 +165,7 @@ record BatchOperation(
             Long millis = Durations.lifetime(json.path("ttl").asText());
             if (millis == null || millis < 1 || millis > KvWrites.MAX_TTL_MILLIS) {
                 throw new Refused(
-                        Problem.invalidParameter("ttl is no lifetime with its unit, such as \"30m\", up to 20 years"));
+                        Problem.invalidParameter("ttl must be a duration with a unit, such as \"30m\", up to 20 years"));
             }
             expiry = nowMillis + millis;
         }
@@ -179,12 +179,12 @@ record BatchOperation(
         for (Map.Entry<String, JsonNode> field : json.properties()) {
             String value = field.getValue().asText();
             if (!HttpText.isToken(field.getKey()) || !HttpText.isHeaderValue(value)) {
-                throw new Refused(Problem.invalidParameter("metadata that no header can carry: " + field.getKey()));
+                throw new Refused(Problem.invalidParameter("metadata entry is not a valid HTTP header: " + field.getKey()));
             }
             metadata.put(field.getKey().toLowerCase(java.util.Locale.ROOT), value);
         }
         if (KvWrites.bytes(metadata) > KvWrites.MAX_METADATA_BYTES) {
-            throw new Refused(Problem.of(431, "headers-too-large", "metadata holds more than 8 KiB"));
+            throw new Refused(Problem.of(431, "headers-too-large", "metadata exceeds 8 KiB"));
         }
         return metadata;
     }
@@ -199,7 +199,7 @@ record BatchOperation(
             throw new Refused(Problem.of(414, "key-too-long", "the key has more than 1024 bytes"));
         }
         if (bucket.length == 0 || name.length == 0) {
-            throw new Refused(Problem.invalidParameter("bucket and key take at least one byte"));
+            throw new Refused(Problem.invalidParameter("bucket and key must not be empty"));
         }
         return Key.of(bucket, name);
     }
@@ -212,14 +212,14 @@ record BatchOperation(
         try {
             return Base64.getDecoder().decode(text(json, field));
         } catch (IllegalArgumentException notBase64) {
-            throw new Refused(Problem.invalidParameter(field + " is no base64"));
+            throw new Refused(Problem.invalidParameter(field + " is not valid base64"));
         }
     }
 
     private static String text(JsonNode json, String field) throws Refused {
         JsonNode value = json.path(field);
         if (!value.isTextual()) {
-            throw new Refused(Problem.invalidParameter(field + " is no string"));
+            throw new Refused(Problem.invalidParameter(field + " is not a string"));
         }
         return value.asText();
     }
@@ -230,7 +230,7 @@ record BatchOperation(
             return null;
         }
         if (!value.isInt() || value.intValue() < from || value.intValue() > 16) {
-            throw new Refused(Problem.invalidParameter(field + " is no whole number from " + from + " to 16"));
+            throw new Refused(Problem.invalidParameter(field + " is not a whole number from " + from + " to 16"));
         }
         return value.intValue();
     }
@@ -247,13 +247,13 @@ record BatchOperation(
         return content == null ? 0 : content.value().length();
     }
 
-    /** The key of an operation without problem. */
+    /** Returns the key of a valid operation. */
     Key present() {
-        return Invariants.present(key, "an operation without a key has a problem");
+        return Invariants.present(key, "a valid operation must have a key");
     }
 
     WriteRequest write(int budgetMillis, String requestId, Phases phases) {
-        Content written = Invariants.present(content, "a write without content has a problem");
+        Content written = Invariants.present(content, "a valid write must have content");
         return new WriteRequest(present(), written, context, id, options, budgetMillis, requestId, phases);
     }
 }

@@ -27,15 +27,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * {@code POST /v1/batch}: many operations in one request, each with a result of its own. No atomicity: some may happen
- * and others not. Operations on one key are done in their order, others at once, a few at a time.
+ * {@code POST /v1/batch}: runs many operations in one request, each with its own result. A batch is not atomic.
+ * Operations on the same key run in order; others run concurrently, up to a limit.
  */
 public final class BatchRoutes {
     public static final String PATH = "/v1/batch";
 
     private static final int MOST = 1_000;
     public static final int MAX_BODY_BYTES = 16 << 20;
-    /** Bytes of results after which further reads are refused: nobody can build a gigabyte here. */
+    /** Once the results exceed this size, further reads are rejected, which bounds the response's memory. */
     private static final long MAX_RESULT_BYTES = 32L << 20;
 
     private static final int AT_ONCE = 16;
@@ -73,7 +73,7 @@ public final class BatchRoutes {
         });
     }
 
-    /** @throws SentJson.Unreadable for a body that is no list of operations */
+    /** @throws SentJson.Unreadable if the body is not a list of operations */
     private static List<JsonNode> operations(byte[] body, boolean lines) throws SentJson.Unreadable {
         if (lines) {
             return SentJson.lines(body, MOST + 1);
@@ -93,18 +93,18 @@ public final class BatchRoutes {
         try {
             operations = operations(body, lines);
         } catch (SentJson.Unreadable why) {
-            exchange.problem(Problem.invalidParameter("the body is neither {\"operations\": [...]} nor, as "
-                    + JsonLines.TYPE + ", an operation a line: " + why.getMessage()));
+            exchange.problem(Problem.invalidParameter("the body must be {\"operations\": [...]} or, as "
+                    + JsonLines.TYPE + ", one operation per line: " + why.getMessage()));
             return;
         }
         if (operations.size() > MOST) {
-            exchange.problem(Problem.invalidParameter("more than " + MOST + " operations"));
+            exchange.problem(Problem.invalidParameter("the batch has more than " + MOST + " operations"));
         } else {
             new Batch(exchange, operations, budget, type).start();
         }
     }
 
-    /** One batch under way, on the loop of its connection. */
+    /** One batch in progress. Confined to its connection's event loop. */
     private final class Batch {
         private final HttpExchange exchange;
         private final List<JsonNode> operations;
@@ -150,7 +150,7 @@ public final class BatchRoutes {
             }
         }
 
-        /** Begins the next operation; {@code false} while another one has its key. */
+        /** Starts the next operation. Returns {@code false} if an earlier operation on its key is still running. */
         private boolean begin() {
             int at = next;
             BatchOperation operation = BatchOperation.read(operations.get(at), terms);
@@ -193,7 +193,7 @@ public final class BatchRoutes {
             turn();
         }
 
-        /** Each operation by itself: that a thousand take their time is no news. */
+        /** Records each operation separately, because a large batch is expected to be slow as a whole. */
         private void remember(Phases times, Key key, ObjectNode result) {
             long now = services.clock().monotonicNanos();
             long took = now - times.givenNanos();
@@ -221,7 +221,7 @@ public final class BatchRoutes {
 
         private void get(int at, BatchOperation operation, Key key) {
             if (resultBytes > MAX_RESULT_BYTES) {
-                String detail = "the results before this one hold 32 MiB already";
+                String detail = "the earlier results of this batch already exceed 32 MiB";
                 end(at, key, failed(operation, Problem.of(413, "response-too-large", detail)));
                 return;
             }

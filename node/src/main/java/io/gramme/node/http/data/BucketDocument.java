@@ -14,16 +14,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bucket settings as JSON. Reading follows RFC 7396: {@code null} takes a setting back, a missing member leaves it.
+ * Converts bucket settings to and from JSON. Parsing follows JSON Merge Patch (RFC 7396): {@code null} resets a
+ * setting, and a missing member leaves it unchanged.
  *
- * @param settings what comes out
- * @param problem the first fault, or {@code null}
+ * @param settings the resulting settings
+ * @param problem the first validation error, or {@code null}
  */
 record BucketDocument(BucketSettings settings, @Nullable String problem) {
     private static final List<String> READ_ONLY = List.of("bucket", "bucketBase64", "n", "pendingNodes");
     private static final long MAX_TTL_MILLIS = 20L * 366 * 86_400_000;
 
-    /** Applies a document to settings; {@code replicas} is N, the bound of quorums. */
+    /** Applies a document to settings. {@code replicas} is N, the upper bound for quorums. */
     static BucketDocument apply(BucketSettings base, JsonNode json, int replicas) {
         Draft draft = new Draft(base, replicas);
         for (Map.Entry<String, JsonNode> field : json.properties()) {
@@ -39,7 +40,7 @@ record BucketDocument(BucketSettings settings, @Nullable String problem) {
         return new BucketDocument(draft.settings(), null);
     }
 
-    /** Settings while a document is applied to them. */
+    /** Mutable settings to which a document is applied. */
     private static final class Draft {
         private final int replicas;
         private @Nullable Integer r;
@@ -102,12 +103,12 @@ record BucketDocument(BucketSettings settings, @Nullable String problem) {
         long number = whole(name, value);
         if (number < from || number > to) {
             throw new IllegalArgumentException(
-                    name + " is " + value + ", allowed are whole numbers " + from + " to " + to);
+                    name + " is " + value + ", expected a whole number from " + from + " to " + to);
         }
         return (int) number;
     }
 
-    /** The number, also from a text, and for a size with its unit; -1 when it is none. */
+    /** Parses a JSON number, a numeric string, or a size with a unit. Returns -1 if the value is invalid. */
     private static long whole(String name, JsonNode value) {
         if (!value.isTextual()) {
             return value.isIntegralNumber() && value.canConvertToLong() ? value.longValue() : -1;
@@ -127,7 +128,7 @@ record BucketDocument(BucketSettings settings, @Nullable String problem) {
         try {
             return value.isBoolean() ? value.booleanValue() : Units.truth(value.asText());
         } catch (IllegalArgumentException neither) {
-            throw new IllegalArgumentException(name + " is " + value + ", allowed are true and false", neither);
+            throw new IllegalArgumentException(name + " is " + value + ", expected true or false", neither);
         }
     }
 
@@ -137,7 +138,7 @@ record BucketDocument(BucketSettings settings, @Nullable String problem) {
             case "keep" -> Siblings.KEEP;
             case "lww" -> Siblings.LWW;
             default ->
-                throw new IllegalArgumentException("siblings is " + value + ", allowed are \"keep\" and \"lww\"");
+                throw new IllegalArgumentException("siblings is " + value + ", expected \"keep\" or \"lww\"");
         };
     }
 
@@ -148,7 +149,7 @@ record BucketDocument(BucketSettings settings, @Nullable String problem) {
         Long millis = Durations.lifetime(value.asText());
         if (millis == null || millis > MAX_TTL_MILLIS) {
             throw new IllegalArgumentException(
-                    "ttl is " + value + ", allowed is a lifetime with its unit, such as \"30m\", up to 20 years");
+                    "ttl is " + value + ", expected a duration with a unit, such as \"30m\", up to 20 years");
         }
         return millis;
     }
@@ -161,7 +162,7 @@ record BucketDocument(BucketSettings settings, @Nullable String problem) {
             return Objectives.answered(value.asText());
         } catch (IllegalArgumentException none) {
             throw new IllegalArgumentException(
-                    "availability is " + value + ", allowed is " + Objectives.ANSWERED, none);
+                    "availability is " + value + ", expected " + Objectives.ANSWERED, none);
         }
     }
 
@@ -172,11 +173,11 @@ record BucketDocument(BucketSettings settings, @Nullable String problem) {
         try {
             return (int) Objectives.latency(value.asText()).toMillis();
         } catch (IllegalArgumentException none) {
-            throw new IllegalArgumentException("latency is " + value + ", allowed is " + Objectives.LATENCY, none);
+            throw new IllegalArgumentException("latency is " + value + ", expected " + Objectives.LATENCY, none);
         }
     }
 
-    /** Adds what was set. */
+    /** Adds the settings to a document; unset ones are {@code null}. */
     static void write(ObjectNode json, BucketSettings settings) {
         json.put("r", settings.r());
         json.put("w", settings.w());

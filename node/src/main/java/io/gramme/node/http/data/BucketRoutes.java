@@ -16,11 +16,11 @@ import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import io.vertx.core.http.HttpHeaders;
 
-/** {@code /v1/buckets}: settings of buckets. Buckets exist without them. */
+/** {@code /v1/buckets}: reads and changes bucket settings. A bucket does not need settings to exist. */
 public final class BucketRoutes {
     public static final String ALL = "/v1/buckets";
 
-    /** The nodes that have not got a change yet; not there when all have. */
+    /** Lists the nodes that have not received a change yet; omitted if there are none. */
     private static final CharSequence PENDING_NODES = HttpHeaders.createOptimized("Gramme-Pending-Nodes");
 
     private static final int MAX_DOCUMENT_BYTES = 16 << 10;
@@ -77,17 +77,17 @@ public final class BucketRoutes {
         exchange.json(200, json);
     }
 
-    /** @param patch what is not named stays as it is */
+    /** @param patch whether settings that the body omits keep their values */
     private void change(HttpExchange exchange, byte[] bucket, boolean patch) {
         exchange.body(MAX_DOCUMENT_BYTES, body -> {
             JsonNode json = Json.parse(body);
             if (json == null || !json.isObject()) {
-                exchange.problem(Problem.of(400, "invalid-parameter", "the body is no JSON object"));
+                exchange.problem(Problem.of(400, "invalid-parameter", "the body is not a JSON object"));
                 return;
             }
             if (json.has("n") && json.path("n").asInt() != replicas()) {
                 exchange.problem(Problem.invalidParameter(
-                        "n is the cluster's, fixed at founding: " + replicas() + ", not " + json.path("n")));
+                        "n is fixed for the whole cluster at bootstrap: it is " + replicas() + ", not " + json.path("n")));
                 return;
             }
             int replicas = replicas();
@@ -136,7 +136,7 @@ public final class BucketRoutes {
                 : Problem.of(
                         507,
                         "disk-full",
-                        "this node's disk is full: the change waits, and comes into force once there is room");
+                        "this node's disk is full: the change is pending and takes effect once space is available");
     }
 
     private static void tellPending(HttpExchange exchange, BucketEditor.Saved saved) {

@@ -7,7 +7,7 @@ import io.gramme.node.http.exchange.Problem;
 import io.gramme.ring.Key;
 import org.jspecify.annotations.Nullable;
 
-/** A context header's content, checked. */
+/** The result of decoding a context header: a causal context, an error, or neither if the header is absent. */
 record ContextHeader(
         @Nullable CausalContext context, @Nullable Problem problem) {
     static ContextHeader of(ContextTokens tokens, Key key, @Nullable String token) {
@@ -19,10 +19,10 @@ record ContextHeader(
             return new ContextHeader(valid.context(), null);
         }
         String why = outcome instanceof TokenOutcome.Malformed malformed
-                ? "it is no context: " + malformed.reason()
+                ? "it is malformed: " + malformed.reason()
                 : outcome instanceof TokenOutcome.OtherKey
                         ? "it belongs to another key"
-                        : "it was not made by this cluster";
-        return new ContextHeader(null, Problem.of(400, "invalid-context", "the context is refused: " + why));
+                        : "it was not issued by this cluster";
+        return new ContextHeader(null, Problem.of(400, "invalid-context", "the context is invalid: " + why));
     }
 }

@@ -18,8 +18,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data port of one loop: {@code /v1/kv} and its neighbours. Paths are matched by hand on the raw request target; a
- * router would normalise {@code .} and {@code ..} away, and they are keys.
+ * Dispatches the data port's requests, such as {@code /v1/kv}. Paths are matched directly against the raw request
+ * target, because a router would normalise {@code .} and {@code ..}, which are valid keys. Confined to one shard's
+ * event loop.
  */
 public final class DataApi {
     private final DataServices services;
@@ -33,7 +34,7 @@ public final class DataApi {
     private final AuditTrail trail;
     private Consumer<HttpExchange> streams = DataApi::nothingHere;
 
-    /** @param trail of what changes settings */
+    /** @param trail records requests that change settings */
     public DataApi(DataServices services, BucketRoutes buckets, HttpMetrics metrics, Access access, AuditTrail trail) {
         this.services = services;
         this.metrics = metrics;
@@ -46,7 +47,7 @@ public final class DataApi {
         this.trail = trail;
     }
 
-    /** Has someone else make client streams of connections. */
+    /** Sets the handler that upgrades connections to client streams. */
     public void opensStreams(Consumer<HttpExchange> opener) {
         streams = opener;
     }
@@ -61,7 +62,7 @@ public final class DataApi {
         return exchange;
     }
 
-    /** Answers a request that no route shall see. */
+    /** Rejects a request without routing it. */
     public void refuse(Call call, Problem problem) {
         exchange(call).problem(problem);
     }
@@ -95,10 +96,10 @@ public final class DataApi {
 
     private static void nothingHere(HttpExchange exchange) {
         exchange.problem(Problem.of(
-                404, "no-such-route", "there is nothing under this path; see /openapi.yaml on the admin port"));
+                404, "no-such-route", "no route matches this path; see /openapi.yaml on the admin port"));
     }
 
-    /** What the server could not even read as a request. */
+    /** Responds to a request that could not be decoded or has an invalid head. */
     public static void invalid(HttpServerRequest request, String requestId) {
         Throwable cause = request.decoderResult().cause();
         if (cause instanceof RequestHead.Refused refused) {
@@ -113,12 +114,12 @@ public final class DataApi {
                         ? Problem.of(
                                 431,
                                 "headers-too-large",
-                                "the head has more than " + HttpSettings.MAX_HEADER_BYTES + " bytes")
-                        : Problem.of(400, "malformed-request", "this is no HTTP/1.1 request" + reason(cause));
+                                "the request headers have more than " + HttpSettings.MAX_HEADER_BYTES + " bytes")
+                        : Problem.of(400, "malformed-request", "this is not a valid HTTP/1.1 request" + reason(cause));
         HttpExchange.bare(request, problem, requestId);
     }
 
-    /** What the decoder says of it, where that is a short sentence. */
+    /** Returns the decoder's error message, if it is short and safe to show. */
     private static String reason(@Nullable Throwable cause) {
         String message = cause == null ? null : cause.getMessage();
         if (message == null || message.length() > 200 || message.contains("Exception")) {

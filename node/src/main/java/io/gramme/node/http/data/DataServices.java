@@ -18,18 +18,18 @@ import io.vertx.core.http.HttpHeaders;
 import java.util.List;
 
 /**
- * What the data routes of one loop work with.
+ * The dependencies of the data routes on one event loop.
  *
- * @param coordinator reads and writes
- * @param views cluster snapshots of this loop
- * @param buckets bucket settings as this loop sees them
- * @param shown values and contexts as clients see them
- * @param contextKeys the cluster's keys for what clients carry, newest first
- * @param clock wall clock for expiry and dates
- * @param timers of this loop
- * @param randomness for server-made keys and request ids
- * @param recent remembers what was slow, on this loop
- * @param tracer begins traces, on this loop
+ * @param coordinator executes reads and writes
+ * @param views this loop's cluster views
+ * @param buckets this loop's view of the bucket settings
+ * @param shown renders values and contexts for clients
+ * @param contextKeys the cluster's keys for encoded contexts and cursors, newest first
+ * @param clock the wall clock for expiry and dates
+ * @param timers this loop's timers
+ * @param randomness the source of generated keys and request ids
+ * @param recent this loop's record of slow requests
+ * @param tracer starts traces on this loop
  */
 public record DataServices(
         Coordinator coordinator,
@@ -43,7 +43,7 @@ public record DataServices(
         Randomness randomness,
         RecentRequests recent,
         Tracer tracer) {
-    /** Of a loop that traces nothing. */
+    /** Creates the services with tracing disabled. */
     public DataServices(
             Coordinator coordinator,
             ClusterViews views,
@@ -58,13 +58,13 @@ public record DataServices(
         this(coordinator, views, buckets, shown, contextKeys, settings, clock, timers, randomness, recent, Tracer.OFF);
     }
 
-    /** The most bytes that a value of this bucket has. */
+    /** Returns the maximum value size for a bucket. */
     int maxValueBytes(BucketSettings bucket) {
         Integer own = bucket.maxValueBytes();
         return Math.min(own == null ? settings.maxValueBytes() : own, HttpSettings.HARD_VALUE_BYTES);
     }
 
-    /** Answers with a failure and what it brings: a context, the present ETag. */
+    /** Responds with a failure, including its context and the current ETag if it has them. */
     void fail(HttpExchange exchange, Key key, RequestFailure failure) {
         exchange.epoch(failure.epoch());
         if (failure.context() != null) {

@@ -8,13 +8,16 @@ import io.gramme.ring.Key;
 import java.time.Instant;
 import java.util.List;
 
-/** Keys as an export has them, a line each: the siblings document without what only the cluster that wrote it knows. */
+/**
+ * Formats keys for an export, one per line: the siblings document without the fields that are meaningful only in the
+ * source cluster.
+ */
 public final class ExportLines {
     private static final int KEY_BYTES = 32;
 
     private final Shown shown = new Shown(new ContextTokens(List.of(new byte[KEY_BYTES])));
 
-    /** The line of a key with at least one value, with its end. */
+    /** Returns the line, including its terminator, for a key with at least one value. */
     public byte[] line(Key key, LiveView view) {
         ObjectNode document = shown.document(key, view);
         document.remove("context");

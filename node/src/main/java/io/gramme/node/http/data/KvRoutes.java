@@ -25,9 +25,9 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v1/kv/{bucket}/{key}}: what a client does with one value. Writes are {@link KvWrites}' part. */
+/** {@code /v1/kv/{bucket}/{key}}: serves reads and watches, and delegates writes to {@link KvWrites}. */
 public final class KvRoutes {
-    /** The ETag of a key without live versions, the same for all: who has it can wait for a first one. */
+    /** The ETag of every key without live versions. A client can send it to wait for a first value. */
     private static final String ABSENT = new LiveView(List.of(), CausalContext.EMPTY).etag();
 
     private static final Set<String> READ_PARAMETERS = Set.of("r", "pr", "timeout", "sibling", "consistent");
@@ -88,9 +88,9 @@ public final class KvRoutes {
             case "PUT", "DELETE" -> {
                 if (path.emptyKey()) {
                     exchange.problem(Problem.invalidParameter(
-                            "the key is empty; it takes 1 to 1024 bytes: /v1/kv/{bucket}/{key}"));
+                            "the key is empty; it must have 1 to 1024 bytes: /v1/kv/{bucket}/{key}"));
                 } else {
-                    exchange.methodNotAllowed("GET, HEAD, POST", "; a value has a key: /v1/kv/{bucket}/{key}");
+                    exchange.methodNotAllowed("GET, HEAD, POST", "; to address a value, add its key: /v1/kv/{bucket}/{key}");
                 }
             }
             default -> exchange.methodNotAllowed("GET, HEAD, POST");
@@ -106,7 +106,7 @@ public final class KvRoutes {
         boolean consistent = query.flag("consistent");
         Dot sibling = siblingOf(query);
         if (query.has("sibling") && sibling == null) {
-            exchange.problem(Problem.invalidParameter("sibling is no tag of this cluster"));
+            exchange.problem(Problem.invalidParameter("sibling is not a valid sibling tag"));
             return;
         }
         if (query.problem() != null) {
@@ -135,7 +135,7 @@ public final class KvRoutes {
         return exchange.timed().given(key.bucket(), key.name());
     }
 
-    /** Reads until the client's ETag is no longer the present one, or its time is over. */
+    /** Repeats the read until the client's ETag is no longer current or the wait expires. */
     private void watch(HttpExchange exchange, ReadRequest request, Watches.Watch watch) {
         services.coordinator().read(request, exchange.safely(result -> {
             boolean same = (result instanceof ReadResult.Found found && unchanged(exchange, found.view()))
@@ -148,7 +148,7 @@ public final class KvRoutes {
         }));
     }
 
-    /** Whether the client knows that there is nothing: it gives the ETag that a 404 came with. */
+    /** Whether the client sent the ETag of a 404 response, so it already knows that the key is absent. */
     private static boolean isKnownAbsent(HttpExchange exchange) {
         String known = exchange.header(HttpHeaders.IF_NONE_MATCH);
         return known != null && Etags.of(known).contains(ABSENT);
@@ -169,7 +169,7 @@ public final class KvRoutes {
         }
     }
 
-    /** A failure, with the context that some of them bring. */
+    /** Responds with a failure, including its context if it has one. */
     void fail(HttpExchange exchange, Key key, RequestFailure failure) {
         services.fail(exchange, key, failure);
     }
@@ -215,7 +215,7 @@ public final class KvRoutes {
         if (match != null && !Etags.match(match, view.etag())) {
             services.shown().context(exchange, key, view.context());
             exchange.put(HttpHeaders.ETAG, Shown.etag(view, false));
-            exchange.problem(Problem.of(412, "precondition-failed", "the key has another ETag"));
+            exchange.problem(Problem.of(412, "precondition-failed", "the key's ETag does not match"));
             return;
         }
         if (unchanged(exchange, view)) {
@@ -241,7 +241,7 @@ public final class KvRoutes {
         return known != null && Etags.isKnown(known, etag(exchange, view));
     }
 
-    /** The ETag of what this client would be sent: the document has another than the value. */
+    /** Returns the ETag of the representation for this client; the document and the raw value differ. */
     private static String etag(HttpExchange exchange, LiveView view) {
         Shown.Accepted accepted = Negotiation.ofView(exchange.header(HttpHeaders.ACCEPT), view);
         return Shown.etag(view, view.siblings().size() > 1 || accepted == Shown.Accepted.DOCUMENT);

@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** PUT, DELETE and POST of values. */
+/** Serves PUT, DELETE and POST of values. */
 final class KvWrites {
     private static final Set<String> PUT_PARAMETERS = Set.of("w", "pw", "timeout", "ttl", "returnbody", "siblings");
     private static final Set<String> POST_PARAMETERS = Set.of("w", "pw", "timeout", "ttl");
@@ -40,7 +40,7 @@ final class KvWrites {
         this.services = services;
     }
 
-    /** What a write request's head says. */
+    /** The options parsed from a write's headers and query. */
     private record Head(
             WriteRequest.Options options,
             ContextHeader context,
@@ -48,7 +48,7 @@ final class KvWrites {
             long expiryMillis,
             int budgetMillis) {}
 
-    /** A value under a key that the server makes. */
+    /** Stores a value under a generated key. */
     void post(HttpExchange exchange, byte[] bucket) {
         exchange.named("/v1/kv/{bucket}", "post");
         write(exchange, Key.of(bucket, newKey(exchange)), POST_PARAMETERS, true);
@@ -75,7 +75,7 @@ final class KvWrites {
             problem = Problem.of(431, "headers-too-large", "Content-Type has more than 255 bytes");
         }
         if (problem == null && bytes(metadata) > MAX_METADATA_BYTES) {
-            problem = Problem.of(431, "headers-too-large", "Gramme-Meta-* headers hold more than 8 KiB");
+            problem = Problem.of(431, "headers-too-large", "the Gramme-Meta-* headers exceed 8 KiB");
         }
         Problem refused = problem;
         BucketSettings bucket = services.buckets().settings(key.bucket());
@@ -139,7 +139,7 @@ final class KvWrites {
                     KvPath.VALUES + Escaped.segment(key.bucket()) + "/" + Escaped.segment(key.name()));
         }
         if (written.view() != null && !created && !written.view().isNotFound()) {
-            // What has happened cannot be refused as not acceptable any more.
+            // The write has already happened, so it can no longer be rejected with 406.
             boolean document =
                     Negotiation.ofView(exchange.header(HttpHeaders.ACCEPT), written.view()) == Shown.Accepted.DOCUMENT;
             services.shown()
@@ -189,7 +189,10 @@ final class KvWrites {
         return RequestIds.ofName(name.strip());
     }
 
-    /** A new key: 26 characters, sortable by time; the same for the same Idempotency-Key, so that a retry makes no twin. */
+    /**
+     * Generates a 26-character key that sorts by time. With an Idempotency-Key, the key is derived from it instead, so
+     * that a retry does not create a duplicate.
+     */
     private byte[] newKey(HttpExchange exchange) {
         RequestId id = requestId(exchange);
         long time = id == null ? services.clock().wallMillis() : 0;

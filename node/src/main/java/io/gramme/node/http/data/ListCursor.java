@@ -12,17 +12,17 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a listing goes on, as clients carry it: opaque, authenticated, bound to bucket and prefix. Token = base64url of
- * version(1) | hash(8) | HMAC-SHA-256 cut to 8 bytes. A place on the ring names no key, so a cursor tells nothing of other
- * buckets; and it stays good whatever the ring does.
+ * Encodes the ring position from which a list continues. A cursor is opaque, authenticated, and bound to its bucket and
+ * prefix. Its format is base64url of version(1) | hash(8) | HMAC-SHA-256 truncated to 8 bytes. A position contains no
+ * key, so it reveals nothing about other buckets, and it stays valid across ring changes.
  *
- * <p>One loop owns it. Two secrets may be valid while the secret rotates: the first makes cursors, both are accepted.
+ * <p>During secret rotation two keys are accepted, and the first one signs. Confined to one event loop.
  */
 final class ListCursor {
     private static final byte VERSION = 1;
     private static final int MAC_BYTES = 8;
     private static final int BODY_BYTES = 9;
-    /** Context tokens are made with the same keys: what is signed must never be taken for one of them. */
+    /** Domain separator. Encoded contexts use the same keys, and a cursor must never pass as one. */
     private static final byte[] DOMAIN = {'l', 'i', 's', 't', 0, 0};
 
     private final List<Mac> macs = new ArrayList<>();
@@ -48,7 +48,7 @@ final class ListCursor {
         return Base64Url.encode(token);
     }
 
-    /** The place, or {@code null} for anything that {@link #encode} did not make for this bucket and prefix. */
+    /** Returns the position, or {@code null} unless {@link #encode} made the cursor for this bucket and prefix. */
     @Nullable
     Long decode(byte[] bucket, byte[] prefix, String token) {
         byte[] bytes;

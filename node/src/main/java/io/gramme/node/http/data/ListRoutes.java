@@ -23,9 +23,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /v1/kv/{bucket}}: the keys of a bucket, a page or, as lines of JSON, all of them. In ring order, which is as
- * good as none for people. A page may be short, or empty with a cursor: its work is bounded. What could not be read makes
- * the coverage {@code partial}.
+ * {@code GET /v1/kv/{bucket}}: lists a bucket's keys, as one page or as a stream of JSON lines. Keys are in ring order,
+ * which is effectively random. The work per page is bounded, so a page may be short, or empty with a cursor. If some
+ * partitions could not be read, the coverage is {@code partial}.
  */
 final class ListRoutes {
     static final String COVERAGE = "Gramme-Coverage";
@@ -44,7 +44,7 @@ final class ListRoutes {
         this.cursors = new ListCursor(services.contextKeys());
     }
 
-    /** What is asked for; {@code limit} is {@code null} where nobody named one. */
+    /** The parsed request; {@code limit} is {@code null} if the client gave none. */
     private record Asked(
             byte[] bucket,
             byte[] prefix,
@@ -70,7 +70,7 @@ final class ListRoutes {
         } else if (prefix.length > Key.MAX_KEY_BYTES) {
             exchange.problem(Problem.of(414, "key-too-long", "the prefix has more than 1024 bytes"));
         } else if (from == null) {
-            exchange.problem(Problem.invalidParameter("cursor was not made for this bucket and prefix"));
+            exchange.problem(Problem.invalidParameter("cursor was not issued for this bucket and prefix"));
         } else if (type == null) {
             exchange.problem(Problem.of(406, "not-acceptable", "offered: " + String.join(", ", offered)));
         } else {
@@ -141,7 +141,7 @@ final class ListRoutes {
         return json;
     }
 
-    /** All keys, page after page, while the client reads. */
+    /** Streams the keys page by page, as fast as the client reads them. */
     private final class Stream {
         private final HttpExchange exchange;
         private final Asked asked;
@@ -195,7 +195,7 @@ final class ListRoutes {
             }
         }
 
-        /** The last line: whether that was all, and where to go on if not. */
+        /** Builds the last line, which marks the list as complete or holds a cursor to continue from. */
         private ObjectNode end(@Nullable Long next) {
             ObjectNode end = Json.object();
             end.put("end", next == null);

@@ -7,14 +7,17 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Which of the representations that a route offers a client takes best (RFC 9110 §12.5.1). */
+/** Content negotiation: selects the offered representation that the client prefers (RFC 9110 §12.5.1). */
 final class Negotiation {
     private static final String UNTYPED = "application/octet-stream";
     private static final String FAILURES = Headers.PROBLEM_JSON.toString();
 
     private Negotiation() {}
 
-    /** How a client takes what is live of a key: one value raw or in the siblings document, several in the document. */
+    /**
+     * Negotiates for a key's live versions. One value is sent raw or as the siblings document; several only as the
+     * document.
+     */
     static Shown.Accepted ofView(@Nullable String accept, LiveView view) {
         if (view.siblings().size() == 1) {
             return ofValue(accept, view.siblings().get(0).content().contentType());
@@ -24,7 +27,7 @@ final class Negotiation {
         return only ? Shown.Accepted.DOCUMENT : Shown.Accepted.ANY;
     }
 
-    /** How a client takes one value of that type: as it is where it takes both equally. */
+    /** Negotiates for one value of the given type. The raw value wins a tie. */
     static Shown.Accepted ofValue(@Nullable String accept, String valueType) {
         if (accept == null || accept.equals("*/*") || ranges(accept).isEmpty()) {
             return Shown.Accepted.ANY;
@@ -39,7 +42,7 @@ final class Negotiation {
         return best.equals(type) ? Shown.Accepted.ANY : Shown.Accepted.DOCUMENT;
     }
 
-    /** The one with the greatest weight, the first of several; {@code null} when the client takes none. */
+    /** Returns the first type with the highest weight, or {@code null} if the client accepts none. */
     static @Nullable String best(@Nullable String accept, List<String> offered) {
         List<Range> ranges = ranges(accept);
         if (ranges.isEmpty()) {
@@ -57,7 +60,7 @@ final class Negotiation {
         return best;
     }
 
-    /** A range of media types in lower case, and its weight. */
+    /** A lower-case media range and its weight. */
     private record Range(String type, double weight) {
         int precision(String offered) {
             if (type.equals(offered)) {
@@ -71,8 +74,8 @@ final class Negotiation {
     }
 
     /**
-     * What a header names; nothing is as good as everything. The type of failures says nothing of what the client takes when
-     * all is well: generated clients name it alone.
+     * Parses an Accept header; an empty result accepts everything. The problem type is ignored, because generated
+     * clients may list only that type.
      */
     private static List<Range> ranges(@Nullable String accept) {
         List<Range> ranges = new ArrayList<>();
@@ -87,7 +90,7 @@ final class Negotiation {
         return ranges;
     }
 
-    /** The weight of the most specific range that matches. */
+    /** Returns the weight of the most specific matching range. */
     private static double weight(List<Range> ranges, String type) {
         double weight = 0;
         int precision = -1;

@@ -20,7 +20,7 @@ import io.gramme.ring.Ring;
 import io.gramme.ring.Row;
 import io.vertx.core.http.HttpHeaders;
 
-/** {@code /v1/ring} and {@code /v1/locate}: where things are. */
+/** {@code /v1/ring} and {@code /v1/locate}: report the ring and the placement of keys. */
 public final class RingRoutes {
     public static final String RING = "/v1/ring";
     public static final String LOCATE = "/v1/locate/";
@@ -31,7 +31,7 @@ public final class RingRoutes {
         this.services = services;
     }
 
-    /** The compact ring, for clients that route by themselves. */
+    /** Serves the ring in compact form, for clients that route their own requests. */
     void ring(HttpExchange exchange) {
         exchange.named(RING, "ring");
         if (!isRead(exchange)) {
@@ -126,7 +126,7 @@ public final class RingRoutes {
         return liveness.text();
     }
 
-    /** Where one key lives. */
+    /** Serves the partition, owners and fallbacks of one key. */
     void locate(HttpExchange exchange) {
         exchange.named("/v1/locate", "locate");
         if (!isRead(exchange)) {

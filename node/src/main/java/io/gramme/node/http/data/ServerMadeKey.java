@@ -1,15 +1,15 @@
 package io.gramme.node.http.data;
 
-/** Keys that the server makes: 48 bits of milliseconds and 80 bits of chance in 26 characters of Crockford's base 32. */
+/** Generates keys: a 48-bit time in milliseconds and 80 random bits, as 26 characters of Crockford's base 32. */
 final class ServerMadeKey {
     private static final String DIGITS = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
 
     private ServerMadeKey() {}
 
     /**
-     * @param millis wall clock, the leading 10 characters
+     * @param millis the wall clock time, which becomes the first 10 characters
      * @param high 64 random bits
-     * @param low of which the lowest 16 are used
+     * @param low random bits, of which the lowest 16 are used
      */
     static String of(long millis, long high, long low) {
         StringBuilder key = new StringBuilder(26);

@@ -20,7 +20,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Values, siblings and what was achieved, as headers and bodies. One for each loop: the token codec is not shared. */
+/**
+ * Renders values, siblings and quorum results as response headers and bodies. Confined to one event loop, because the
+ * context codec is not thread-safe.
+ */
 public final class Shown {
     private final ContextTokens tokens;
     private final HttpDate dates = new HttpDate();
@@ -33,7 +36,7 @@ public final class Shown {
         return tokens;
     }
 
-    /** The headers that say what a read or write reached. */
+    /** Sets the headers that report how many replicas a read or write reached. */
     void achieved(HttpExchange exchange, Achieved achieved, boolean write) {
         exchange.epoch(achieved.epoch());
         exchange.put(Headers.REPLIES, achieved.replies() + "/" + achieved.asked());
@@ -49,8 +52,8 @@ public final class Shown {
     }
 
     /**
-     * Answers with what is live of a key: one value raw or as a document (200), several as a document (300, or 200 when the
-     * client accepts only the document).
+     * Responds with a key's live versions. One value is sent raw or as a document (200). Several are sent as a document
+     * (300, or 200 if the client accepts only the document).
      */
     void view(HttpExchange exchange, Key key, LiveView view, Accepted accepted) {
         exchange.put(HttpHeaders.VARY, Headers.VARY_ACCEPT);
@@ -68,7 +71,7 @@ public final class Shown {
         }
     }
 
-    /** Answers with one sibling alone; its context covers that dot and no more. */
+    /** Responds with a single sibling, whose context covers only its own dot. */
     void sibling(HttpExchange exchange, Key key, LiveView view, Sibling sibling) {
         exchange.put(Headers.SIBLINGS, Integer.toString(view.siblings().size()));
         context(exchange, key, LiveView.contextOf(sibling));
@@ -97,7 +100,7 @@ public final class Shown {
         return Instant.ofEpochMilli(millis).toString();
     }
 
-    /** The ETag in quotes; the document's differs from the raw value's, as RFC 9110 asks. */
+    /** Returns the quoted ETag. The document's ETag differs from the raw value's, as RFC 9110 requires. */
     static String etag(LiveView view, boolean document) {
         return '"' + view.etag() + (document ? ";j\"" : "\"");
     }
@@ -110,7 +113,7 @@ public final class Shown {
         return dates.text(newest);
     }
 
-    /** The siblings document. */
+    /** Builds the siblings document. */
     ObjectNode document(Key key, LiveView view) {
         ObjectNode json = Json.object();
         Json.putBytes(json, "bucket", key.bucket());
@@ -142,22 +145,22 @@ public final class Shown {
         return json;
     }
 
-    /** What the client takes. */
+    /** The representation that the client accepts. */
     enum Accepted {
-        /** Anything: a single value raw, several as a document with 300. */
+        /** Any: a single value is sent raw, and several as a document with status 300. */
         ANY,
-        /** The siblings document only, also for one value. */
+        /** Only the siblings document, even for a single value. */
         DOCUMENT,
-        /** Nothing that can be offered. */
+        /** None of the available representations. */
         NONE;
 
-        /** How the result of a write is shown: what has happened cannot be refused as not acceptable any more. */
+        /** Negotiates the response to a write, which has already happened and cannot be rejected with 406. */
         static Accepted afterWrite(HttpExchange exchange) {
             Accepted accepted = of(exchange.header(HttpHeaders.ACCEPT), "");
             return accepted == DOCUMENT ? DOCUMENT : ANY;
         }
 
-        /** Reads an {@code Accept} header for a value of that type. */
+        /** Parses an {@code Accept} header for a value of the given type. */
         static Accepted of(@Nullable String accept, @Nullable String valueType) {
             if (accept == null || accept.equals("*/*") || accept.isBlank()) {
                 return ANY;

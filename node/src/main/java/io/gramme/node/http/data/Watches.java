@@ -9,15 +9,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests of one loop that wait for a key to change ({@code Prefer: wait=n}, RFC 7240). Each reads its key at R again and
- * again, at growing intervals up to a second: so it sees what any read would see, whichever nodes took the write, and a
- * change is told within a second and a read. Telling sooner would need every replica to know who waits; a read a second for
- * each who waits is cheaper than that, and is bounded.
+ * Tracks requests that wait for a key to change ({@code Prefer: wait=n}, RFC 7240). Confined to one event loop.
+ *
+ * <p>A watch polls its key with quorum R, at intervals that grow to one second. It therefore sees the same data as any
+ * read, regardless of which nodes took the write, and reports a change within one second plus one read. Faster
+ * notification would require every replica to track the watchers; one read per second per watch is cheaper and is
+ * bounded.
  */
 public final class Watches {
-    /** Requests that wait at once on one loop; further ones are answered as if they had not asked to wait. */
+    /** The maximum number of concurrent watches per event loop. Further requests are served as plain reads. */
     static final int MOST = 1_024;
-    /** Longest wait, below the time after which silent connections are closed. */
+    /** The longest wait; shorter than the idle timeout of connections. */
     public static final int LONGEST_SECONDS = 60;
 
     private static final int FIRST_MILLIS = 50;
@@ -32,7 +34,7 @@ public final class Watches {
         this.clock = clock;
     }
 
-    /** How long a request may still wait, in its own words; 0 for not at all. */
+    /** Returns the wait that a {@code Prefer} header requests, capped at the maximum; 0 for none. */
     public static int seconds(@Nullable String prefer) {
         if (prefer == null) {
             return 0;
@@ -47,7 +49,7 @@ public final class Watches {
         return 0;
     }
 
-    /** A place to wait, or {@code null} when all are taken. */
+    /** Registers a watch, or returns {@code null} if the limit has been reached. */
     @Nullable
     Watch enter(HttpExchange exchange, int seconds) {
         if (waiting >= MOST) {
@@ -58,12 +60,12 @@ public final class Watches {
         return new Watch(exchange, clock.monotonicNanos() + seconds * 1_000_000_000L);
     }
 
-    /** Requests that wait now. */
+    /** Returns the number of active watches. */
     int waiting() {
         return waiting;
     }
 
-    /** One that waits. */
+    /** One waiting request. */
     final class Watch {
         private final HttpExchange exchange;
         private final long endNanos;
@@ -75,7 +77,7 @@ public final class Watches {
             this.endNanos = endNanos;
         }
 
-        /** Runs a task after a while; {@code false} when the time is over and what is known has to be answered. */
+        /** Schedules the next poll. Returns {@code false} if the wait has expired and the caller must respond. */
         boolean again(Consumer<Watch> task) {
             long millisLeft = (endNanos - clock.monotonicNanos()) / 1_000_000;
             if (millisLeft <= 0) {
@@ -92,7 +94,7 @@ public final class Watches {
             return true;
         }
 
-        /** It waits no more. Once is enough. */
+        /** Unregisters the watch. Idempotent. */
         void leave() {
             if (!left) {
                 left = true;

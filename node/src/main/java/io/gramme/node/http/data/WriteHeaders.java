@@ -8,8 +8,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Headers that change what a write means and that this API does not follow. Passed over, they would store something else
- * than the client meant: a part as the whole, packed bytes as plain ones, a value in place of a delete.
+ * Rejects unsupported headers that would change the meaning of a write. Ignoring them would store the wrong thing: a
+ * range as the whole value, compressed bytes as plain ones, or a value instead of a delete.
  */
 final class WriteHeaders {
     private static final String TYPE = "unsupported-header";
@@ -18,7 +18,7 @@ final class WriteHeaders {
 
     private WriteHeaders() {}
 
-    /** Why a write of a value is refused for its headers; {@code null} when it is not. */
+    /** Checks the headers of a put. Returns the error, or {@code null} if they are acceptable. */
     static @Nullable Problem judge(HttpExchange exchange) {
         if (exchange.header(HttpHeaders.CONTENT_RANGE) != null) {
             return refused("Content-Range: a write stores a whole value, never a part of one");
@@ -28,28 +28,28 @@ final class WriteHeaders {
             return Problem.of(
                     415,
                     TYPE,
-                    "Content-Encoding is not kept with a value: send it plain, or packed with a Content-Type that says so"
+                    "Content-Encoding is not stored with a value: send it uncompressed, or use a matching Content-Type"
                             + " (application/gzip)");
         }
         return judgeMeaning(exchange);
     }
 
-    /** The same of any write, a delete too. */
+    /** Checks the headers that apply to every write, including a delete. */
     static @Nullable Problem judgeMeaning(HttpExchange exchange) {
         for (String name : OVERRIDES) {
             String other = exchange.header(name);
             if (other != null
                     && !other.strip().equalsIgnoreCase(exchange.method().name())) {
-                return refused(name + ": the method of the request is the one that counts");
+                return refused(name + ": method overrides are not supported; use the method itself");
             }
         }
         if (exchange.header("If-Unmodified-Since") != null && exchange.header(HttpHeaders.IF_MATCH) == null) {
             return refused(
-                    "If-Unmodified-Since: clocks of nodes differ; If-Match with the ETag names the version meant");
+                    "If-Unmodified-Since is not supported because node clocks differ; use If-Match with the ETag");
         }
         String trailer = exchange.header("Trailer");
         if (trailer != null && trailer.toLowerCase(Locale.ROOT).contains("gramme-")) {
-            return refused("Trailer: Gramme-* headers come before the body");
+            return refused("Trailer: Gramme-* headers must be sent before the body");
         }
         return null;
     }

@@ -1,5 +1,7 @@
 /**
- * The data port: values, buckets, listings, batches and the ring for clients.
+ * The routes of the data port: values, buckets, lists, batches, and the ring for clients.
+ *
+ * <p>Thread rule: each shard has its own instances, confined to its event loop.
  */
 @NullMarked
 package io.gramme.node.http.data;

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who may come in, by bearer token (RFC 6750), and how often. Where there never was a token everybody may do everything. One
- * for each loop.
+ * Authenticates requests by bearer token (RFC 6750) and enforces permissions and rate limits. A cluster that has never
+ * had an access token allows every request. Confined to one event loop.
  */
 public final class Access {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.http");
@@ -47,7 +47,7 @@ public final class Access {
         }
     };
 
-    /** @param books the tokens as this loop knows them now */
+    /** @param books supplies this loop's current view of the access tokens */
     public Access(Supplier<TokenBook> books, Clock clock) {
         this.books = books;
         this.clock = clock;
@@ -87,7 +87,9 @@ public final class Access {
         }
     }
 
-    /** Lets a request in and notes what it may do; {@code false} when it was answered with 401, 429 or 503. */
+    /**
+     * Authenticates a request and records its permissions. Returns {@code false} after responding with 401, 429 or 503.
+     */
     public boolean enter(HttpExchange exchange) {
         TokenBook book = books.get();
         if (book.isOpen()) {
@@ -111,15 +113,15 @@ public final class Access {
         }
         if (verdict.standing() == Standing.NOT_YET_KNOWN) {
             exchange.problem(Problem.of(
-                    503, "starting", "this node has just started and is asking the others which tokens there are"));
+                    503, "starting", "this node has just started and is still fetching the access tokens from its peers"));
         } else {
             refuse(exchange, CHALLENGE + ", error=\"invalid_token\"", why(verdict.standing(), token));
         }
         return false;
     }
 
-    /** The requests of a client stream bring one and the same object: its hash is made once. */
-    @SuppressWarnings("ReferenceEquality") // comparing texts would take longer for tokens that begin alike
+    /** Caches the last hash, because all requests of a client stream share one header object. */
+    @SuppressWarnings("ReferenceEquality") // equals() would leak the length of a common prefix through its timing
     private TokenHash hash(@Nullable String header, String token) {
         TokenHash known = lastHash;
         if (known == null || header == null || header != lastHeader) {
@@ -130,15 +132,15 @@ public final class Access {
         return known;
     }
 
-    private static final String NO_TOKEN = "this cluster takes requests with a token only: Authorization: Bearer ...";
+    private static final String NO_TOKEN = "this cluster requires an access token: Authorization: Bearer ...";
 
     private static String why(Standing standing, @Nullable KnownToken token) {
         String name = token == null ? "" : " " + token.name();
         return switch (standing) {
             case REVOKED -> "the token" + name + " was revoked";
             case EXPIRED -> "the token" + name + " has expired";
-            case REPLACED -> "another token" + name + " stands in this node's configuration";
-            case GOOD, UNKNOWN, NOT_YET_KNOWN -> "the token is not known here";
+            case REPLACED -> "a different token" + name + " is configured on this node";
+            case GOOD, UNKNOWN, NOT_YET_KNOWN -> "the token is unknown to this node";
         };
     }
 
@@ -146,11 +148,11 @@ public final class Access {
         if (lines.takes()) {
             long more = lines.leftOut();
             LOG.warn(
-                    "request {} from {} is refused: {}{}",
+                    "rejected request {} from {}: {}{}",
                     exchange.requestId(),
                     exchange.from(),
                     why,
-                    more == 0 ? "" : "; " + more + " others were since the last such line");
+                    more == 0 ? "" : "; " + more + " more were rejected since the last such message");
         }
         exchange.put("WWW-Authenticate", challenge);
         exchange.problem(Problem.of(401, "unauthorized", why));
@@ -166,12 +168,12 @@ public final class Access {
         exchange.problem(Problem.of(
                 429,
                 "rate-limited",
-                "the token " + token.name() + " has used up what it may have of this node; there is more in " + seconds
+                "the token " + token.name() + " exceeded its rate limit on this node; retry in " + seconds
                         + " s"));
         return false;
     }
 
-    /** Whether the exchange's grant allows this; where it does not, it was answered with 403. */
+    /** Checks a permission. Returns {@code false} after responding with 403. */
     public static boolean permits(HttpExchange exchange, Permission permission, byte @Nullable [] bucket) {
         if (exchange.grant().allows(permission, bucket)) {
             return true;
@@ -181,15 +183,15 @@ public final class Access {
     }
 
     /**
-     * Whether an exchange that goes on for long may do so; where its token is good no more, it was answered with 401. Asked at
-     * least once a second.
+     * Checks that a long-running request's access token is still valid; called at least once per second. Returns
+     * {@code false} after responding with 401.
      */
     public static boolean goesOn(HttpExchange exchange) {
         if (exchange.pass().isGood()) {
             return true;
         }
         exchange.put("WWW-Authenticate", CHALLENGE + ", error=\"invalid_token\"");
-        exchange.problem(Problem.of(401, "unauthorized", "the token was revoked or has expired meanwhile"));
+        exchange.problem(Problem.of(401, "unauthorized", "the token was revoked or expired during the request"));
         return false;
     }
 
@@ -198,7 +200,7 @@ public final class Access {
         return Problem.of(
                 403,
                 "forbidden",
-                "the token does not allow to " + (permission == Permission.ADMIN ? "administer" : what)
+                "the token has no permission to " + (permission == Permission.ADMIN ? "administer" : what)
                         + (bucket == null ? " the cluster" : " this bucket"));
     }
 }

@@ -6,9 +6,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Both ends of one request: what is asked, and the way back to who asks. It came over a connection of this node
- * ({@link HttpCall}), or another node passed it on (its {@code PassedCall}), or a frame of a client stream
- * brought it ({@code StreamCall}); the routes serve all alike. On one loop.
+ * A request and its response channel, independent of the transport. The request arrived by HTTP ({@link HttpCall}), was
+ * forwarded by another node ({@code PassedCall}), or is a frame of a client stream ({@code StreamCall}). The routes
+ * treat all three alike. Confined to one event loop.
  */
 public interface Call {
     HttpMethod method();
@@ -16,7 +16,7 @@ public interface Call {
     /** The raw path, never normalised. */
     String path();
 
-    /** The raw query, {@code null} without one. */
+    /** The raw query, or {@code null} if there is none. */
     @Nullable
     String query();
 
@@ -25,57 +25,57 @@ public interface Call {
 
     void eachHeader(BiConsumer<String, String> reader);
 
-    /** The address that it came from, as its connection has it; {@code null} where another node took it. */
+    /** The connection's remote address, or {@code null} for a forwarded request. */
     default @Nullable String from() {
         return null;
     }
 
-    /** Whether an answer may be sent piece by piece. */
+    /** Whether the response can be streamed. */
     default boolean takesPieces() {
         return false;
     }
 
-    /** Whom the client's certificate names, as RFC 2253 writes it; {@code null} when it showed none. */
+    /** The subject of the client certificate in RFC 2253 form, or {@code null} if there is none. */
     default @Nullable String certificate() {
         return null;
     }
 
-    /** Whether the client says that it would send more than that, and waits for a word before it does. */
+    /** Whether the client is waiting for 100 Continue and has declared a body larger than {@code bytes}. */
     boolean waitsWithMoreThan(long bytes);
 
-    /** Reads the body; tells the end once, or that it broke off. */
+    /** Reads the body. The reader is notified once, of either its end or a failure. */
     void read(BodyReader reader);
 
-    /** What a body is read by. */
+    /** Receives a request body. */
     interface BodyReader {
         void onChunk(Buffer chunk);
 
         void onEnd();
 
-        /** All of it at once, in place of chunks and their end. */
+        /** Receives the entire body, instead of {@link #onChunk} and {@link #onEnd}. */
         void onWhole(byte[] body);
 
         void onBroken();
     }
 
-    /** Reads no more of the body, a while after the answer: at once would be a reset, and the answer lost. */
+    /** Stops reading the body after a delay. Closing immediately would cause a reset and lose the response. */
     void hangUp();
 
-    /** Told once when nobody waits for an answer any more. */
+    /** Registers a callback that runs once if the client stops waiting for the response. */
     void onGone(Runnable gone);
 
-    /** Whether an answer would go nowhere. */
+    /** Whether it is too late to send a response. */
     boolean isOver();
 
     void put(CharSequence name, CharSequence value);
 
     /**
-     * Answers with the headers that were put.
+     * Sends the response with the headers set so far.
      *
-     * @param body the call's from now on; {@code null} for none
+     * @param body the body, which the call now owns, or {@code null} for none
      */
     void answer(int status, byte @Nullable [] body);
 
-    /** Answers that the handling threw, which is a defect. */
+    /** Responds with an internal error after a handler has thrown, which is a bug. */
     void broken(RuntimeException fault);
 }

@@ -4,12 +4,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The conditions of a write. A condition that cannot be met by any version is kept as one that never holds; one that this
- * API does not know is refused, never passed over.
+ * The preconditions of a write. An ETag that cannot match any version becomes a condition that always fails. An
+ * unsupported condition is rejected, never ignored.
  *
- * @param ifMatch ETags of which one must be the present one, empty for no such condition
- * @param ifNoneMatchAny the key must not exist
- * @param problem why the request is refused, or {@code null}
+ * @param ifMatch the ETags, one of which must be current; empty if there is no such condition
+ * @param ifNoneMatchAny whether the key must not exist
+ * @param problem the reason for rejecting the request, or {@code null}
  */
 public record Conditions(
         List<String> ifMatch,
@@ -18,7 +18,7 @@ public record Conditions(
     private static final Conditions NONE = new Conditions(List.of(), false, null);
     private static final int MOST_TAGS = 64;
     private static final int LONGEST_TAG = 64;
-    /** No version's: theirs are hexadecimal digits. */
+    /** Matches no version, because real ETags are hexadecimal. */
     private static final String NOBODYS = "-";
 
     public static Conditions ofWrite(@Nullable String match, @Nullable String noneMatch) {
@@ -27,14 +27,14 @@ public record Conditions(
         }
         List<Etags.Tag> absent = noneMatch == null ? List.of() : Etags.parse(noneMatch);
         if (noneMatch != null && (absent.size() != 1 || !absent.get(0).isAny())) {
-            return refused("If-None-Match of a write takes only *: the key must not exist; If-Match names versions");
+            return refused("on a write, If-None-Match accepts only * (the key must not exist); use If-Match for ETags");
         }
         List<Etags.Tag> tags = match == null ? List.of() : Etags.parse(match);
         if (match != null && tags.isEmpty()) {
-            return refused("If-Match names no ETag");
+            return refused("If-Match contains no ETag");
         }
         if (tags.size() > MOST_TAGS) {
-            return refused("If-Match names " + tags.size() + " ETags, at most " + MOST_TAGS);
+            return refused("If-Match contains " + tags.size() + " ETags; the limit is " + MOST_TAGS);
         }
         boolean any = tags.stream().anyMatch(Etags.Tag::isAny);
         if (any && tags.size() > 1) {
@@ -45,7 +45,7 @@ public record Conditions(
         return new Conditions(comparable, noneMatch != null, null);
     }
 
-    /** The version that a tag names, if it can name one: a weak tag does not say that the bytes are the same. */
+    /** Returns the version that a tag identifies. A weak tag matches none: it does not imply equal bytes. */
     private static String strong(Etags.Tag tag) {
         String version = tag.version();
         return tag.weak() || version.equals("*") || version.length() > LONGEST_TAG ? NOBODYS : version;

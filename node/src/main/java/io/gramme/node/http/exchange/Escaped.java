@@ -1,12 +1,12 @@
 package io.gramme.node.http.exchange;
 
-/** Bytes as a path segment. */
+/** Percent-encodes bytes as a path segment. */
 public final class Escaped {
     private static final String DIGITS = "0123456789ABCDEF";
 
     private Escaped() {}
 
-    /** Unreserved characters (RFC 3986 §2.3) as they are, everything else, and a lone dot, percent-encoded. */
+    /** Encodes everything except unreserved characters (RFC 3986 §2.3). Dot segments are encoded too. */
     public static String segment(byte[] bytes) {
         StringBuilder text = new StringBuilder(bytes.length + 8);
         boolean dots = isDots(bytes);
@@ -21,7 +21,7 @@ public final class Escaped {
         return text.toString();
     }
 
-    /** Clients normalise {@code .} and {@code ..} away. */
+    /** Detects {@code .} and {@code ..}, which clients would remove during normalisation. */
     private static boolean isDots(byte[] bytes) {
         for (byte one : bytes) {
             if (one != '.') {

@@ -3,31 +3,31 @@ package io.gramme.node.http.exchange;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The ETags of an {@code If-Match} or {@code If-None-Match} header (RFC 9110 §8.8.3). */
+/** Parses and compares the ETags of {@code If-Match} and {@code If-None-Match} headers (RFC 9110 §8.8.3). */
 public final class Etags {
     private static final String DOCUMENT = ";j";
 
     private Etags() {}
 
     /**
-     * One of them.
+     * One ETag.
      *
-     * @param text without quotes and weakness marker, with the suffix of the representation
-     * @param quoted as the grammar has it; without quotes it is taken all the same, for people type it so
+     * @param text the tag without quotes or weakness marker, including the representation suffix
+     * @param quoted whether it was quoted; unquoted tags are accepted because people type them that way
      */
     record Tag(String text, boolean weak, boolean quoted) {
-        /** The asterisk that stands for whatever is there; in quotes it is a tag like any other. */
+        /** Whether this is the wildcard. A quoted asterisk is an ordinary tag. */
         boolean isAny() {
             return !quoted && !weak && text.equals("*");
         }
 
-        /** The version's name: conditions on writes are about versions, not about how one was shown. */
+        /** Returns the tag without its suffix, because write conditions apply to versions, not representations. */
         String version() {
             return text.endsWith(DOCUMENT) ? text.substring(0, text.length() - DOCUMENT.length()) : text;
         }
     }
 
-    /** All, as they were given. */
+    /** Returns all tags in the order given. */
     static List<Tag> parse(String header) {
         List<Tag> tags = new ArrayList<>();
         int at = 0;
@@ -51,21 +51,22 @@ public final class Etags {
         return tags;
     }
 
-    /** The versions they name, weak ones too. */
+    /** Returns the versions of all tags, including weak ones. */
     public static List<String> of(String header) {
         return parse(header).stream().map(Tag::version).toList();
     }
 
-    /** Whether a read's {@code If-Match} holds: strong tags only. */
+    /** Evaluates a read's {@code If-Match} using strong comparison. */
     public static boolean match(String header, String version) {
         return parse(header).stream()
                 .anyMatch(tag -> tag.isAny() || (!tag.weak && tag.version().equals(version)));
     }
 
     /**
-     * Whether an {@code If-None-Match} names what would be sent. Weak tags count, another representation's do not.
+     * Whether an {@code If-None-Match} header matches the response. Weak tags match; tags of another representation do
+     * not.
      *
-     * @param etag in quotes, as the answer would carry it
+     * @param etag the response's ETag, in quotes
      */
     public static boolean isKnown(String header, String etag) {
         String text = etag.substring(1, etag.length() - 1);

@@ -2,11 +2,11 @@ package io.gramme.node.http.exchange;
 
 import io.vertx.core.http.HttpHeaders;
 
-/** Header names and fixed values, prepared once. */
+/** Pre-encoded header names and constant values. */
 public final class Headers {
     public static final CharSequence CONTEXT = HttpHeaders.createOptimized("Gramme-Context");
     public static final CharSequence REQUEST_ID = HttpHeaders.createOptimized("Gramme-Request-Id");
-    /** The name of the node that answered. */
+    /** The name of the responding node. */
     public static final CharSequence ANSWERED_BY = HttpHeaders.createOptimized("Gramme-Node");
 
     static final CharSequence RING_EPOCH = HttpHeaders.createOptimized("Gramme-Ring-Epoch");
@@ -15,7 +15,7 @@ public final class Headers {
     public static final CharSequence SIBLINGS = HttpHeaders.createOptimized("Gramme-Siblings");
     public static final CharSequence EXPIRES = HttpHeaders.createOptimized("Gramme-Expires");
     public static final CharSequence READ_AFTER = HttpHeaders.createOptimized("Gramme-Read-After");
-    /** Has the answer say where the time went, whatever its value. */
+    /** Requests a {@code Server-Timing} header in the response. Its value is ignored. */
     static final CharSequence TIMING = HttpHeaders.createOptimized("Gramme-Timing");
 
     /** W3C Trace Context. */

@@ -14,9 +14,9 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** A request that came over a connection of this node. */
+/** A request that arrived on one of this node's HTTP connections. */
 public record HttpCall(HttpServerRequest request) implements Call {
-    /** How long a body beyond all measure is still read after its answer. */
+    /** How long an oversized body is still read after the response has been sent. */
     private static final long LINGER_MILLIS = 2_000;
 
     private HttpServerResponse response() {
@@ -67,7 +67,7 @@ public record HttpCall(HttpServerRequest request) implements Call {
         return certificate(request);
     }
 
-    /** Whom the certificate names that came with the request's connection; {@code null} for none. */
+    /** Returns the subject of the connection's client certificate, or {@code null} if there is none. */
     public static @Nullable String certificate(HttpServerRequest request) {
         SSLSession session = request.sslSession();
         try {

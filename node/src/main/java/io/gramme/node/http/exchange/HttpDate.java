@@ -5,7 +5,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
-/** Times as header fields have them (RFC 9110 §5.6.7). One for each loop: most of a day's times differ in their end alone. */
+/** Formats HTTP dates (RFC 9110 §5.6.7), caching the date part. Confined to one event loop. */
 public final class HttpDate {
     private static final DateTimeFormatter DAY =
             DateTimeFormatter.ofPattern("EEE, dd MMM yyyy ", Locale.US).withZone(ZoneOffset.UTC);
@@ -14,7 +14,7 @@ public final class HttpDate {
     private long latestDay = Long.MIN_VALUE;
     private String date = "";
 
-    /** @param millis wall clock; the text has its second */
+    /** @param millis the wall clock time, which is truncated to seconds */
     public String text(long millis) {
         long seconds = Math.floorDiv(millis, 1_000L);
         long day = Math.floorDiv(seconds, DAY_SECONDS);

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One HTTP request and its one answer, on the loop of its connection. Answering a request whose connection has gone does
- * nothing.
+ * One HTTP request and its response. Responding after the connection has closed does nothing. Confined to the
+ * connection's event loop.
  */
 public final class HttpExchange {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.http");
@@ -60,7 +60,7 @@ public final class HttpExchange {
         call.onGone(() -> answered = true);
     }
 
-    /** Answers a request that is not served as an exchange, and closes its connection. */
+    /** Rejects a request that has no exchange, and closes its connection. */
     public static void bare(HttpServerRequest request, Problem problem, String requestId) {
         if (problem.status() == 503) {
             request.response().putHeader(HttpHeaders.RETRY_AFTER, "1");
@@ -74,17 +74,17 @@ public final class HttpExchange {
                 .onComplete(done -> request.connection().close());
     }
 
-    /** For the log: the trace that a request says it belongs to, if any. */
+    /** Formats the request's trace id for a log message; empty if it has none. */
     public static String ofTrace(@Nullable String traceparent) {
         TraceContext context = TraceContext.of(traceparent);
         return context == null ? "" : " (trace " + context.trace() + ")";
     }
 
-    /** Answers a request whose handling threw, which is a defect: the log has the trace, the client a number to name. */
+    /** Handles an exception from a handler, which is a bug: logs the stack trace and responds with the request id. */
     public static void broken(HttpServerRequest request, RuntimeException fault) {
         String id = String.valueOf(request.response().headers().get(Headers.REQUEST_ID));
         LOG.error(
-                "request {} {} could not be handled{}",
+                "request {} {} failed unexpectedly{}",
                 id,
                 request.method().name(),
                 ofTrace(request.getHeader(Headers.TRACEPARENT)),
@@ -92,14 +92,14 @@ public final class HttpExchange {
         if (!request.response().headWritten()) {
             bare(
                     request,
-                    Problem.of(500, "internal-error", "this is a defect; the log tells more of request " + id),
+                    Problem.of(500, "internal-error", "this is a bug in Gramme; search the node's log for request " + id),
                     id);
         }
     }
 
     /**
-     * A callback that answers this exchange. What it throws is a defect of the answer: the client is told so, and the loop
-     * that called back goes on, unless an invariant is broken.
+     * Wraps a callback that responds to this exchange. If it throws, the client receives an internal error and the
+     * event loop continues, unless the exception is a broken invariant.
      */
     public <T extends @Nullable Object> Consumer<T> safely(Consumer<T> then) {
         return result -> {
@@ -113,34 +113,34 @@ public final class HttpExchange {
         };
     }
 
-    /** Told what is asked, and what came of it. */
+    /** Observes a request and its outcome. */
     public interface Follower {
         default void onBody(byte[] body) {}
 
-        /** Facts that only the route knows. */
+        /** Receives details that only the route knows. */
         default void onFacts(String text) {}
 
-        /** The work goes on after the answer. */
+        /** Receives a task that continues after the response. */
         default void onTask(Task task) {}
 
-        /** @param problem {@code null} where all went well */
+        /** @param problem {@code null} on success */
         void onAnswer(int status, @Nullable Problem problem);
     }
 
-    /** Follows nothing. */
+    /** The no-op observer. */
     public static final Follower NOBODY = (status, problem) -> {};
 
-    /** Has someone follow this exchange from now on; one at a time. */
+    /** Sets the observer of this exchange, replacing any previous one. */
     public void follow(Follower who) {
         follower = who;
     }
 
-    /** Who follows it, be it nobody. */
+    /** Returns the current observer, which may be {@link #NOBODY}. */
     public Follower follower() {
         return follower;
     }
 
-    /** How it was let in. */
+    /** Returns the result of authentication. */
     public Pass pass() {
         return pass;
     }
@@ -149,19 +149,19 @@ public final class HttpExchange {
         pass = granted;
     }
 
-    /** Who asks: the name of a token, else whom a certificate names, else anyone. */
+    /** Returns the caller's identity: the access token's name, else the certificate's subject, else "anyone". */
     public String who() {
         String token = pass.who();
         String certificate = token == null ? call.certificate() : null;
         return token != null ? token : certificate != null ? certificate : "anyone";
     }
 
-    /** What this request may do. */
+    /** Returns the request's permissions. */
     public Grant grant() {
         return pass.grant();
     }
 
-    /** The address that it came from, as its connection has it: nobody is believed who says that it was another. */
+    /** Returns the connection's remote address. Headers that claim another address are not trusted. */
     public String from() {
         if (from == null) {
             String address = call.from();
@@ -170,17 +170,17 @@ public final class HttpExchange {
         return from;
     }
 
-    /** @param address that the node named which passed it on */
+    /** @param address the client's address, as reported by the forwarding node */
     public void from(String address) {
         from = address;
     }
 
-    /** Whether nobody waits for an answer any more: it was given, or the connection has gone. */
+    /** Whether the response has been sent or the connection has closed. */
     public boolean isOver() {
         return answered;
     }
 
-    /** The request as it came by HTTP, for what HTTP alone can do: see {@link #takesPieces}. */
+    /** Returns the underlying HTTP request, for features that only HTTP supports; see {@link #takesPieces}. */
     public HttpServerRequest request() {
         if (call instanceof HttpCall here) {
             return here.request();
@@ -188,12 +188,12 @@ public final class HttpExchange {
         throw new IllegalStateException("this request did not come by HTTP");
     }
 
-    /** Whether an answer may be sent piece by piece. */
+    /** Whether the response can be streamed. */
     public boolean takesPieces() {
         return call.takesPieces();
     }
 
-    /** Where its time goes. */
+    /** Returns the request's timing. */
     public TimedRequest timed() {
         return timed;
     }
@@ -215,7 +215,7 @@ public final class HttpExchange {
         return call.path();
     }
 
-    /** The raw query, without the name of the node that an admin request is meant for; {@code null} without one. */
+    /** The raw query without an admin request's {@code node} parameter, or {@code null} if there is none. */
     @Nullable
     public String query() {
         return query;
@@ -245,38 +245,38 @@ public final class HttpExchange {
         return this;
     }
 
-    /** Adds a header whose value a client once gave; one that no header can carry is left out. */
+    /** Adds a header with a stored, client-supplied value, unless the value is not valid in a header. */
     public void putStored(CharSequence name, String value) {
         if (HttpText.isFieldValue(value)) {
             call.put(name, value);
         }
     }
 
-    /** The ring version that the answer was made by; the newest one known unless a route says otherwise. */
+    /** Sets the ring version reported in the response. By default it is the newest known version. */
     public void epoch(Epoch version) {
         if (!version.equals(Epoch.NONE)) {
             epoch = version;
         }
     }
 
-    /** {@code number} in the first term (1), {@code term.number} after a recovery. */
+    /** Formats an epoch as {@code number} in the first term, and as {@code term.number} after a recovery. */
     public static String text(Epoch epoch) {
         return epoch.term() <= 1 ? Long.toString(epoch.number()) : epoch.term() + "." + epoch.number();
     }
 
-    /** @param allowed methods, as an {@code Allow} header has them */
+    /** @param allowed the methods, formatted for an {@code Allow} header */
     public void methodNotAllowed(String allowed) {
         methodNotAllowed(allowed, "");
     }
 
-    /** @param meant what was probably meant, for people */
+    /** @param meant a hint that is appended to the error message */
     public void methodNotAllowed(String allowed, String meant) {
         put(HttpHeaders.ALLOW, allowed);
         if (method().name().equals("OPTIONS")) {
             empty(204);
             return;
         }
-        String detail = method().name() + " is not possible here; allowed: " + allowed + meant;
+        String detail = method().name() + " is not allowed on this path; allowed: " + allowed + meant;
         problem(Problem.of(405, "method-not-allowed", detail));
     }
 
@@ -304,13 +304,13 @@ public final class HttpExchange {
         send(problem.status(), Json.bytes(problem.document(operation(), path(), requestId)), problem);
     }
 
-    /** @param body nobody writes to it any more; {@code null} for none */
+    /** @param body the body, which must not be modified afterwards, or {@code null} for none */
     public void send(int status, byte @Nullable [] body) {
         send(status, body, null);
     }
 
     private void send(int status, byte @Nullable [] body, @Nullable Problem problem) {
-        // Also where nobody waits for the answer any more: what was asked for is done all the same.
+        // Notify the observer even if the client has gone, because the request still took effect.
         Follower told = follower;
         follower = NOBODY;
         told.onAnswer(status, problem);
@@ -340,12 +340,12 @@ public final class HttpExchange {
         timed.traced(this, status, problem);
     }
 
-    /** What metrics call the route. */
+    /** Returns the route's label for metrics. */
     String route() {
         return route;
     }
 
-    /** Whether it came by HTTP, not by a client stream. */
+    /** Whether the request arrived by HTTP rather than on a client stream. */
     boolean isHttp() {
         return call instanceof HttpCall;
     }
@@ -354,13 +354,13 @@ public final class HttpExchange {
         return operation == null ? method().name().toLowerCase(Locale.ROOT) : operation;
     }
 
-    /** The connection goes on in another protocol: nothing is left to answer here. */
+    /** Marks the exchange as complete after a protocol upgrade. */
     public void switched() {
         answered = true;
         metrics.answered(route, methodName(), SWITCHED, clock.monotonicNanos() - startNanos);
     }
 
-    /** Begins an answer whose body comes piece by piece; {@link #endStream} ends it. */
+    /** Starts a streamed response; {@link #endStream} completes it. */
     HttpServerResponse stream(int status) {
         putEpoch();
         return request().response().setStatusCode(status);
@@ -391,15 +391,15 @@ public final class HttpExchange {
     }
 
     /**
-     * Reads the body. One that is too large is read and thrown away, up to 64 MiB, and answered with 413.
+     * Reads the body. An oversized body is read and discarded, up to 64 MiB, and rejected with 413.
      *
-     * @param limit most bytes taken
+     * @param limit the maximum size in bytes
      */
     public void body(int limit, Consumer<byte[]> onBody) {
         new Body(limit, onBody).read();
     }
 
-    /** Never written to. */
+    /** Shared and never written to. */
     private static final Buffer NOTHING = Buffer.buffer(0);
 
     private final class Body implements Call.BodyReader {
@@ -415,7 +415,7 @@ public final class HttpExchange {
 
         void read() {
             if (call.waitsWithMoreThan(limit)) {
-                // Whether it sends the body all the same cannot be known, so nothing can follow on this connection.
+                // The client may still send the body, so the connection cannot be reused.
                 call.put(HttpHeaders.CONNECTION, "close");
                 tooLarge();
                 call.hangUp();

@@ -3,13 +3,13 @@ package io.gramme.node.http.exchange;
 import java.util.List;
 
 /**
- * What the servers need to know of the configuration.
+ * The configuration of the HTTP servers.
  *
- * @param clusterName what the configuration calls the cluster, for people
- * @param requestTimeoutMillis a request's budget when it names none
- * @param maxValueBytes largest value taken where the bucket says nothing, at most 8 MiB
- * @param version of this software, for {@code /version}
- * @param allowedOrigins of web pages that may use the ports, or {@code *}; none for no page
+ * @param clusterName the configured cluster name, for display
+ * @param requestTimeoutMillis the timeout of a request that specifies none
+ * @param maxValueBytes the maximum value size for buckets without their own limit; at most 8 MiB
+ * @param version the software version, for {@code /version}
+ * @param allowedOrigins the origins that may call the ports from a browser, or {@code *}; empty for none
  */
 public record HttpSettings(
         String clusterName, int requestTimeoutMillis, int maxValueBytes, String version, List<String> allowedOrigins) {
@@ -17,14 +17,14 @@ public record HttpSettings(
         allowedOrigins = List.copyOf(allowedOrigins);
     }
 
-    /** No value is larger, whatever a bucket says. */
+    /** The absolute limit on value size, regardless of bucket settings. */
     public static final int HARD_VALUE_BYTES = 8 << 20;
-    /** A larger body than this is not even read to its end before the connection closes. */
+    /** The connection is closed without reading the rest of a body that exceeds this size. */
     static final long DISCARDED_BODY_BYTES = 64L << 20;
-    /** Longest request line: percent-encoded keys are three times their length. */
+    /** The maximum length of the request line. Percent-encoding can triple a key's length. */
     public static final int MAX_LINE_BYTES = 16 << 10;
-    /** Largest request head: a context of 4 KiB, metadata and what proxies add. */
+    /** The maximum size of the request headers: a 4 KiB context, metadata, and headers added by proxies. */
     public static final int MAX_HEADER_BYTES = 64 << 10;
-    /** Longest budget a request may ask for. */
+    /** The longest timeout that a request may specify. */
     public static final int MAX_TIMEOUT_MILLIS = 60_000;
 }

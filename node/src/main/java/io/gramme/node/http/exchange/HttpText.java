@@ -1,12 +1,12 @@
 package io.gramme.node.http.exchange;
 
-/** Which texts headers can carry (RFC 9110 §5). */
+/** Validates header names and values (RFC 9110 §5). */
 public final class HttpText {
     private static final String MARKS = "!#$%&'*+-.^_`|~";
 
     private HttpText() {}
 
-    /** A header's name. */
+    /** Whether the text is a valid header name. */
     public static boolean isToken(String text) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
@@ -18,7 +18,7 @@ public final class HttpText {
         return !text.isEmpty();
     }
 
-    /** A header's value as it may have arrived: also the bytes above ASCII that old clients send. */
+    /** Whether the text is a valid received header value, allowing the non-ASCII bytes of old clients. */
     public static boolean isFieldValue(String text) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
@@ -29,7 +29,7 @@ public final class HttpText {
         return true;
     }
 
-    /** A header's value: visible ASCII, spaces and tabs. */
+    /** Whether the text contains only visible ASCII, spaces and tabs. */
     public static boolean isHeaderValue(String text) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);

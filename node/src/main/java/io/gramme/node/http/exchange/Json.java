@@ -21,9 +21,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/** JSON as this API writes and reads it. */
+/** Reads and writes the API's JSON. */
 public final class Json {
-    /** Deeper documents are taken for bytes: what is nested into another document must not pass the writer's bound. */
+    /** Deeper values are treated as bytes, so that embedding one cannot exceed the writer's nesting limit. */
     private static final int MAX_DEPTH = 500;
 
     private static final ObjectMapper MAPPER = new ObjectMapper(JsonFactory.builder()
@@ -51,21 +51,21 @@ public final class Json {
         try {
             return MAPPER.writeValueAsBytes(node);
         } catch (JsonProcessingException impossible) {
-            throw new IllegalStateException("a tree is always JSON", impossible);
+            throw new IllegalStateException("a JSON tree is always serializable", impossible);
         }
     }
 
-    /** Reads a text piece by piece; offsets are those of its characters. */
+    /** Returns a streaming parser whose offsets count characters. */
     static JsonParser parser(String text) throws IOException {
         return MAPPER.getFactory().createParser(text.toCharArray());
     }
 
-    /** What begins at the parser's token; the parser stands at its end afterwards. */
+    /** Reads the value at the parser's current token and leaves the parser at its end. */
     static JsonNode tree(JsonParser parser) throws IOException {
         return PIECES.readTree(parser);
     }
 
-    /** The document in these bytes, or {@code null} when they are none. */
+    /** Parses a document; returns {@code null} if the bytes are not valid JSON. */
     public static @Nullable JsonNode parse(byte[] bytes) {
         try {
             JsonNode node = MAPPER.readTree(bytes);
@@ -75,7 +75,7 @@ public final class Json {
         }
     }
 
-    /** The text in these bytes, or {@code null} when they are no UTF-8. */
+    /** Decodes UTF-8; returns {@code null} if the bytes are not valid UTF-8. */
     public static @Nullable String text(byte[] bytes) {
         try {
             return StandardCharsets.UTF_8
@@ -89,7 +89,7 @@ public final class Json {
         }
     }
 
-    /** Adds bytes under {@code name} when they are UTF-8, else under {@code nameBase64}. */
+    /** Adds bytes as {@code name} if they are valid UTF-8, otherwise as {@code nameBase64}. */
     public static void putBytes(ObjectNode json, String name, byte[] bytes) {
         String text = text(bytes);
         if (text != null) {
@@ -100,9 +100,9 @@ public final class Json {
     }
 
     /**
-     * Adds a value as api readers expect it: JSON inline, UTF-8 as {@code text}, anything else as {@code base64}. What is
-     * inline is what was stored, to the letter. Line ends between tokens and space around the whole cannot stand there, so
-     * a value with them has its bytes beside it, as {@code valueBase64}.
+     * Adds a stored value: JSON inline, UTF-8 text as {@code text}, and anything else as {@code base64}. Inline JSON is
+     * copied verbatim, except for line breaks and surrounding whitespace. A value that has those also gets its exact
+     * bytes as {@code valueBase64}.
      */
     public static void putValue(ObjectNode json, String contentType, byte[] bytes) {
         String text = text(bytes);
@@ -135,7 +135,7 @@ public final class Json {
         return type.equals("application/json") || type.endsWith("+json");
     }
 
-    /** What people can read; a form is what curl calls a value that nobody named a type for. */
+    /** Whether the type is human-readable. Form data counts because it is curl's default content type. */
     private static boolean isText(String contentType) {
         String type = type(contentType);
         return type.startsWith("text/")

@@ -6,13 +6,13 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
 
-/** An answer of one JSON document a line, sent as it comes, no faster than the client reads. */
+/** A streamed response with one JSON document per line, paced by the client's reads. */
 public final class JsonLines {
     public static final String TYPE = "application/x-ndjson";
 
     private final HttpExchange exchange;
     private final HttpServerResponse response;
-    /** HTTP/1.0 knows no chunks: the end of the connection is the end of the answer, also where it asked to be kept. */
+    /** HTTP/1.0 has no chunked encoding, so closing the connection ends the response, even with keep-alive. */
     private final boolean endsWithConnection;
 
     public JsonLines(HttpExchange exchange) {
@@ -38,7 +38,7 @@ public final class JsonLines {
         }
     }
 
-    /** Runs a task once the client has taken what was written; never when it has gone. */
+    /** Runs a task once the client has consumed the output so far. It never runs if the client has gone. */
     public void whenTaken(Runnable task) {
         if (exchange.isOver()) {
             return;

@@ -5,61 +5,61 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a raw request path under {@code /v1/kv/} (or {@code /v1/locate/}) names. Segments are percent-decoded exactly once,
- * to bytes: {@code .}, {@code ..}, {@code %2F} and bytes that are no UTF-8 are keys like any other.
+ * A parsed request path under {@code /v1/kv/} or {@code /v1/locate/}. Segments are percent-decoded to bytes exactly
+ * once, so {@code .}, {@code ..}, {@code %2F} and invalid UTF-8 are ordinary keys.
  */
 public sealed interface KvPath {
-    /** Where values lie: {@code /v1/kv/{bucket}/{key}}. */
+    /** The prefix of {@code /v1/kv/{bucket}/{key}}. */
     String VALUES = "/v1/kv/";
 
     /** A bucket and a key. */
     record OfKey(Key key) implements KvPath {}
 
     /**
-     * A bucket alone: {@code /v1/kv/cart} or {@code /v1/kv/cart/}.
+     * A bucket without a key: {@code /v1/kv/cart} or {@code /v1/kv/cart/}.
      *
-     * @param emptyKey whether a slash follows, and a key was perhaps meant
+     * @param emptyKey whether the path ends with a slash, which suggests a missing key
      */
     record OfBucket(byte[] bucket, boolean emptyKey) implements KvPath {}
 
-    /** Neither: bad escape, empty or overlong part, or a further slash. */
+    /** An invalid path: a malformed escape, an empty or overlong segment, or an extra slash. */
     record Bad(int status, String type, String detail) implements KvPath {}
 
     /**
-     * Reads a path.
+     * Parses a path.
      *
-     * @param path as it arrived, without query
-     * @param prefix with its closing slash, which the path starts with
+     * @param path the raw path, without the query
+     * @param prefix the path's prefix, including its trailing slash
      */
     static KvPath parse(String path, String prefix) {
         int slash = path.indexOf('/', prefix.length());
         byte[] bucket = decode(path, prefix.length(), slash < 0 ? path.length() : slash);
         if (bucket == null) {
-            return new Bad(400, "invalid-parameter", "the bucket has a broken percent-escape");
+            return new Bad(400, "invalid-parameter", "the bucket has a malformed percent-escape");
         }
         if (bucket.length == 0) {
-            return new Bad(400, "invalid-parameter", "the bucket is empty; it takes 1 to 128 bytes");
+            return new Bad(400, "invalid-parameter", "the bucket is empty; it must have 1 to 128 bytes");
         }
         if (bucket.length > Key.MAX_BUCKET_BYTES) {
-            return new Bad(414, "bucket-too-long", "the bucket has " + bucket.length + " bytes; it takes 1 to 128");
+            return new Bad(414, "bucket-too-long", "the bucket has " + bucket.length + " bytes; it must have 1 to 128");
         }
         if (slash < 0 || slash == path.length() - 1) {
             return new OfBucket(bucket, slash >= 0);
         }
         if (path.indexOf('/', slash + 1) >= 0) {
-            return new Bad(400, "invalid-parameter", "a slash inside a key is written %2F");
+            return new Bad(400, "invalid-parameter", "a slash inside a key must be written as %2F");
         }
         byte[] name = decode(path, slash + 1, path.length());
         if (name == null) {
-            return new Bad(400, "invalid-parameter", "the key has a broken percent-escape");
+            return new Bad(400, "invalid-parameter", "the key has a malformed percent-escape");
         }
         if (name.length > Key.MAX_KEY_BYTES) {
-            return new Bad(414, "key-too-long", "the key has " + name.length + " bytes; it takes 1 to 1024");
+            return new Bad(414, "key-too-long", "the key has " + name.length + " bytes; it must have 1 to 1024");
         }
         return new OfKey(Key.of(bucket, name));
     }
 
-    /** The bytes of a segment, or {@code null} for a broken escape. A character beyond ASCII is one byte as it arrived. */
+    /** Decodes a segment; returns {@code null} for a malformed escape. A non-ASCII character is one raw byte. */
     static byte @Nullable [] decode(String text, int from, int to) {
         byte[] bytes = new byte[to - from];
         int length = 0;

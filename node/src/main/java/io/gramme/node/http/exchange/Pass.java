@@ -3,9 +3,9 @@ package io.gramme.node.http.exchange;
 import io.gramme.node.access.Grant;
 import org.jspecify.annotations.Nullable;
 
-/** How a request was let in: by whom, with what rights. On the loop of its connection. */
+/** The result of authenticating a request: the caller and its permissions. Confined to the connection's event loop. */
 public interface Pass {
-    /** Of a request that nobody had to judge. */
+    /** Used for requests that need no authentication. */
     Pass ANYONE = new Pass() {
         @Override
         public Grant grant() {
@@ -20,15 +20,15 @@ public interface Pass {
 
     Grant grant();
 
-    /** The name of the token that it came with, {@code null} without one. */
+    /** The name of the access token, or {@code null} if there is none. */
     @Nullable
     String who();
 
-    /** Whether it would still be let in now. Asked at least once a second by what goes on for long. */
+    /** Whether the credentials are still valid. Long-running requests check this at least once per second. */
     default boolean isGood() {
         return true;
     }
 
-    /** Counts bytes of a body, read or sent. */
+    /** Charges received or sent body bytes to the rate limit. */
     default void charge(long bytes) {}
 }

@@ -8,38 +8,38 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A failure as people and programs read it: RFC 9457, with what a quorum store can say beyond it.
+ * An error response in RFC 9457 format, extended with quorum details.
  *
- * @param status HTTP status
- * @param type suffix of the problem's address, one page each in the documentation
- * @param detail one sentence for people
- * @param failure the coordinator's account, or {@code null} when the request never reached it
+ * @param status the HTTP status
+ * @param type the suffix of the problem's URI; each type has a page in the documentation
+ * @param detail a human-readable sentence
+ * @param failure the coordinator's failure, or {@code null} if the request never reached the coordinator
  */
 public record Problem(
         int status, String type, String detail, @Nullable RequestFailure failure) {
-    /** Every type's address is this and its name. */
+    /** The prefix of every problem type's URI. */
     public static final String TYPE_BASE = "https://gramme.io/problems/";
 
     public static Problem of(int status, String type, String detail) {
         return new Problem(status, type, detail, null);
     }
 
-    /** Nothing can be served before a node knows its cluster. */
+    /** Returns the error for requests that arrive before the node has a ring. */
     public static Problem noRing() {
-        return of(503, "starting", "this node knows no ring yet: the cluster is being founded or joined");
+        return of(503, "starting", "this node has no ring yet: it is still bootstrapping or joining the cluster");
     }
 
     public static Problem invalidParameter(String detail) {
         return of(400, "invalid-parameter", detail);
     }
 
-    /** The problem of a coordinator's failure. */
+    /** Converts a coordinator's failure. */
     public static Problem of(RequestFailure failure) {
         String type = failure.reason().text();
         return new Problem(status(failure.reason()), type, failure.detail(), failure);
     }
 
-    /** The same of a change that may have been made all the same. */
+    /** Returns this problem with the outcome {@code unknown}, for a change that may have taken effect. */
     public Problem unsure() {
         return new Problem(
                 status, type, detail, RequestFailure.of(RequestFailure.Reason.QUORUM_TIMEOUT, Outcome.UNKNOWN, detail));
@@ -59,15 +59,16 @@ public record Problem(
         };
     }
 
-    /** Whether the same request may be sent again as it is. */
+    /** Whether the request can be retried unchanged. */
     boolean retryable() {
         return status == 429 || status == 503 || status == 504 || status == 507;
     }
 
-    /** The document.
+    /**
+     * Builds the JSON document.
      *
-     * @param operation what was asked: get, put, delete ...
-     * @param instance the path asked for, as it arrived
+     * @param operation the requested operation, such as get, put or delete
+     * @param instance the raw request path
      */
     public ObjectNode document(String operation, String instance, String requestId) {
         ObjectNode json = Json.object();

@@ -8,8 +8,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request's query parameters. Unknown names, repeated names and values outside their range are faults, each named; the
- * first one is the answer.
+ * Parses a request's query parameters. Unknown names, repeated names and out-of-range values are errors; only the first
+ * error is reported.
  */
 public final class Query {
     private static final byte[] NOTHING = {};
@@ -20,16 +20,16 @@ public final class Query {
     private @Nullable Problem problem;
 
     /**
-     * Reads a raw query.
+     * Parses a raw query.
      *
-     * @param raw after the question mark, or {@code null}
-     * @param known the names this route takes
+     * @param raw the text after the question mark, or {@code null}
+     * @param known the parameter names that the route accepts
      */
     public Query(@Nullable String raw, Set<String> known) {
         this(raw, known, "");
     }
 
-    /** @param bytesOf a parameter that takes any bytes, not only UTF-8 */
+    /** @param bytesOf the name of a parameter that accepts arbitrary bytes, not only UTF-8 */
     public Query(@Nullable String raw, Set<String> known, String bytesOf) {
         this.bytesName = bytesOf;
         if (raw == null || raw.isEmpty()) {
@@ -52,7 +52,7 @@ public final class Query {
         }
         String value = text(rest);
         if (name == null || value == null) {
-            fault("the query has a broken percent-escape or is no UTF-8");
+            fault("the query has a malformed percent-escape or is not valid UTF-8");
         } else if (!known.contains(name)) {
             fault("unknown parameter " + name + "; this route takes " + String.join(", ", new TreeSet<>(known)));
         } else if (values.put(name, value) != null) {
@@ -63,7 +63,7 @@ public final class Query {
     private void addBytes(String name, String rest) {
         byte[] decoded = KvPath.decode(rest.replace('+', ' '), 0, rest.length());
         if (decoded == null) {
-            fault("the query has a broken percent-escape");
+            fault("the query has a malformed percent-escape");
         } else if (values.put(name, "") != null) {
             fault("parameter " + name + " is given twice");
         } else {
@@ -71,7 +71,7 @@ public final class Query {
         }
     }
 
-    /** The bytes of the parameter that takes any, empty when it is not given. */
+    /** Returns the value of the binary parameter; empty if it is absent. */
     public byte[] bytes(String name) {
         return name.equals(bytesName) ? bytes : NOTHING;
     }
@@ -84,7 +84,7 @@ public final class Query {
         return bytes == null ? null : Json.text(bytes);
     }
 
-    /** Whether it says what it is, as nearly all do. */
+    /** Whether the text needs no decoding, which is the common case. */
     private static boolean isPlain(String raw) {
         for (int i = 0; i < raw.length(); i++) {
             char c = raw.charAt(i);
@@ -101,7 +101,7 @@ public final class Query {
         }
     }
 
-    /** The first fault so far, or {@code null}. */
+    /** Returns the first error so far, or {@code null}. */
     @Nullable
     public Problem problem() {
         return problem;
@@ -116,7 +116,7 @@ public final class Query {
         return values.getOrDefault(name, otherwise);
     }
 
-    /** A whole number in a range, or {@code null} when it is not given (or wrong, which is a fault). */
+    /** Returns an integer in a range, or {@code null} if it is absent or invalid. The latter records an error. */
     @Nullable
     public Integer number(String name, int from, int to) {
         String text = values.get(name);
@@ -129,13 +129,13 @@ public final class Query {
                 return number;
             }
         } catch (NumberFormatException notANumber) {
-            // the fault below names it
+            // Reported below.
         }
         fault(name + "=" + text + " is not a whole number from " + from + " to " + to);
         return null;
     }
 
-    /** A yes or no, as {@link Units#truth} reads it; the name alone is a yes, absent is a no. */
+    /** Returns a boolean parsed by {@link Units#truth}. A bare name is true; an absent one is false. */
     public boolean flag(String name) {
         String text = values.get(name);
         if (text == null || text.isEmpty()) {
@@ -150,9 +150,9 @@ public final class Query {
     }
 
     /**
-     * A duration in milliseconds: a number of milliseconds, or one with its unit.
+     * Returns a duration in milliseconds, given as a bare number of milliseconds or with a unit.
      *
-     * @return {@code null} when it is not given, or wrong, which is a fault
+     * @return {@code null} if it is absent or invalid; the latter records an error
      */
     @Nullable
     public Long millis(String name, long from, long to) {
@@ -169,13 +169,16 @@ public final class Query {
         return millis;
     }
 
-    /** A lifetime in milliseconds, written with its unit; {@code null} when it is not given, or wrong, which is a fault. */
+    /**
+     * Returns a duration in milliseconds that must be given with a unit, or {@code null} if it is absent or invalid.
+     * The latter records an error.
+     */
     @Nullable
     public Long lifetime(String name, long to) {
         String text = values.get(name);
         Long millis = text == null ? null : Durations.lifetime(text);
         if (text != null && (millis == null || millis < 1 || millis > to)) {
-            fault(name + "=" + text + " is no lifetime with its unit, such as 30s, 1h or 7d, up to 20 years");
+            fault(name + "=" + text + " is not a duration with a unit, such as 30s, 1h or 7d, up to 20 years");
             return null;
         }
         return millis;

@@ -14,12 +14,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has to be right in the head of every request before a route sees it (RFC 9110 §5.3, RFC 9112 §3.2 and §6). Where two
- * readers could understand one head in two ways, it is refused. Several lines of one name become the one line that they
- * mean, so that no route looks at the first alone.
+ * Validates the head of every request before routing (RFC 9110 §5.3, RFC 9112 §3.2 and §6). A head that two parsers
+ * could interpret differently is rejected. Repeated headers are combined into one, so that no route sees only the
+ * first.
  */
 public final class RequestHead {
-    /** Headers that stand for one thing: two of them contradict each other. */
+    /** Single-valued headers, which must not be repeated. */
     private static final Set<String> SINGLE = Set.of(
             "access-control-request-method",
             "authorization",
@@ -39,7 +39,7 @@ public final class RequestHead {
 
     private RequestHead() {}
 
-    /** A head that is refused; the message of the exception is the problem's. */
+    /** Signals a rejected head. The exception's message is the problem's detail. */
     public static final class Refused extends IllegalArgumentException {
         private static final long serialVersionUID = 1;
 
@@ -55,12 +55,12 @@ public final class RequestHead {
         }
     }
 
-    /** Puts repeated lines together; the result says why the request is refused, {@code null} when it is not. */
+    /** Validates the head and combines repeated headers. Returns the error, or {@code null} if it is valid. */
     public static @Nullable Problem judge(HttpRequest request) {
         HttpHeaders headers = request.headers();
         String coding = headers.get(HttpHeaderNames.TRANSFER_ENCODING);
         if (coding != null && !coding.strip().equalsIgnoreCase("chunked")) {
-            return Problem.of(501, "unsupported-header", "Transfer-Encoding: only chunked is understood");
+            return Problem.of(501, "unsupported-header", "Transfer-Encoding: only chunked is supported");
         }
         Problem host = host(headers.getAll(HttpHeaderNames.HOST), request.protocolVersion());
         String repeated = host == null && repeats(headers) ? join(headers) : null;
@@ -68,12 +68,12 @@ public final class RequestHead {
             return host != null ? host : malformed(repeated + " is given twice");
         }
         if (request.protocolVersion().equals(HttpVersion.HTTP_1_0)) {
-            // Its clients would take "100 Continue" for the answer.
+            // HTTP/1.0 clients would mistake "100 Continue" for the final response.
             headers.remove(HttpHeaderNames.EXPECT);
         }
         String expected = headers.get(HttpHeaderNames.EXPECT);
         if (expected != null && !expected.strip().equalsIgnoreCase("100-continue")) {
-            return Problem.of(417, "unsupported-header", "Expect: only 100-continue can be met");
+            return Problem.of(417, "unsupported-header", "Expect: only 100-continue is supported");
         }
         String connection = headers.get(HttpHeaderNames.CONNECTION);
         if (connection != null && connection.indexOf(',') >= 0) {
@@ -88,7 +88,7 @@ public final class RequestHead {
 
     private static @Nullable Problem host(List<String> hosts, HttpVersion version) {
         if (hosts.isEmpty()) {
-            return version.equals(HttpVersion.HTTP_1_0) ? null : malformed("a request of HTTP/1.1 has a Host header");
+            return version.equals(HttpVersion.HTTP_1_0) ? null : malformed("an HTTP/1.1 request must have a Host header");
         }
         if (hosts.size() > 1) {
             return malformed("Host is given twice");
@@ -98,7 +98,7 @@ public final class RequestHead {
             char c = host.charAt(i);
             boolean plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
             if (!plain && HOST_MARKS.indexOf(c) < 0) {
-                return malformed("the Host header names no host");
+                return malformed("the Host header is not a valid host");
             }
         }
         return null;
@@ -114,7 +114,7 @@ public final class RequestHead {
         return false;
     }
 
-    /** One line for each name; the result is a name that may have one only, if there is such. */
+    /** Combines repeated headers. Returns the name of a repeated single-valued header, or {@code null}. */
     private static @Nullable String join(HttpHeaders headers) {
         Set<String> names = new HashSet<>();
         List<String> repeated = new ArrayList<>();
@@ -133,7 +133,7 @@ public final class RequestHead {
         return null;
     }
 
-    /** Vert.x looks for {@code close} and {@code keep-alive} as the whole value only. */
+    /** Vert.x recognises {@code close} and {@code keep-alive} only if they are the entire value. */
     private static void simplify(HttpHeaders headers) {
         if (headers.containsValue(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE, true)) {
             headers.set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);

@@ -6,7 +6,7 @@ import io.gramme.ring.KeyHash;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
-/** Names requests for logs and answers: 16 hexadecimal digits, unique enough to find one in a day's log. */
+/** Generates ids for logs and responses: 16 hexadecimal digits, unique enough to search a day's log. */
 public final class RequestIds {
     private long next;
 
@@ -14,7 +14,7 @@ public final class RequestIds {
         next = randomness.nextLong();
     }
 
-    /** The name that a client gives a write across retries, as 128 bits. */
+    /** Hashes a client's idempotency key to a 128-bit request id. */
     public static RequestId ofName(String idempotencyKey) {
         byte[] bytes = idempotencyKey.getBytes(StandardCharsets.UTF_8);
         return new RequestId(KeyHash.of(new byte[] {1}, bytes), KeyHash.of(new byte[] {2}, bytes));

@@ -5,12 +5,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the span of a client's request says, by OpenTelemetry's conventions for HTTP servers. The route stands for the path, in
- * which there may be a key.
+ * Names and describes the span of a client request, following OpenTelemetry's conventions for HTTP servers. It records
+ * the route instead of the path, because the path may contain a key.
  */
 final class RequestSpan {
     private static final String VALUES = "/v1/kv";
-    /** What a client has done wrong is no error of the server. */
+    /** Client errors (4xx) do not mark the span as failed. */
     private static final int FAILED = 500;
 
     private RequestSpan() {}

@@ -8,12 +8,12 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Paths and methods of a port, each with its handler. A path that ends with a slash stands for everything under it. */
+/** Maps a port's paths and methods to handlers. A path with a trailing slash matches everything under it. */
 public final class RouteTable {
     private final Map<String, Entry> exact = new HashMap<>();
     private final TreeMap<String, Entry> prefixes = new TreeMap<>();
 
-    /** The methods of one path. */
+    /** The handlers of one path, by method. */
     public static final class Entry {
         private final String pattern;
         private final Map<String, Consumer<HttpExchange>> methods = new TreeMap<>();
@@ -22,19 +22,19 @@ public final class RouteTable {
             this.pattern = pattern;
         }
 
-        /** As it was registered; a name for metrics. */
+        /** Returns the registered path, which is also the label in metrics. */
         public String pattern() {
             return pattern;
         }
 
-        /** The handler of a method, HEAD with GET's; {@code null} when it is not allowed. */
+        /** Returns a method's handler, or {@code null} if the method is not allowed. HEAD falls back to GET. */
         @Nullable
         public Consumer<HttpExchange> handler(String method) {
             Consumer<HttpExchange> own = methods.get(method);
             return own == null && method.equals("HEAD") ? methods.get("GET") : own;
         }
 
-        /** What an {@code Allow} header says. */
+        /** Returns the value of the {@code Allow} header. */
         public String allowed() {
             String names = String.join(", ", methods.keySet());
             return methods.containsKey("GET") ? names.replace("GET", "GET, HEAD") : names;
@@ -50,14 +50,14 @@ public final class RouteTable {
         }
     }
 
-    /** Every path, as registered. */
+    /** Returns all registered path patterns. */
     public List<String> patterns() {
         List<String> all = new ArrayList<>(exact.keySet());
         all.addAll(prefixes.keySet());
         return all;
     }
 
-    /** The entry of a path, the longest prefix where none is exact; {@code null} for none. */
+    /** Returns the exact match for a path, else the longest prefix match, else {@code null}. */
     @Nullable
     public Entry find(String path) {
         Entry entry = exact.get(path);

@@ -15,8 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JSON that brings values. A member called {@code value} is somebody's bytes and stays the text that was sent: a parser
- * would give back other digits, escapes and spaces, and one of two members of the same name.
+ * Parses JSON that embeds user values. A member named {@code value} is kept verbatim, because parsing it would change
+ * its digits, escapes and whitespace, and drop duplicate members.
  */
 public final class SentJson {
     private static final String VALUE = "value";
@@ -28,7 +28,7 @@ public final class SentJson {
         this.text = text;
     }
 
-    /** Why a body cannot be read. */
+    /** Signals a body that cannot be parsed. */
     public static final class Unreadable extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -37,15 +37,15 @@ public final class SentJson {
         }
     }
 
-    /** The one document in a body. */
+    /** Parses a body that contains exactly one document. */
     public static JsonNode document(byte[] body) throws Unreadable {
         return new SentJson(text(body)).whole();
     }
 
     /**
-     * The documents of a body that has one a line; lines without one do not count.
+     * Parses a body with one document per line, skipping blank lines.
      *
-     * @param most documents after which the rest is not read
+     * @param most the number of documents after which parsing stops
      */
     public static List<JsonNode> lines(byte[] body, int most) throws Unreadable {
         List<JsonNode> documents = new ArrayList<>();
@@ -67,7 +67,7 @@ public final class SentJson {
         return documents;
     }
 
-    /** The text of a member {@code value}, as it was sent. */
+    /** Returns the verbatim text of the {@code value} member. */
     public static String value(JsonNode operation) {
         return ((RawValue) ((POJONode) operation.path(VALUE)).getPojo())
                 .rawValue()
@@ -85,17 +85,17 @@ public final class SentJson {
     private JsonNode whole() throws Unreadable {
         try (JsonParser in = Json.parser(text)) {
             if (in.nextToken() == null) {
-                throw new Unreadable("there is nothing in it");
+                throw new Unreadable("it is empty");
             }
             JsonNode document = node(in);
             if (in.nextToken() != null) {
-                throw new Unreadable("there is more after the end of its JSON");
+                throw new Unreadable("it has trailing content after the JSON document");
             }
             return document;
         } catch (JsonProcessingException notJson) {
-            throw new Unreadable("it is no JSON: " + notJson.getOriginalMessage());
+            throw new Unreadable("it is not valid JSON: " + notJson.getOriginalMessage());
         } catch (IOException impossible) {
-            throw new IllegalStateException("a text can always be read", impossible);
+            throw new IllegalStateException("reading from a string cannot fail", impossible);
         }
     }
 
@@ -120,7 +120,7 @@ public final class SentJson {
             in.nextToken();
             JsonNode member = name.equals(VALUE) ? sent(in) : name.equals(METADATA) ? Json.tree(in) : node(in);
             if (object.replace(name, member) != null) {
-                throw new Unreadable("member " + name + " is there twice");
+                throw new Unreadable("member " + name + " is given twice");
             }
         }
         return object;

@@ -6,15 +6,15 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the time of a request went, as browsers and people read it (W3C Server Timing §2): {@code queue;dur=0.1,
- * replicas;dur=3.2, write;desc="n1";dur=0.9, write;desc="n2";dur=3.1, total;dur=3.4}, in milliseconds.
+ * Formats a request's phases, in milliseconds, as a W3C Server Timing (§2) header: {@code queue;dur=0.1,
+ * replicas;dur=3.2, write;desc="n1";dur=0.9, write;desc="n2";dur=3.1, total;dur=3.4}.
  */
 final class ServerTiming {
     private final StringBuilder text = new StringBuilder(160);
 
     private ServerTiming() {}
 
-    /** @param phases {@code null} where no coordinator was given anything */
+    /** @param phases {@code null} if the request never reached the coordinator */
     static String of(long arrivedNanos, @Nullable Phases phases, long nowNanos) {
         ServerTiming timing = new ServerTiming();
         if (phases != null && phases.reachedNanos() != Phases.NOT_YET) {

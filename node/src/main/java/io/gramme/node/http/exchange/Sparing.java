@@ -3,7 +3,10 @@ package io.gramme.node.http.exchange;
 import io.gramme.node.runtime.Clock;
 import java.util.concurrent.TimeUnit;
 
-/** Lets through so many a minute and counts the others, for what strangers can cause at will. On one loop. */
+/**
+ * Allows a fixed number of events per minute and counts the rest. It throttles the logging of events that any client
+ * can trigger. Confined to one event loop.
+ */
 public final class Sparing {
     private static final long MINUTE = TimeUnit.MINUTES.toNanos(1);
 
@@ -19,7 +22,7 @@ public final class Sparing {
         this.beganNanos = clock.monotonicNanos();
     }
 
-    /** Whether one more is let through. */
+    /** Whether one more event is allowed. */
     public boolean takes() {
         long now = clock.monotonicNanos();
         if (now - beganNanos >= MINUTE) {
@@ -34,7 +37,7 @@ public final class Sparing {
         return false;
     }
 
-    /** How many were not, since this was last asked. */
+    /** Returns the number of events suppressed since the last call. */
     public long leftOut() {
         long count = left;
         left = 0;

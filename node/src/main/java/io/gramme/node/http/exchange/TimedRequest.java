@@ -9,7 +9,10 @@ import io.gramme.node.traces.OpenSpan;
 import io.gramme.node.traces.TraceContext;
 import org.jspecify.annotations.Nullable;
 
-/** Where the time of an exchange goes, for its client and for the list of slow requests. On the loop of its connection. */
+/**
+ * Times the phases of an exchange for the client, for traces and for the list of slow requests. Confined to the
+ * connection's event loop.
+ */
 public final class TimedRequest {
     private static final byte[] NOTHING = {};
     private static final int FAILED = 500;
@@ -29,24 +32,24 @@ public final class TimedRequest {
         this.arrivedNanos = arrivedNanos;
     }
 
-    /** Has it remembered if it is slow, once it is known what it is for. */
+    /** Sets the list that records this request if it is slow. */
     public void remember(RecentRequests requests) {
         recent = requests;
     }
 
-    /** Has it traced from its first byte on, {@code null} for not at all. */
+    /** Sets the span that covers the request from its first byte; {@code null} disables tracing. */
     public void trace(@Nullable OpenSpan begun) {
         span = begun;
     }
 
-    /** The id of its trace, also of one that is not recorded here; {@code null} when it has none. */
+    /** Returns the trace id, even if this node does not record the trace; {@code null} if there is none. */
     public @Nullable String trace(HttpExchange exchange) {
         OpenSpan own = span;
         TraceContext context = own == null ? TraceContext.of(exchange.header(Headers.TRACEPARENT)) : own.context();
         return context == null ? null : context.trace();
     }
 
-    /** The coordinator is given one of several things that the request is for. */
+    /** Starts timing one of several operations of this request. */
     public Phases part(long nowNanos) {
         return new Phases(nowNanos, nowNanos, step());
     }
@@ -57,10 +60,10 @@ public final class TimedRequest {
     }
 
     /**
-     * All of the request is here and the coordinator is given it. What was made last tells of the answer: a client that waits
-     * for a change has its key read many times.
+     * Marks the request as fully received and handed to the coordinator. A watch calls this for each of its reads; the
+     * last one describes the response.
      *
-     * @param name of a key, {@code null} for what concerns the whole bucket
+     * @param name the key, or {@code null} if the request concerns the whole bucket
      */
     public Phases given(byte[] itsBucket, byte @Nullable [] name) {
         Phases before = phases;
@@ -74,17 +77,17 @@ public final class TimedRequest {
         return begins;
     }
 
-    /** What the coordinator was given, {@code null} when it was given nothing. */
+    /** Returns the latest phases, or {@code null} if the request never reached the coordinator. */
     public @Nullable Phases phases() {
         return phases;
     }
 
-    /** Bytes of a body came or go. */
+    /** Counts received or sent body bytes. */
     void moved(int more) {
         bytes += more;
     }
 
-    /** As a {@code Server-Timing} header has it. */
+    /** Returns the value of the {@code Server-Timing} header. */
     String text() {
         OpenSpan whole = span;
         String times = ServerTiming.of(arrivedNanos, phases, clock.monotonicNanos());
@@ -93,7 +96,7 @@ public final class TimedRequest {
                 : times + ", traceparent;desc=\"" + whole.context().text() + '"';
     }
 
-    /** All is told of it, whether or not anybody waited for the answer; what is said again counts no more. */
+    /** Ends the span, even if the client has gone. Later calls do nothing. */
     void traced(HttpExchange exchange, int status, @Nullable Problem problem) {
         OpenSpan whole = span;
         Phases times = phases;
@@ -113,7 +116,7 @@ public final class TimedRequest {
                 error);
     }
 
-    /** What was done counts for its bucket, also where nobody waits for the answer any more. */
+    /** Counts the request towards its bucket's objectives, even if the client has gone. */
     void served(int status) {
         RecentRequests known = recent;
         Phases times = phases;

@@ -1,5 +1,8 @@
 /**
- * One HTTP request and its answer, and the text forms that both ports share: JSON, problems, headers, queries, tokens.
+ * The request and response abstraction, and the parts that both ports share: JSON, problem documents, headers, queries
+ * and authentication.
+ *
+ * <p>Thread rule: an exchange is confined to the event loop of its connection.
  */
 @NullMarked
 package io.gramme.node.http.exchange;

@@ -6,20 +6,20 @@ import io.gramme.ring.stream.Fields;
 import io.gramme.ring.stream.Frame;
 import org.jspecify.annotations.Nullable;
 
-/** What has to be right in a request's frame before a route sees it: what HTTP's decoder sees to for the other requests. */
+/** Validates a request frame before routing, as the HTTP decoder does for HTTP requests. */
 final class RequestFrame {
     private RequestFrame() {}
 
-    /** Why the request is refused, {@code null} when it is not. */
+    /** Returns the error, or {@code null} if the frame is valid. */
     static @Nullable Problem judge(Frame.Request request) {
         if (!isTarget(request.target())) {
-            return malformed("the target is a path from its first slash on, without spaces, and its query");
+            return malformed("the target must be a path that starts with a slash, with an optional query and no spaces");
         }
         Fields fields = request.fields();
         for (int i = 0; i < fields.size(); i++) {
             String name = fields.name(i);
             if (!HttpText.isToken(name) || !HttpText.isFieldValue(fields.value(i))) {
-                return malformed("field " + i + " is no header field");
+                return malformed("field " + i + " is not a valid header field");
             }
             for (int before = 0; before < i; before++) {
                 if (fields.name(before).equalsIgnoreCase(name)) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A request that a frame brought. */
+/** A request that arrived as a frame of a client stream. */
 final class StreamCall implements Call {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.http");
     private static final byte[] NOTHING = {};
@@ -27,7 +27,7 @@ final class StreamCall implements Call {
     private final Fields answered = new Fields();
     private Runnable onGone = () -> {};
     private boolean over;
-    /** Among the requests under way of its session. */
+    /** The index of this call in its session's list of requests in flight. */
     int place;
 
     StreamCall(StreamSession session, Frame.Request request) {
@@ -44,7 +44,7 @@ final class StreamCall implements Call {
         return request.id();
     }
 
-    /** Nobody waits for the answer any more. */
+    /** Marks the request as abandoned by the client. */
     void gone() {
         over = true;
         onGone.run();
@@ -97,7 +97,7 @@ final class StreamCall implements Call {
 
     @Override
     public void hangUp() {
-        // It came whole.
+        // The body arrived in full.
     }
 
     @Override
@@ -110,9 +110,9 @@ final class StreamCall implements Call {
         return over;
     }
 
-    /** A frame says itself how long its body is; only that of a HEAD's answer is told of and not there. */
+    /** Omits Content-Length, because a frame carries its body's length. Responses to HEAD keep the header. */
     @Override
-    @SuppressWarnings("ReferenceEquality") // there is one such object
+    @SuppressWarnings("ReferenceEquality") // the header name is a constant
     public void put(CharSequence name, CharSequence value) {
         if (name != HttpHeaders.CONTENT_LENGTH || method.equals(HttpMethod.HEAD)) {
             answered.set(name.toString(), value.toString());
@@ -123,14 +123,14 @@ final class StreamCall implements Call {
     public void answer(int status, byte @Nullable [] body) {
         byte[] bytes = body == null ? NOTHING : body;
         if (bytes.length > 0 && session.isFull()) {
-            instead(Problem.of(503, "overloaded", "the client has yet to read the answers before this one"));
+            instead(Problem.of(503, "overloaded", "the client has not read the earlier responses on this stream yet"));
             return;
         }
         try {
             send(status, answered, bytes);
         } catch (IllegalArgumentException unfit) {
             instead(Problem.of(
-                    406, "not-acceptable", "no frame can carry the answer, HTTP can: " + unfit.getMessage()));
+                    406, "not-acceptable", "the response does not fit in a frame; use HTTP instead: " + unfit.getMessage()));
         }
     }
 
@@ -139,7 +139,7 @@ final class StreamCall implements Call {
         over = true;
     }
 
-    /** Answers with this in place of what cannot be sent, though it was done. */
+    /** Sends an error instead of a response that cannot be sent. The request itself has been executed. */
     private void instead(Problem problem) {
         boolean read = method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD);
         Problem told = read ? problem : problem.unsure();
@@ -157,9 +157,9 @@ final class StreamCall implements Call {
     public void broken(RuntimeException fault) {
         String id = String.valueOf(answered.get(Headers.REQUEST_ID));
         String trace = HttpExchange.ofTrace(header(Headers.TRACEPARENT));
-        LOG.error("request {} {} of a client stream could not be handled{}", id, request.method(), trace, fault);
+        LOG.error("request {} {} on a client stream failed unexpectedly{}", id, request.method(), trace, fault);
         if (!over) {
-            instead(Problem.of(500, "internal-error", "this is a defect; the log tells more of request " + id));
+            instead(Problem.of(500, "internal-error", "this is a bug in Gramme; search the node's log for request " + id));
         }
     }
 }

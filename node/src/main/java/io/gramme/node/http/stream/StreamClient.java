@@ -3,11 +3,11 @@ package io.gramme.node.http.stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who opened a stream, by the request that did.
+ * The identity of a stream's client, taken from the upgrade request.
  *
- * @param authorization the header of that name, for all requests of the stream that bring none
- * @param certificate whom the client's certificate names, {@code null} when it showed none
- * @param from its address
+ * @param authorization the Authorization header, which is the default for the stream's requests
+ * @param certificate the subject of the client certificate, or {@code null} if there is none
+ * @param from the client's address
  */
 public record StreamClient(
         @Nullable String authorization,

@@ -1,22 +1,23 @@
 package io.gramme.node.http.stream;
 
 /**
- * The connection under a client stream, on its loop. It hands what comes to {@link StreamSession#onBytes}, says when there is
- * {@linkplain StreamSession#onRoom room} again, and when it is {@linkplain StreamSession#onClosed over}.
+ * The connection that carries a client stream. It passes input to {@link StreamSession#onBytes}, and reports when it
+ * becomes {@linkplain StreamSession#onRoom writable} again and when it is {@linkplain StreamSession#onClosed closed}.
+ * Confined to the connection's event loop.
  */
 public interface StreamPort {
-    /** Sends the beginning of an array, which is the caller's again on return. */
+    /** Sends the first {@code length} bytes. The caller may reuse the array after the call. */
     void send(byte[] bytes, int length);
 
-    /** Bytes that were sent and have not left this node, since the client does not read them. */
+    /** Returns the number of bytes still buffered because the client has not read them. */
     long unsent();
 
-    /** Whether to take what comes, as it does at the start; otherwise it waits at the client. */
+    /** Resumes or pauses reading; a pause applies backpressure to the client. Reading is initially on. */
     void reads(boolean on);
 
-    /** Ends the stream once the client has what was sent. What it still sends itself is thrown away. */
+    /** Closes the stream once pending output has been delivered. Further input is discarded. */
     void end();
 
-    /** Ends it at once. */
+    /** Closes the stream immediately. */
     void close();
 }

@@ -12,22 +12,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client stream: frames come in, and go out through its port.
+ * One client stream: decodes request frames and writes response frames to its port. Confined to the connection's event
+ * loop.
  *
- * <p>A client that does not read what it asked for is read no further once {@link #FULL_BYTES} wait for it; what it has asked for
- * already may add up to {@link #MOST_UNREAD_BYTES}, and answers with a body beyond that become refusals; sooner when much waits
- * for all clients together. So what they cost is bounded, whatever they ask for.
+ * <p>The memory used by a client that does not read its responses is bounded. Once {@link #FULL_BYTES} are buffered,
+ * the session stops reading requests. Requests already in flight may fill the buffer up to {@link #MOST_UNREAD_BYTES};
+ * beyond that, responses with a body are replaced by errors. That happens sooner if the total for all clients is high.
  */
 public final class StreamSession {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.http");
-    /** Bytes that wait for a client from which on it is read no further. */
+    /** Reading pauses when the buffered output exceeds this size. */
     public static final int FULL_BYTES = 1 << 20;
-    /** Fewer than that, and it is read again. */
+    /** Reading resumes when the buffered output falls below this size. */
     public static final int ROOM_BYTES = 1 << 18;
-    /** Bytes that wait for a client from which on no more bodies are added. */
+    /** Responses with a body are rejected when the buffered output exceeds this size. */
     static final long MOST_UNREAD_BYTES = 64L << 20;
 
-    /** For what a client sent before it heard that the node stops: a refusal tells it more than an end. */
+    /** The grace period on shutdown, so that requests already sent get an error instead of a closed connection. */
     private static final long FAREWELL_MILLIS = 500;
 
     private final Streams streams;
@@ -35,20 +36,20 @@ public final class StreamSession {
     private final StreamPort port;
     private final FrameReader in = new FrameReader(Streams.LIMITS.bytes());
     private final List<StreamCall> underWay = new ArrayList<>(0);
-    /** What this turn of the loop has to say; {@code null} for nothing. */
+    /** The output of the current event loop iteration, or {@code null} if there is none. */
     private @Nullable FrameWriter out;
 
-    /** Looks of {@link Streams} at which something came, and at which something went to a client that is not read. */
+    /** The {@link Streams} ticks of the last input and of the last progress of the output. */
     private int heardAt;
 
     private int movedAt;
     private long unsent;
     private boolean held;
-    /** The node stops: new requests are refused. */
+    /** Whether the node is stopping and new requests are rejected. */
     private boolean leaving;
-    /** Who has heard so has had time to go: it ends once nothing is under way. */
+    /** Whether the grace period has ended; the stream then closes once no request is in flight. */
     private boolean farewell;
-    /** Ends with what is written next. */
+    /** Whether the stream closes after the next flush. */
     private boolean ends;
 
     private boolean over;
@@ -64,13 +65,13 @@ public final class StreamSession {
         return client;
     }
 
-    /** Whether so much waits for the client that no more bodies are added. */
+    /** Whether too much output is buffered to add another body. */
     boolean isFull() {
         long unread = port.unsent() + (out == null ? 0 : out.length());
         return unread > (streams.isFull() ? FULL_BYTES : MOST_UNREAD_BYTES);
     }
 
-    /** Notes what waits for the client now, and whether anything has moved. */
+    /** Updates the amount of buffered output, and records progress if it has changed. */
     private void count(long waiting) {
         if (waiting != unsent) {
             streams.unsent(waiting - unsent);
@@ -79,7 +80,7 @@ public final class StreamSession {
         }
     }
 
-    /** Takes what came, which is the caller's again on return. */
+    /** Processes received bytes. The caller may reuse the array after the call. */
     public void onBytes(byte[] chunk, int length) {
         if (ends || over) {
             return;
@@ -91,7 +92,7 @@ public final class StreamSession {
                 on(frame);
             }
         } catch (RuntimeException defect) {
-            // What is left of the chunk belongs to others by now.
+            // The rest of the chunk is lost, because the buffer is shared with other connections.
             over = true;
             port.close();
             throw defect;
@@ -108,7 +109,7 @@ public final class StreamSession {
         } else if (frame instanceof Frame.Malformed malformed) {
             onMalformed(malformed.why());
         } else if (!(frame instanceof Frame.Pong || frame instanceof Frame.Unknown)) {
-            onMalformed("a frame that only nodes send");
+            onMalformed("only nodes may send this type of frame");
         }
     }
 
@@ -123,9 +124,9 @@ public final class StreamSession {
         try {
             Problem problem = underWay.size() > Streams.LIMITS.requests()
                     ? Problem.of(
-                            503, "overloaded", Streams.LIMITS.requests() + " requests of this stream are under way")
+                            503, "overloaded", Streams.LIMITS.requests() + " requests are already in flight on this stream, which is the limit")
                     : leaving
-                            ? Problem.of(503, "draining", "this node stops; others serve")
+                            ? Problem.of(503, "draining", "this node is stopping; use another node")
                             : RequestFrame.judge(request);
             if (problem == null) {
                 streams.api().handle(call);
@@ -153,13 +154,13 @@ public final class StreamSession {
         ends = true;
     }
 
-    /** @throws IllegalArgumentException for an answer that no frame can carry */
+    /** @throws IllegalArgumentException if the response does not fit in a frame */
     void answer(StreamCall call, Frame.Answer answer) {
         send(answer);
         leave(call);
     }
 
-    /** The last one takes its place. */
+    /** Removes a call by moving the last one into its position. */
     private void leave(StreamCall call) {
         if (call.place < underWay.size() && underWay.get(call.place) == call) {
             StreamCall last = underWay.remove(underWay.size() - 1);
@@ -178,12 +179,12 @@ public final class StreamSession {
         }
     }
 
-    /** Says something with all else that this turn has to say. */
+    /** Buffers a frame until the end of this event loop iteration. */
     void send(Frame frame) {
         writer().write(frame);
     }
 
-    /** Who takes one is flushed at the end of the turn. */
+    /** Returns the output buffer. Acquiring one schedules a flush. */
     private FrameWriter writer() {
         FrameWriter writer = out;
         if (writer == null) {
@@ -193,7 +194,7 @@ public final class StreamSession {
         return writer;
     }
 
-    /** Writes what the turn had to say. */
+    /** Writes the buffered frames. */
     void flush() {
         FrameWriter writer = out;
         out = null;
@@ -220,14 +221,14 @@ public final class StreamSession {
         }
     }
 
-    /** What it had to say could not be sent, or only in part: nothing after it could be understood. */
+    /** Closes the stream after a failed or partial write, because later frames could not be decoded. */
     void onUnsendable(Throwable fault) {
-        LOG.warn("a client stream from {} ends, since nothing can be sent to it: {}", client.from(), fault.toString());
+        LOG.warn("closing the client stream from {} because a write failed: {}", client.from(), fault.toString());
         over = true;
         port.close();
     }
 
-    /** Little enough waits for the client that it may ask on. */
+    /** Resumes reading, because the client has consumed enough output. */
     public void onRoom() {
         count(port.unsent());
         if (held && !over) {
@@ -237,11 +238,11 @@ public final class StreamSession {
         }
     }
 
-    /** Now and then: a client that is silent is asked whether it is there, one that is gone or takes nothing is let go. */
+    /** Periodic check: pings an idle client, and disconnects one that is unresponsive or does not read. */
     void look() {
         int now = streams.looks();
         count(port.unsent());
-        // What a client still sends after its stream has ended says nothing.
+        // While reading is paused or the stream has ended, only output progress counts as activity.
         boolean deaf = held || over;
         int since = now - (deaf ? movedAt : heardAt);
         if (since >= (deaf ? Streams.STUCK_LOOKS : Streams.GONE_LOOKS)) {
@@ -251,7 +252,7 @@ public final class StreamSession {
         }
     }
 
-    /** The node stops: what is under way is answered, then the stream ends. */
+    /** Begins a graceful shutdown: requests in flight complete, and then the stream closes. */
     public void leave() {
         if (!leaving) {
             leaving = true;
@@ -263,7 +264,7 @@ public final class StreamSession {
         }
     }
 
-    /** The connection is over, whoever ended it. */
+    /** Cleans up after either side has closed the connection. */
     public void onClosed() {
         over = true;
         count(0);

@@ -18,23 +18,26 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The client streams of one loop: what they share, and what all of them are told. */
+/**
+ * Tracks the client streams of one event loop, holds their shared buffers and broadcasts notifications to them.
+ * Confined to that loop.
+ */
 public final class Streams {
-    /** What each client is told first. The largest request is a batch; its head may take the rest. */
+    /** The first frame of every stream. The size limit fits the largest batch plus its head. */
     public static final Frame.Limits LIMITS = new Frame.Limits(1_024, BatchRoutes.MAX_BODY_BYTES + (1 << 20));
 
     private static final long LOOK_MILLIS = 5_000;
-    /** After a minute a silent client is asked whether it is there, after another it is taken for gone. */
+    /** An idle client is pinged after one minute and disconnected after two. */
     static final int SILENT_LOOKS = 12;
 
     static final int GONE_LOOKS = 24;
-    /** A minute in which nothing goes to a client that much waits for. */
+    /** A client with a full output buffer is disconnected after one minute without progress. */
     static final int STUCK_LOOKS = 12;
 
-    /** A ring that changes often is told of ten times a second at most. */
+    /** Limits ring change notifications to ten per second. */
     private static final long TELL_MILLIS = 100;
 
-    /** Bytes that wait for all clients together from which on those for which much waits get no more bodies. */
+    /** Above this total of buffered output, clients with full buffers receive no more bodies. */
     static final long MOST_UNSENT_BYTES = 128L << 20;
 
     private static final int KEPT_WRITERS = 16;
@@ -49,14 +52,14 @@ public final class Streams {
     private boolean telling;
     private boolean looking;
     private int looks;
-    /** As the sessions have seen it when they wrote last, or looked. */
+    /** The total buffered output, as of each session's last write or check. */
     private long unsent;
 
     /**
-     * What they stand on.
+     * The streams' dependencies.
      *
-     * @param api the routes of this loop
-     * @param loop runs what is given to it after all that is ready now
+     * @param api this loop's routes
+     * @param loop runs a task after all work that is currently ready
      */
     public record Ports(DataApi api, ClusterViews views, Timers timers, SerialExecutor loop) {}
 
@@ -67,7 +70,7 @@ public final class Streams {
         ports.views().onChange((before, after) -> onView(after));
     }
 
-    /** Begins a stream, which says at once what its client has to know. */
+    /** Opens a stream and immediately sends the limits, the ring's epoch and the drain state. */
     public StreamSession open(StreamClient client, StreamPort port) {
         StreamSession session = new StreamSession(this, client, port);
         sessions.add(session);
@@ -89,7 +92,7 @@ public final class Streams {
         return ports.api();
     }
 
-    /** How often it has looked after its clients: their clock. */
+    /** Returns the number of periodic checks so far, which the sessions use as their clock. */
     int looks() {
         return looks;
     }
@@ -115,7 +118,7 @@ public final class Streams {
         boolean drains = isDraining(view);
         if (drains != draining) {
             draining = drains;
-            // After Draining, limits say that the node serves again.
+            // After Draining, a Limits frame signals that the node is serving again.
             tell(drains ? new Frame.Draining() : LIMITS);
         }
         if (!view.epoch().equals(told) && !telling) {
@@ -139,7 +142,7 @@ public final class Streams {
                 && view.peer(view.selfIndex()).conditions().contains(Condition.DRAINING);
     }
 
-    /** A buffer for a session that has something to say in this turn, at whose end all are flushed. */
+    /** Returns an output buffer and schedules the session's flush for the end of this event loop iteration. */
     FrameWriter writer(StreamSession session) {
         if (speaking.isEmpty()) {
             ports.loop().execute(this::flush);
@@ -156,13 +159,13 @@ public final class Streams {
     }
 
     private void flush() {
-        // Sending may end a connection, at which others could speak: they join the end.
+        // A send may close a connection and make other sessions write; those are appended to the list.
         for (int i = 0; i < speaking.size(); i++) {
             StreamSession session = speaking.get(i);
             try {
                 session.flush();
             } catch (RuntimeException | OutOfMemoryError fault) {
-                // Memory outside the heap may be used up. The others have to be written to all the same.
+                // Direct memory may be exhausted. The other sessions must still be flushed.
                 session.onUnsendable(fault);
             }
         }

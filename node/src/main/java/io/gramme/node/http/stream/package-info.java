@@ -1,10 +1,13 @@
 /**
- * Client streams: requests and answers of the data port as frames, of which many are under way on one connection. The frames
- * are those of {@code io.gramme.ring.stream}; the routes behind them are HTTP's.
+ * Client streams, which multiplex the data port's requests and responses as frames on one connection. The frames are
+ * defined in {@code io.gramme.ring.stream} and are served by the HTTP routes.
  *
- * <p>Invariants: what waits for a client that does not read is bounded, and holds up nobody else; each request is answered once,
- * or its stream has ended; everything that is ready in one turn of the loop is written at once. Thread rule: a
- * {@link io.gramme.node.http.stream.Streams} and its sessions live on one loop. No sockets in here: the simulator runs it.
+ * <p>Invariants: the output buffered for a client that does not read is bounded and delays no other client. Each
+ * request gets exactly one response, unless its stream closes. All output of one event loop iteration is written
+ * together.
+ *
+ * <p>Thread rule: a {@link io.gramme.node.http.stream.Streams} and its sessions are confined to one event loop. The
+ * package uses no sockets, so it runs in the simulator.
  */
 @NullMarked
 package io.gramme.node.http.stream;
