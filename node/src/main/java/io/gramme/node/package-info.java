@@ -1,4 +1,7 @@
-/** One storage node: causality, storage, coordination, handoff, anti-entropy, ring change, transport, HTTP. */
+/**
+ * A Gramme node. The sub-packages implement versioning, storage, request coordination, hinted handoff, anti-entropy,
+ * ring changes, the peer transport and the HTTP APIs. Each states its own thread rule.
+ */
 @NullMarked
 package io.gramme.node;
 

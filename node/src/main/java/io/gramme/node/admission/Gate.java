@@ -6,8 +6,11 @@ import io.gramme.node.metrics.AdmissionMetrics.Shed;
 import io.gramme.node.runtime.Invariants;
 
 /**
- * Bounds the requests that one shard serves at once, clients' and replicas' apart: replicas' work was let in elsewhere
- * already, so refusing it wastes more, and clients must not be able to starve it.
+ * Limits the number of requests in flight on one shard. Client requests and replica requests have separate limits: a
+ * replica request has already been admitted by its coordinator, so rejecting it wastes more work, and clients must not
+ * be able to starve it.
+ *
+ * <p>Confined to the shard's event loop.
  */
 public final class Gate {
     private static final int SHORTEST_RETRY_MILLIS = 50;
@@ -22,8 +25,8 @@ public final class Gate {
     private boolean draining;
 
     /**
-     * @param clientLimit client requests at once on this shard, 1 or more
-     * @param replicaLimit requests of peers at once on this shard, 1 or more
+     * @param clientLimit maximum concurrent client requests on this shard, at least 1
+     * @param replicaLimit maximum concurrent replica requests on this shard, at least 1
      */
     public Gate(int clientLimit, int replicaLimit, AdmissionMetrics metrics) {
         Invariants.check(clientLimit > 0 && replicaLimit > 0, "limits %d and %d", clientLimit, replicaLimit);
@@ -33,7 +36,7 @@ public final class Gate {
         metrics.limit(clientLimit);
     }
 
-    /** Lets a request in, or not; whoever is let in calls {@link #leave} once. */
+    /** Tries to admit a request. If it is admitted, the caller must call {@link #leave} exactly once. */
     public boolean enter(Kind kind) {
         boolean full = kind == Kind.CLIENT ? clients >= clientLimit : replicas >= replicaLimit;
         if (draining && kind == Kind.CLIENT) {
@@ -55,18 +58,18 @@ public final class Gate {
         return true;
     }
 
-    /** A request that was let in is over. */
+    /** Records that an admitted request has finished. */
     public void leave(Kind kind) {
         if (kind == Kind.CLIENT) {
             clients--;
         } else {
             replicas--;
         }
-        Invariants.check(clients >= 0 && replicas >= 0, "left more often than entered: %s", kind);
+        Invariants.check(clients >= 0 && replicas >= 0, "more %s requests finished than were admitted", kind);
         metrics.ended(kind);
     }
 
-    /** Whether its time was over before its work could begin: nobody waits for the answer any more. */
+    /** Whether the deadline passed before work began, so that the sender no longer waits for a response. */
     public boolean isExpired(long deadlineNanos, long nowNanos) {
         boolean expired = nowNanos - deadlineNanos >= 0;
         if (expired) {
@@ -75,17 +78,17 @@ public final class Gate {
         return expired;
     }
 
-    /** When one that was turned away may come again: the longer, the more in a row were. */
+    /** The retry delay for a rejected request. It grows with the number of consecutive rejections. */
     public int retryAfterMillis() {
         return Math.min(LONGEST_RETRY_MILLIS, SHORTEST_RETRY_MILLIS + shedInARow);
     }
 
-    /** Turns new clients away from now on; peers are turned away by the transport. */
+    /** Starts rejecting new client requests. The transport rejects replica requests separately. */
     public void drain() {
         draining = true;
     }
 
-    /** As {@link #drain}, or the end of it. */
+    /** Starts or stops rejecting new client requests; see {@link #drain}. */
     public void rest(boolean resting) {
         draining = resting;
     }
@@ -94,7 +97,7 @@ public final class Gate {
         return draining;
     }
 
-    /** Client requests inside. */
+    /** The number of client requests in flight. */
     public int clients() {
         return clients;
     }

@@ -1,8 +1,10 @@
 /**
- * Who is let in: a bound on what runs at once, so that a shard answers "overloaded" early instead of everything late.
+ * Admission control. Limits the requests in flight, so that an overloaded shard rejects some requests early instead of
+ * serving all of them late.
  *
- * <p>Invariant: whoever is let in leaves exactly once. Thread rule: one {@link io.gramme.node.admission.Gate} for each
- * shard, on its loop.
+ * <p>Invariant: every admitted request is released exactly once.
+ *
+ * <p>Thread rule: each shard has one {@link io.gramme.node.admission.Gate}, confined to its event loop.
  */
 @NullMarked
 package io.gramme.node.admission;

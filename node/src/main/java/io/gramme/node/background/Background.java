@@ -3,22 +3,23 @@ package io.gramme.node.background;
 import io.gramme.node.metrics.BackgroundMetrics.Task;
 import io.gramme.node.runtime.SerialExecutor;
 
-/** One loop's access to the background budget. Called on that loop. */
+/** One event loop's handle on the background budget. Confined to that loop. */
 public interface Background {
     /**
-     * Asks for leave to move that many bytes: to send, store or rewrite them. Whoever works in steps asks for each step,
-     * so that the work of others comes in between.
+     * Requests permission to send, store or rewrite a number of bytes. Callers request each step separately, so that
+     * other tasks can interleave their work.
      *
-     * @param bytes 0 or more; a step of 16 KiB to 1 MiB is a good one
-     * @param onGranted called once on this loop, never inside this call, or never if the node stops before
-     * @return {@code false} when too much of this task waits already: nothing will be called, try again later
+     * @param bytes at least 0; 16 KiB to 1 MiB is a good step size
+     * @param onGranted called once on this loop, never from inside this call; not called if the node stops first
+     * @return {@code false} if this task already has too many queued requests; the callback is then not called, and the
+     *     caller should retry later
      */
     boolean request(Task task, long bytes, Runnable onGranted);
 
-    /** Counts bytes that had to be moved at once; what asks after them waits the longer. */
+    /** Charges bytes that could not wait for permission. Later requests wait correspondingly longer. */
     void took(Task task, long bytes);
 
-    /** Grants everything on the loop's next turn. */
+    /** A budget that grants every request on the loop's next iteration. */
     static Background unlimited(SerialExecutor loop) {
         return new Background() {
             @Override

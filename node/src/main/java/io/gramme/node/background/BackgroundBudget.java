@@ -11,11 +11,11 @@ import io.gramme.node.runtime.Timers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one background budget of a node: a {@link BudgetCore} on the control loop, asked from the loops of all shards and by
- * the engine. No timer runs while nothing waits.
+ * The node's background budget. Runs a {@link BudgetCore} on the control loop and accepts requests from every shard and
+ * from the storage engine. A timer runs only while requests are queued.
  */
 public final class BackgroundBudget {
-    /** Steps of one task that one loop may have waiting. */
+    /** Maximum queued requests per task and event loop. */
     static final int MOST_WAITING = 256;
 
     private static final long NANOS_PER_MILLI = 1_000_000L;
@@ -25,32 +25,32 @@ public final class BackgroundBudget {
     private Timers.@Nullable Timer timer;
     private long shownRate = -1;
 
-    /** What it stands on: the control loop with its timers, and the clock. */
+    /** The budget's dependencies: the clock, the control loop with its timers, and metrics. */
     public record Ports(Clock clock, SerialExecutor control, Timers timers, BackgroundMetrics metrics) {}
 
-    /** @param bytesPerSecond the full rate, which it has while clients do not mind */
+    /** @param bytesPerSecond the full rate, which applies while client latency is normal */
     public BackgroundBudget(Ports ports, long bytesPerSecond) {
         this.ports = ports;
         this.core = new BudgetCore(bytesPerSecond, ports.clock.monotonicNanos());
     }
 
-    /** The way of one loop to this budget. Any thread; what is returned belongs to that loop. */
+    /** Creates a handle for one event loop. Callable from any thread; the handle is confined to that loop. */
     public Background port(SerialExecutor loop) {
         return new Port(loop);
     }
 
-    /** Asks for the engine's background work, from any thread; {@code next} runs on the control loop. */
+    /** Requests budget for compaction. Callable from any thread; {@code next} runs on the control loop. */
     public void compaction(long bytes, Runnable next) {
         Waiting waiting = new Waiting(Task.COMPACTION, bytes, ports.clock.monotonicNanos(), next);
         ports.control.execute(() -> enqueue(waiting));
     }
 
-    /** Counts what the engine had to write at once. From any thread. */
+    /** Charges bytes that the engine had to write without waiting. Callable from any thread. */
     public void compacted(long bytes) {
         took(Task.COMPACTION, bytes);
     }
 
-    /** Lets this budget hear what clients of one loop feel. */
+    /** Wraps one loop's coordinator metrics so that the budget observes client latency. */
     public CoordinatorMetrics watching(CoordinatorMetrics metrics) {
         return new ForegroundWatch(
                 metrics,
@@ -59,7 +59,7 @@ public final class BackgroundBudget {
                         ports.control.execute(() -> core.pressure().onLatencies(window, ports.clock.monotonicNanos())));
     }
 
-    /** Lets this budget hear whom one loop turns away. */
+    /** Wraps one loop's admission metrics so that the budget observes load shedding. */
     public AdmissionMetrics watching(AdmissionMetrics metrics) {
         return new ShedWatch(
                 metrics,
@@ -67,7 +67,7 @@ public final class BackgroundBudget {
                 () -> ports.control.execute(() -> core.pressure().onShed(ports.clock.monotonicNanos())));
     }
 
-    /** The budget now. On the control loop. */
+    /** The current state of the budget. Call on the control loop. */
     public BudgetState state() {
         return core.state(ports.clock.monotonicNanos());
     }
@@ -113,7 +113,7 @@ public final class BackgroundBudget {
         }
 
         @Override
-        @SuppressWarnings("EnumOrdinal") // an index within this process
+        @SuppressWarnings("EnumOrdinal") // the ordinal is only used as an in-memory index
         public boolean request(Task task, long bytes, Runnable onGranted) {
             int line = task.ordinal();
             if (waiting[line] >= MOST_WAITING) {

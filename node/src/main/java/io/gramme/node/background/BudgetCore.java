@@ -10,29 +10,31 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The budget as a state machine: a token bucket whose rate is the full rate times {@link ForegroundPressure#share}, and one
- * queue a task, served by least bytes so far (start-time fair queueing, Goyal et al. 1996): each waiting task gets an equal
- * part, whatever the sizes of its steps, and nobody saves up more than a step while idle.
+ * The state machine of the background budget: a token bucket with one queue per task. Its rate is the full rate times
+ * {@link ForegroundPressure#share}. The task that has received the fewest bytes is served first (start-time fair
+ * queueing, Goyal et al. 1996), so waiting tasks get equal shares regardless of step size, and an idle task accumulates
+ * credit for at most one step.
  *
- * <p>A grant may overdraw the bucket, so a step larger than it passes too; what follows waits. Compaction's bytes stay on
- * this node's disk and count an eighth of those that are sent, stored and fsynced elsewhere, so that space is reclaimed
- * faster than clients can overwrite it. While clients are turned away only compaction gets anything: it ends in room.
+ * <p>A grant may overdraw the bucket, so a step larger than the bucket still passes and later requests wait. Compaction
+ * writes only to the local disk, so its bytes cost an eighth of bytes that are sent to another node and fsynced there.
+ * This lets it reclaim space faster than clients can overwrite data. While client requests are being shed, only
+ * compaction is served, because it frees disk space.
  *
- * <p>Pure: time is an argument, grants are returned in order.
+ * <p>Pure: time is an argument, and grants are returned in order.
  */
 final class BudgetCore {
-    /** A byte of compaction costs one part in so many. */
+    /** The divisor applied to the cost of compaction bytes. */
     static final int DISK_DISCOUNT = 8;
-    /** Longest that an unused budget saves up, as a part of a second: what is granted together is done at one go. */
+    /** An idle budget accumulates 1/16 s of its rate at most, which limits the burst of work granted together. */
     private static final int BURST_PART = 16;
 
-    /** What a task may catch up on whose next step comes a moment after the last one was granted. */
+    /** The credit that a task keeps if it requests its next step shortly after the last was granted. */
     private static final double CREDIT_BYTES = 256 * 1024;
 
     private static final double NANOS_PER_SECOND = 1e9;
-    /** More than this part of the full rate within a window is not small. */
+    /** A window is busy if background work used more than a tenth of the full rate. */
     private static final int SMALL_PART = 10;
-    /** Half of what it may take within a window is a good part. */
+    /** The share counts as used if background work consumed more than half of it in a window. */
     private static final int USED_PART = 2;
 
     private final long fullBytesPerSecond;
@@ -44,7 +46,7 @@ final class BudgetCore {
     private long windowBytes;
     private long windowBegan;
 
-    /** Room that was asked for. */
+    /** A queued request for budget. */
     record Waiting(Task task, long bytes, long sinceNanos, Runnable onGranted) {}
 
     private static final class Line {
@@ -72,12 +74,12 @@ final class BudgetCore {
     private Line line(Task task) {
         Line line = lines.get(task);
         if (line == null) {
-            throw new IllegalStateException("no line for " + task);
+            throw new IllegalStateException("no queue for task " + task);
         }
         return line;
     }
 
-    /** Work waits for its turn. Bounded by the callers. */
+    /** Queues a request. The callers bound the queue's length. */
     void enqueue(Waiting waiting) {
         Line line = line(waiting.task);
         if (line.queue.isEmpty()) {
@@ -87,13 +89,13 @@ final class BudgetCore {
         line.waitingBytes += waiting.bytes;
     }
 
-    /** Bytes that were moved without asking. */
+    /** Charges bytes that were moved without a grant. */
     void took(Task task, long bytes, long nowNanos) {
         refill(nowNanos);
         charge(task, bytes, nowNanos);
     }
 
-    /** What may go now, in order. */
+    /** Dequeues and returns the requests that may proceed now, in order. */
     List<Waiting> grant(long nowNanos) {
         refill(nowNanos);
         List<Waiting> granted = new ArrayList<>();
@@ -111,7 +113,7 @@ final class BudgetCore {
         return granted;
     }
 
-    /** Nanoseconds until something may be granted that waits, or -1 when nothing does. */
+    /** Nanoseconds until a queued request may be granted, or -1 if none is queued. */
     long nanosUntilGrant(long nowNanos) {
         refill(nowNanos);
         if (leastServed() == null) {
@@ -164,12 +166,12 @@ final class BudgetCore {
         refilledNanos = nowNanos;
     }
 
-    /** The rate of this moment. */
+    /** The current rate. */
     long bytesPerSecond() {
         return Math.max(1, (long) (fullBytesPerSecond * pressure.share()));
     }
 
-    /** What people are shown. */
+    /** The current state, for display to operators. */
     BudgetState state(long nowNanos) {
         pressure.advance(nowNanos);
         List<BudgetState.OfTask> tasks = new ArrayList<>();

@@ -4,13 +4,13 @@ import io.gramme.node.metrics.BackgroundMetrics.Task;
 import java.util.List;
 
 /**
- * The budget at one moment, for operators.
+ * A snapshot of the background budget, for operators.
  *
- * @param bytesPerSecond what background work may move now
- * @param fullBytesPerSecond what it may move when clients do not mind
- * @param baselineMicros p99 of clients' requests while background work is small, 0 while unknown
- * @param p99Micros their p99 in the last second, 0 when there were few
- * @param shedding whether requests were turned away within the last two seconds: only compaction goes on
+ * @param bytesPerSecond the current rate
+ * @param fullBytesPerSecond the rate while client latency is normal
+ * @param baselineMicros p99 of client requests while there is little background work; 0 if unknown
+ * @param p99Micros p99 of client requests in the last second; 0 if there were too few
+ * @param shedding whether requests were shed in the last two seconds, in which case only compaction continues
  */
 public record BudgetState(
         long bytesPerSecond,
@@ -23,6 +23,6 @@ public record BudgetState(
         tasks = List.copyOf(tasks);
     }
 
-    /** One task: steps that wait, their bytes, and bytes let through since the start. */
+    /** One task's queued steps, their bytes, and the bytes granted since the node started. */
     public record OfTask(Task task, int waiting, long waitingBytes, long grantedBytes) {}
 }

@@ -1,26 +1,26 @@
 package io.gramme.node.background;
 
 /**
- * Turns the latency of clients' requests into a share of the full background rate, a window of a second at a time:
- * halved when their p99 is clearly above its idle baseline or requests were shed, raised step by step while the share
- * was used and latency stayed low.
+ * Computes the share of the full background rate from client latency, in one-second windows. The share is halved if the
+ * p99 is clearly above its baseline or requests were shed. It rises step by step while it is being used and latency
+ * stays low.
  *
- * <p>An unused share proves nothing: after some idle seconds it drops to an eighth, so that new work starts slowly.
- * Without clients there is no limit.
+ * <p>Low latency proves nothing while the share is unused, so after a few idle seconds the share drops to an eighth and
+ * new work starts slowly. Without client traffic it rises to the full rate.
  *
- * <p>The baseline is the p99 while there was little background work. It falls at once with a faster window and rises
- * only slowly, in quiet windows. The smallest share counts as little: when clients' own load has grown, the baseline
- * follows within a minute or two and background work resumes.
+ * <p>The baseline is the p99 measured with little background work. It falls immediately after a faster window and rises
+ * slowly, and only in quiet windows. The minimum share counts as quiet, so if the client load itself has grown, the
+ * baseline catches up within a minute or two and background work resumes.
  *
  * <p>Pure: time is an argument.
  */
 final class ForegroundPressure {
     static final long WINDOW_NANOS = 1_000_000_000L;
     static final double LEAST = 1.0 / 16;
-    /** Where work begins that comes after a pause, while there are clients. */
+    /** The share at which background work resumes after a pause, if there is client traffic. */
     static final double START = 1.0 / 8;
 
-    /** A window with fewer requests says nothing about their p99. */
+    /** The minimum number of requests in a window for a meaningful p99. */
     private static final int LEAST_REQUESTS = 20;
 
     private static final double FALL = 0.5;
@@ -28,9 +28,9 @@ final class ForegroundPressure {
     private static final double BASELINE_RISE = 1.03;
     private static final double TOLERANCE = 1.5;
     private static final long TOLERANCE_NANOS = 10_000_000L;
-    /** Windows in which little of the share was used, after which it is given back. */
+    /** The number of mostly unused windows after which the share drops to {@link #START}. */
     private static final int PAUSE_WINDOWS = 5;
-    /** Windows that are looked at one by one after a long silence; by then the share is whole. */
+    /** The maximum number of windows replayed after a long idle period; by then the share is 1. */
     private static final int MOST_WINDOWS = 20;
 
     private LatencyWindow window = new LatencyWindow();
@@ -48,31 +48,31 @@ final class ForegroundPressure {
         this.windowEnds = nowNanos + WINDOW_NANOS;
     }
 
-    /** Durations of requests that ended lately. */
+    /** Adds the latencies of recently finished requests. */
     void onLatencies(LatencyWindow latencies, long nowNanos) {
         advance(nowNanos);
         window.add(latencies);
     }
 
-    /** A request was turned away for want of room. */
+    /** Records that a request was shed because of overload. */
     void onShed(long nowNanos) {
         advance(nowNanos);
         shed = true;
     }
 
-    /** Background work took more than a small part of the full rate in this window. */
+    /** Records that background work used more than a small part of the full rate in this window. */
     void onBusy(long nowNanos) {
         advance(nowNanos);
         busy = true;
     }
 
-    /** Background work took a good part of what its share allowed in this window. */
+    /** Records that background work used a substantial part of its share in this window. */
     void onUsed(long nowNanos) {
         advance(nowNanos);
         used = true;
     }
 
-    /** Closes the windows that are over. */
+    /** Closes the windows that have ended. */
     void advance(long nowNanos) {
         int closed = 0;
         while (nowNanos - windowEnds >= 0) {
@@ -121,22 +121,22 @@ final class ForegroundPressure {
         return Math.max((long) (baselineNanos * TOLERANCE), baselineNanos + TOLERANCE_NANOS);
     }
 
-    /** Part of the full rate that background work may take now, {@link #LEAST}..1. */
+    /** The fraction of the full rate that background work may use now, {@link #LEAST}..1. */
     double share() {
         return share;
     }
 
-    /** Requests were turned away in this window or the last one. */
+    /** Whether requests were shed in this window or the previous one. */
     boolean isShedding() {
         return shed || shedBefore;
     }
 
-    /** What p99 is while background work is small, 0 before that is known. */
+    /** The p99 with little background work, or 0 if not yet known. */
     long baselineNanos() {
         return baselineNanos;
     }
 
-    /** The p99 of the last whole window, 0 when it had too few requests. */
+    /** The p99 of the last complete window, or 0 if it had too few requests. */
     long p99Nanos() {
         return lastP99Nanos;
     }

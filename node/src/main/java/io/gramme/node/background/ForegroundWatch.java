@@ -4,7 +4,7 @@ import io.gramme.node.metrics.CoordinatorMetrics;
 import io.gramme.node.runtime.Clock;
 import java.util.function.Consumer;
 
-/** Passes on what one loop's coordinator counts, and hands the durations to the budget some times a second. */
+/** Forwards one loop's coordinator metrics and reports request latencies to the budget four times a second. */
 final class ForegroundWatch implements CoordinatorMetrics {
     private static final long HAND_OVER_NANOS = ForegroundPressure.WINDOW_NANOS / 4;
 

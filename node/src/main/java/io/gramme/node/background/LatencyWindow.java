@@ -1,13 +1,13 @@
 package io.gramme.node.background;
 
 /**
- * Durations of foreground requests within one window, in buckets that grow by a quarter of an octave (19 %): enough to
- * see a p99 double. Counts and merges without allocating.
+ * A histogram of client request latencies in one window. Buckets grow by a quarter of an octave (19 %), which is
+ * precise enough to detect a doubled p99. Recording and merging do not allocate.
  */
 final class LatencyWindow {
     private static final int PER_OCTAVE = 4;
     private static final int BUCKETS = 40 * PER_OCTAVE;
-    /** Durations below a microsecond are one microsecond. */
+    /** Latencies below about a microsecond fall into the first bucket. */
     private static final int LEAST_NANOS_LOG = 10;
 
     private final int[] counts = new int[BUCKETS];
@@ -29,7 +29,7 @@ final class LatencyWindow {
         return total;
     }
 
-    /** The upper edge of the bucket in which the 99th of a hundred lies, in nanoseconds; 0 when there is none. */
+    /** The upper bound of the bucket that contains the 99th percentile, in nanoseconds; 0 if empty. */
     long p99Nanos() {
         long above = total / 100;
         for (int i = BUCKETS - 1; i >= 0; i--) {

@@ -3,7 +3,7 @@ package io.gramme.node.background;
 import io.gramme.node.metrics.AdmissionMetrics;
 import io.gramme.node.runtime.Clock;
 
-/** Passes on what one loop's admission counts, and tells the budget, some times a second, that requests are turned away. */
+/** Forwards one loop's admission metrics and notifies the budget of shed requests, at most four times a second. */
 final class ShedWatch implements AdmissionMetrics {
     private static final long AT_MOST_EVERY_NANOS = ForegroundPressure.WINDOW_NANOS / 4;
 

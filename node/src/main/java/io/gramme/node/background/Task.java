@@ -4,8 +4,8 @@ import io.gramme.node.runtime.Clock;
 import io.gramme.node.runtime.Invariants;
 
 /**
- * A long-running operation that an operator started: its progress and its result. Lives on the control loop; whoever
- * does the work reports from there.
+ * The progress and result of a long-running operation that an operator started. Confined to the control loop; the code
+ * that does the work must report from there.
  */
 public final class Task {
     private final String id;
@@ -24,10 +24,10 @@ public final class Task {
     private long endedNanos;
     private Runnable whenOver = () -> {};
 
-    /** How a task stands. The names in the API are these in lower case. */
+    /** The state of a task. The API uses these names in lower case. */
     public enum State {
         RUNNING("running"),
-        /** Asked to stop, and not yet stopped. */
+        /** Cancellation was requested, but the work has not stopped yet. */
         CANCELLING("cancelling"),
         DONE("done"),
         FAILED("failed"),
@@ -39,12 +39,12 @@ public final class Task {
             this.text = text;
         }
 
-        /** Whether nothing more will happen. */
+        /** Whether this state is final. */
         public boolean isOver() {
             return this == DONE || this == FAILED || this == CANCELLED;
         }
 
-        /** As the API shows it; frozen. */
+        /** The name in the API. Must not change. */
         public String text() {
             return text;
         }
@@ -61,23 +61,23 @@ public final class Task {
     }
 
     /**
-     * What a task is begun with.
+     * The parameters of a new task.
      *
-     * @param kind snapshot, repair ...; letters only, it is part of the id
-     * @param subject what it works on, for people; may be empty
-     * @param onCancel called once, on the control loop, when an operator wants it stopped; the work answers with
+     * @param kind for example snapshot or repair; letters only, because it is part of the id
+     * @param subject a human-readable description of the task's target; may be empty
+     * @param onCancel called once, on the control loop, when an operator cancels the task; the work confirms by calling
      *     {@link #cancelled}
      */
     public record Start(String kind, String subject, Runnable onCancel) {
-        /** Of work that cannot be stopped half-way: it is marked, and ends as it would have. */
+        /** The cancel action for work that cannot be interrupted: the task is marked but runs to its end. */
         public static final Runnable GOES_ON = () -> {};
     }
 
     /**
-     * How far it is.
+     * Updates the progress.
      *
-     * @param unit of both numbers: bytes, partitions, files
-     * @param totalNow 0 while unknown
+     * @param unit the unit of both numbers, such as bytes, partitions or files
+     * @param totalNow 0 if unknown
      */
     public void progress(String unit, long doneNow, long totalNow) {
         Invariants.check(doneNow >= 0 && totalNow >= 0, "progress %d of %d", doneNow, totalNow);
@@ -86,24 +86,24 @@ public final class Task {
         this.total = totalNow;
     }
 
-    /** It goes on once something else has happened; {@code what} says what, without numbers that change. */
+    /** Records the condition that the task is waiting for. The text should not contain changing numbers. */
     public void waitsFor(String what) {
         if (!state.isOver()) {
             detail = what;
         }
     }
 
-    /** It ended well; {@code what} is one sentence. */
+    /** Marks the task as successful, with a one-sentence summary. */
     public void done(String what) {
         end(State.DONE, what);
     }
 
-    /** It ended badly; {@code why} is one sentence. */
+    /** Marks the task as failed, with a one-sentence reason. */
     public void failed(String why) {
         end(State.FAILED, why);
     }
 
-    /** It stopped because it was asked to; {@code where} is one sentence. */
+    /** Marks the task as cancelled, with one sentence on how far it got. */
     public void cancelled(String where) {
         end(State.CANCELLED, where);
     }
@@ -118,12 +118,12 @@ public final class Task {
         }
     }
 
-    /** Tells someone when it ends; one at a time, and not when it is over already. */
+    /** Sets the single listener that is called when the task ends. It is not called if the task has already ended. */
     public void whenOver(Runnable listener) {
         whenOver = listener;
     }
 
-    /** Asks it to stop; {@code false} when it is over already. */
+    /** Requests cancellation. Returns {@code false} if the task has already succeeded or failed. */
     public boolean cancel() {
         if (state == State.RUNNING) {
             state = State.CANCELLING;
@@ -140,7 +140,7 @@ public final class Task {
         return kind;
     }
 
-    /** What it works on, for people. */
+    /** A human-readable description of the task's target. */
     public String subject() {
         return subject;
     }
@@ -157,12 +157,12 @@ public final class Task {
         return done;
     }
 
-    /** 0 while unknown. */
+    /** The total amount of work, or 0 if unknown. */
     public long total() {
         return total;
     }
 
-    /** How it ended; before, what it waits for, empty for nothing. */
+    /** The result of a finished task, or the condition that a running task waits for; empty if there is none. */
     public String detail() {
         return detail;
     }
@@ -171,18 +171,18 @@ public final class Task {
         return startedMillis;
     }
 
-    /** Wall clock of its end, 0 before. */
+    /** The wall-clock time at which the task ended, or 0 while it runs. */
     public long endedMillis() {
         return endedMillis;
     }
 
-    /** Units a second since it began, 0 while unknown. */
+    /** The average units per second since the start, or 0 if unknown. */
     public double rate() {
         long nanos = (state.isOver() ? endedNanos : clock.monotonicNanos()) - startedNanos;
         return nanos <= 0 ? 0 : done * 1e9 / nanos;
     }
 
-    /** Seconds until its end at the rate so far, negative while unknown. */
+    /** The estimated seconds remaining at the average rate; negative if unknown. */
     public long etaSeconds() {
         double rate = rate();
         return state.isOver() || total == 0 || rate == 0 ? -1 : (long) Math.ceil(Math.max(0, total - done) / rate);

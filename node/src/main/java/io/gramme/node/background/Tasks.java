@@ -9,11 +9,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tasks of this process, running and finished. Lives on the control loop. Bounded: the oldest finished one makes
- * room; when all are running, no new one starts.
+ * The running and finished tasks of this process. When the list is full, the oldest finished task is evicted; if all
+ * are running, no new task starts. Confined to the control loop.
  */
 public final class Tasks {
-    /** Tasks remembered. */
+    /** The maximum number of tasks kept. */
     public static final int KEPT = 256;
 
     private final Clock clock;
@@ -21,13 +21,13 @@ public final class Tasks {
     private final Map<String, Task> tasks = new LinkedHashMap<>();
     private long begun;
 
-    /** @param nonce a part of every id, so that those of an earlier process name nothing */
+    /** @param nonce included in every task id, so that ids from an earlier process match no task */
     public Tasks(Clock clock, String nonce) {
         this.clock = clock;
         this.nonce = nonce;
     }
 
-    /** Begins a task, or {@code null} when {@link #KEPT} are running. */
+    /** Starts a task, or returns {@code null} if {@link #KEPT} tasks are running. */
     public @Nullable Task begin(Task.Start start) {
         if (tasks.size() >= KEPT && !dropOldestOver()) {
             return null;
@@ -48,12 +48,12 @@ public final class Tasks {
         return false;
     }
 
-    /** One of them, {@code null} when it is unknown or forgotten. */
+    /** The task with this id, or {@code null} if it is unknown or was evicted. */
     public @Nullable Task find(String id) {
         return tasks.get(id);
     }
 
-    /** All that are remembered, oldest first. */
+    /** All kept tasks, oldest first. */
     public List<Task> all() {
         return new ArrayList<>(tasks.values());
     }

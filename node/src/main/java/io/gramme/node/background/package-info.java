@@ -1,10 +1,11 @@
 /**
- * Background work: tasks that operators watch, and the I/O budget that hints, repair, transfers, compaction and purges
- * share, governed by foreground latency.
+ * Background work: long-running tasks that operators monitor, and the I/O budget shared by hint delivery, repair,
+ * transfers, compaction and purges. The budget adapts to client latency.
  *
- * <p>Invariants: no task starves another, no queue is without a bound, and the rate never falls to nothing. Thread rule:
- * every type says its loop. The budget lives on the control loop; each loop asks through a port of its own and is answered
- * on its own turn.
+ * <p>Invariants: no task starves another, every queue is bounded, and the rate never falls to zero.
+ *
+ * <p>Thread rule: the budget and the tasks are confined to the control loop. Each event loop requests budget through
+ * its own port and receives the grants on that loop.
  */
 @NullMarked
 package io.gramme.node.background;

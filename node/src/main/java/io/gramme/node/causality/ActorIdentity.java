@@ -1,38 +1,43 @@
 package io.gramme.node.causality;
 
 /**
- * What makes this node's actors its own at present. Immutable; a restart makes a new one.
+ * Identifies the actors that this process may use. Immutable; each start creates a new identity.
  *
- * @param nodeIndex given by the ring, never reused
- * @param generation counts restores, clones and corruption; peers remember the greatest
- * @param run counts starts, local and no part of the actor: a marker written in another run may promise dots that the disk
- *     no longer shows, or that another process on a copy of the disk issues too
+ * @param nodeIndex assigned by the ring and never reused
+ * @param generation counts restores, clones and corruptions; peers remember the highest
+ * @param run the start number, which is local and not part of the actor. It invalidates markers from an earlier start,
+ *     whose dots may have been lost from the disk or may also be issued by another process on a copy of the disk
  */
 public record ActorIdentity(int nodeIndex, int generation, long run) {
-    /** @throws IllegalArgumentException outside 0..4095, or for a negative run */
+    /**
+     * @throws IllegalArgumentException if the index or generation is outside 0..4095, or the start number is negative
+     */
     public ActorIdentity {
         Actor.of(nodeIndex, generation, 0);
         if (run < 0) {
-            throw new IllegalArgumentException("run number " + run);
+            throw new IllegalArgumentException("start number " + run);
         }
     }
 
-    /** After any stop: what was applied but not synced may be gone, and a copy of the disk may run, so every marker ends. */
+    /**
+     * The identity after a restart. It invalidates every marker, because unsynced writes may have been lost and a copy
+     * of the disk may be running elsewhere.
+     */
     public ActorIdentity afterStop() {
         return new ActorIdentity(nodeIndex, generation, run + 1);
     }
 
     /**
-     * After a restore, a clone or corruption outside a torn tail.
+     * The identity after a restore, a clone, or corruption other than a torn tail.
      *
-     * @param greatestKnown the greatest generation that this node or any peer knows of it
-     * @throws IllegalStateException when the 4096 generations are used up: the node needs a new index
+     * @param greatestKnown the highest generation of this node that it or any peer knows of
+     * @throws IllegalStateException if all 4096 generations are used, so that the node needs a new index
      */
     public ActorIdentity afterRestore(int greatestKnown) {
         int next = Math.max(generation, greatestKnown) + 1;
         if (next >= Actor.GENERATION_LIMIT) {
             throw new IllegalStateException("generation " + next + " of node index " + nodeIndex
-                    + " does not exist: replace the node, so that it gets a new index");
+                    + " exceeds the limit; replace the node so that it gets a new index");
         }
         return new ActorIdentity(nodeIndex, next, run + 1);
     }
@@ -44,12 +49,12 @@ public record ActorIdentity(int nodeIndex, int generation, long run) {
                 && Actor.generation(marker.actor()) == generation;
     }
 
-    /** A marker for a new epoch number. */
+    /** Creates a marker for a new actor number. */
     public Marker newMarker(long epoch) {
         return new Marker(Actor.of(nodeIndex, generation, epoch), run);
     }
 
-    /** Whether the other context shows a dot of one of this node's actors that its own copy does not cover: amnesia. */
+    /** Whether this node has lost writes: {@code shown} has a dot of its own that the local context does not cover. */
     public boolean isBehind(CausalContext mine, CausalContext shown) {
         VersionVector vector = shown.vector();
         for (int i = 0; i < vector.size(); i++) {

@@ -3,38 +3,38 @@ package io.gramme.node.causality;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node's durable counter of epoch numbers: a state machine that never hands out a number at or beyond the end that was
- * made durable. Numbers lost in a crash are harmless, and so are numbers left out; a number handed out twice is not.
+ * Allocates the node's actor numbers from a durably reserved counter range. It never issues a number at or beyond the
+ * persisted end of the range. Skipping numbers or losing them in a crash is harmless; issuing one twice is not.
  *
- * <p>Effects: {@link PersistLeaseEnd} must be made durable, then answered by {@link #onPersisted}. One loop owns it; shards
- * take ranges into an {@link EpochRange}.
+ * <p>The caller makes each {@link PersistLeaseEnd} effect durable and then calls {@link #onPersisted}. Shards receive
+ * their numbers in an {@link EpochRange}. Confined to one event loop.
  */
 public final class ActorLease {
-    /** Epoch numbers in one lease. */
+    /** The number of actor numbers reserved at a time. */
     public static final long LEASE_SIZE = 100_000;
-    /** A process begins fewer numbers than this beyond all that its disk knows of. */
+    /** The exclusive upper bound of the numbers that a process skips after the end found on disk. */
     public static final long LONGEST_SKIP = 1L << 32;
 
     private long next;
     private long end;
     private long asked;
 
-    /** Make this end durable (fsync), then report it. */
+    /** Effect: fsync this end of the counter range, then call {@link #onPersisted}. */
     public record PersistLeaseEnd(long end) {}
 
-    /** Numbers from..to-1. */
+    /** The actor numbers from {@code from} (inclusive) to {@code to} (exclusive). */
     public record Granted(long from, long to) {}
 
     /**
-     * Begins somewhere beyond what the disk knows of.
+     * Starts a counter range beyond the end found on disk.
      *
-     * @param durableEnd the end found on disk, 0 for a new node; all numbers below may have been used
-     * @param skip how many numbers are left out, below {@link #LONGEST_SKIP}: drawn by each process for itself, so that two
-     *     processes on copies of one disk, who both find this end, hand out different numbers
+     * @param durableEnd the end found on disk, or 0 for a new node; any lower number may have been used
+     * @param skip how many numbers to skip, below {@link #LONGEST_SKIP}. Each process picks it at random, so that two
+     *     processes on copies of one disk issue different numbers
      */
     public ActorLease(long durableEnd, long skip) {
         if (durableEnd < 0 || durableEnd > Actor.EPOCH_LIMIT || skip < 0 || skip >= LONGEST_SKIP) {
-            throw new IllegalArgumentException("lease end " + durableEnd + ", " + skip + " left out");
+            throw new IllegalArgumentException("counter range end " + durableEnd + ", " + skip + " skipped");
         }
         long start = Math.min(durableEnd + skip, Actor.EPOCH_LIMIT);
         this.next = start;
@@ -42,7 +42,7 @@ public final class ActorLease {
         this.asked = start;
     }
 
-    /** What to persist now, if anything: at the start, and when 80 % of the lease is handed out. */
+    /** Returns the next end to persist, if one is due: at startup, and once 80 % of the range is issued. */
     public @Nullable PersistLeaseEnd poll() {
         if (asked > end || end - next > LEASE_SIZE / 5 || end == Actor.EPOCH_LIMIT) {
             return null;
@@ -51,23 +51,23 @@ public final class ActorLease {
         return new PersistLeaseEnd(asked);
     }
 
-    /** The end that {@link #poll} named is durable. */
+    /** Records that the end returned by {@link #poll} is durable. */
     public void onPersisted(PersistLeaseEnd effect) {
         if (effect.end() != asked) {
-            throw new IllegalStateException("lease end " + effect.end() + " persisted, asked for " + asked);
+            throw new IllegalStateException("counter range end " + effect.end() + " was persisted, but the requested end is " + asked);
         }
         end = asked;
     }
 
-    /** Persisting failed; {@link #poll} names it again. */
+    /** Records that persisting failed, so that {@link #poll} returns the effect again. */
     public void onPersistFailed() {
         asked = end;
     }
 
     /**
-     * Hands out at most that many numbers.
+     * Allocates up to {@code count} numbers.
      *
-     * @return {@code null} when none is left below the durable end: wait for {@link #onPersisted}
+     * @return {@code null} if none is left below the durable end; the caller must wait for {@link #onPersisted}
      */
     public @Nullable Granted take(int count) {
         long to = Math.min(end, next + count);
@@ -79,7 +79,7 @@ public final class ActorLease {
         return granted;
     }
 
-    /** Whether the generation's 2^40 numbers are used up: the node must raise its generation. */
+    /** Whether all 2^40 numbers of this generation are used, so that the node must raise its generation. */
     public boolean isSpent() {
         return next == Actor.EPOCH_LIMIT;
     }

@@ -3,8 +3,8 @@ package io.gramme.node.causality;
 import java.util.Base64;
 
 /**
- * Base64url without padding, one text for every byte array (RFC 4648 §3.5). The JDK's decoder drops the last character's
- * spare bits and takes padding: a token of a client's making would then pass for one of ours.
+ * Canonical base64url without padding (RFC 4648 §3.5): each byte array has exactly one encoding. The JDK's decoder
+ * accepts padding and ignores the last character's spare bits, so it would accept strings that a client has altered.
  */
 public final class Base64Url {
     private Base64Url() {}
@@ -13,7 +13,7 @@ public final class Base64Url {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
-    /** @throws IllegalArgumentException for anything that {@link #encode} does not give */
+    /** @throws IllegalArgumentException if {@link #encode} could not have produced the text */
     public static byte[] decode(String text) {
         byte[] bytes = Base64.getUrlDecoder().decode(text);
         if (!encode(bytes).equals(text)) {

@@ -3,7 +3,10 @@ package io.gramme.node.causality;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** A growing array of bytes. Varints are little-endian groups of seven bits, unsigned, at most 63 bits, shortest form. */
+/**
+ * A growable byte buffer for encoders. Varints are unsigned, at most 63 bits, and written in their shortest form as
+ * little-endian groups of seven bits.
+ */
 public final class ByteSink {
     private byte[] bytes;
     private int size;
@@ -30,7 +33,7 @@ public final class ByteSink {
         bytes[size++] = (byte) rest;
     }
 
-    /** 8 bytes, big-endian. */
+    /** Writes 8 bytes, big-endian. */
     public void fixed64(long value) {
         room(8);
         for (int shift = 56; shift >= 0; shift -= 8) {
@@ -44,13 +47,13 @@ public final class ByteSink {
         size += length;
     }
 
-    /** Length and bytes. */
+    /** Writes the length, then the bytes. */
     public void bytes(byte[] array) {
         varint(array.length);
         slice(array, 0, array.length);
     }
 
-    /** Length and UTF-8. */
+    /** Writes the length, then the text in UTF-8. */
     public void text(String text) {
         bytes(text.getBytes(StandardCharsets.UTF_8));
     }

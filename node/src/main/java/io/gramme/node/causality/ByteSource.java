@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/** Reads what {@link ByteSink} writes; strict: shortest varints only, nothing beyond the end, bounds checked. */
+/** Strictly decodes the output of {@link ByteSink}: checks all bounds and rejects overlong varints. */
 public final class ByteSource {
     private final byte[] bytes;
     private final int end;
@@ -29,7 +29,7 @@ public final class ByteSource {
         return bytes[at++] & 0xff;
     }
 
-    /** A varint of at most {@code most}. */
+    /** Reads a varint and rejects values above {@code most}. */
     public long varint(long most) throws MalformedRecordException {
         long value = 0;
         int start = at;
@@ -49,12 +49,12 @@ public final class ByteSource {
         throw new MalformedRecordException("number of more than 63 bits at byte " + start);
     }
 
-    /** A count of things that take at least that many bytes each: never more than the rest can hold. */
+    /** Reads a count of elements of at least {@code bytesEach} bytes, and checks that they fit in the rest. */
     public int count(int bytesEach) throws MalformedRecordException {
         return (int) varint(remaining() / bytesEach);
     }
 
-    /** 8 bytes, big-endian. */
+    /** Reads 8 bytes, big-endian. */
     public long fixed64() throws MalformedRecordException {
         need(8);
         long value = 0;
@@ -64,7 +64,7 @@ public final class ByteSource {
         return value;
     }
 
-    /** A slice of the array, not copied. */
+    /** Reads a slice of the array without copying it. */
     public ValueBytes slice(int length) throws MalformedRecordException {
         need(length);
         ValueBytes slice = ValueBytes.of(bytes, at, length);
@@ -72,7 +72,7 @@ public final class ByteSource {
         return slice;
     }
 
-    /** Length and UTF-8. */
+    /** Reads a length, then that many bytes of UTF-8. */
     public String text(int mostBytes) throws MalformedRecordException {
         int length = (int) varint(Math.min(mostBytes, remaining()));
         int start = at;

@@ -7,14 +7,15 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * An exact set of dots: a version vector plus isolated dots beyond it, with the greatest hybrid clock stamp among what it
- * covers. Canonical: a dot that continues the vector is folded into it, so equal sets are equal values.
+ * An exact set of dots: a version vector plus isolated dots beyond it, together with the highest timestamp of the
+ * covered writes. The form is canonical: a dot that directly follows the vector is folded into it, so equal sets have
+ * equal representations.
  *
- * <p>It is both a record's V and what a client is handed. Covering less than one could is always safe, covering more than
- * its holder was shown never is. Immutable.
+ * <p>Both records and clients hold causal contexts. A context may safely cover fewer dots than its holder has seen, but
+ * never more. Immutable.
  */
 public final class CausalContext {
-    /** Covers nothing: the context of a blind write. */
+    /** The context of a blind write, which covers no dots. */
     public static final CausalContext EMPTY = new CausalContext(VersionVector.EMPTY, List.of(), 0);
 
     private final VersionVector vector;
@@ -30,8 +31,8 @@ public final class CausalContext {
     /**
      * Builds the canonical form.
      *
-     * @param dots beyond or inside the vector, in any order
-     * @param hlc greatest stamp of what is covered, 0 when unknown
+     * @param dots in any order; they may lie inside or beyond the vector
+     * @param hlc the highest timestamp of the covered writes, or 0 if unknown
      */
     public static CausalContext of(VersionVector vector, Collection<Dot> dots, long hlc) {
         if (dots.isEmpty()) {
@@ -50,12 +51,12 @@ public final class CausalContext {
         return new CausalContext(folded, List.copyOf(beyond), hlc);
     }
 
-    /** Exactly one dot. */
+    /** A context that covers exactly one dot. */
     public static CausalContext of(Dot dot, long hlc) {
         return of(VersionVector.EMPTY, List.of(dot), hlc);
     }
 
-    /** For the decoder, which has checked the canonical form. */
+    /** Skips canonicalization; for the decoder, which has already verified the form. */
     static CausalContext ofCanonical(VersionVector vector, List<Dot> isolated, long hlc) {
         return new CausalContext(vector, isolated, hlc);
     }
@@ -64,17 +65,17 @@ public final class CausalContext {
         return vector;
     }
 
-    /** The dots beyond the vector, ascending; no dot continues the vector. */
+    /** The dots beyond the vector, in ascending order. None directly follows the vector. */
     public List<Dot> isolated() {
         return isolated;
     }
 
-    /** Greatest hybrid clock stamp among what is covered (an upper bound where dots were left out); 0 for none. */
+    /** The highest timestamp of the covered writes, or 0 for none. Only an upper bound if dots were removed. */
     public long hlc() {
         return hlc;
     }
 
-    /** Whether it covers no dot. */
+    /** Whether the context covers no dots. */
     public boolean isEmpty() {
         return vector.isEmpty() && isolated.isEmpty();
     }
@@ -83,9 +84,9 @@ public final class CausalContext {
         return vector.covers(dot) || (!isolated.isEmpty() && isolated.contains(dot));
     }
 
-    /** Whether every dot of the other is covered; stamps do not count. */
+    /** Whether this context covers every dot of the other. Timestamps are ignored. */
     public boolean covers(CausalContext other) {
-        // A range 1..n can only lie in the vector: isolated dots leave a gap after it.
+        // Only the vector can cover a range 1..n, because there is a gap before every isolated dot.
         return vector.covers(other.vector) && coversAll(other.isolated);
     }
 
@@ -98,7 +99,7 @@ public final class CausalContext {
         return true;
     }
 
-    /** What either covers; one of the two unchanged when it covers the other and its stamp is no smaller. */
+    /** The union of both contexts. Reuses one of them if it covers the other and its timestamp is not lower. */
     public CausalContext union(CausalContext other) {
         if (hlc >= other.hlc && covers(other)) {
             return this;
@@ -116,7 +117,7 @@ public final class CausalContext {
         return of(joined, dots, newest);
     }
 
-    /** The same with one more dot. */
+    /** Returns this context with one more dot. */
     public CausalContext with(Dot dot, long dotHlc) {
         long newest = Math.max(hlc, dotHlc);
         if (covers(dot)) {
@@ -130,18 +131,18 @@ public final class CausalContext {
         return of(vector, dots, newest);
     }
 
-    /** The same without those isolated dots that match; the stamp stays, as an upper bound. */
+    /** Returns this context without the matching isolated dots. The timestamp remains as an upper bound. */
     CausalContext withoutIsolated(Predicate<Dot> leftOut) {
         List<Dot> kept = isolated.stream().filter(leftOut.negate()).toList();
         return kept.size() == isolated.size() ? this : new CausalContext(vector, kept, hlc);
     }
 
-    /** The same with another vector; the isolated dots must stay canonical beside it. */
+    /** Returns this context with a different vector. The isolated dots must remain canonical relative to it. */
     CausalContext withVector(VersionVector changed) {
         return of(changed, isolated, hlc);
     }
 
-    /** The greatest covered counter of an actor, 0 for none. */
+    /** The highest covered counter of an actor, or 0 for none. */
     public long greatestCounter(long actor) {
         long greatest = vector.counter(actor);
         for (int i = 0; i < isolated.size(); i++) {
@@ -158,7 +159,7 @@ public final class CausalContext {
         return vector.size() + isolated.size();
     }
 
-    /** Whether both cover the same dots; stamps do not count. */
+    /** Whether both contexts cover the same dots. Timestamps are ignored. */
     public boolean sameDots(CausalContext other) {
         return vector.equals(other.vector) && isolated.equals(other.isolated);
     }

@@ -5,14 +5,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a client wrote: a value with its type and metadata, or a deletion.
+ * The content of a write: a value with its content type and metadata, or a deletion.
  *
- * @param tombstone a deletion; then value, type and metadata are empty
- * @param value the bytes, up to 8 MiB by the front's own limit
- * @param contentType as given by the client, empty for none; at most 255 bytes of UTF-8
- * @param metadata names to values, sorted by name; at most 64 KiB in all by the front's limit
- * @param lastModifiedMillis wall clock of the coordinator, for people only
- * @param expiryMillis absolute wall-clock end of life, 0 for none
+ * @param tombstone whether this is a deletion, in which case the value, type and metadata are empty
+ * @param value the bytes; the client API limits them to 8 MiB
+ * @param contentType as sent by the client, or empty for none; at most 255 bytes of UTF-8
+ * @param metadata sorted by name. The client API limits it to 8 KiB in total; the format allows 64 KiB per name or
+ *     value
+ * @param lastModifiedMillis the coordinator's wall clock; informational only
+ * @param expiryMillis the wall-clock time at which the value expires, or 0 for never
  */
 public record Content(
         boolean tombstone,
@@ -23,10 +24,10 @@ public record Content(
         long expiryMillis) {
     static final SortedMap<String, String> NO_METADATA = java.util.Collections.emptySortedMap();
 
-    /** @throws IllegalArgumentException for a tombstone that carries something, or a negative time */
+    /** @throws IllegalArgumentException if a tombstone has content or a time is negative */
     public Content {
         if (tombstone && (value.length() > 0 || !contentType.isEmpty() || !metadata.isEmpty() || expiryMillis != 0)) {
-            throw new IllegalArgumentException("a tombstone carries no value, type, metadata or expiry");
+            throw new IllegalArgumentException("a tombstone must not have a value, content type, metadata or expiry");
         }
         if (lastModifiedMillis < 0 || expiryMillis < 0) {
             throw new IllegalArgumentException(
@@ -44,19 +45,19 @@ public record Content(
         return new Content(true, ValueBytes.EMPTY, "", NO_METADATA, nowMillis, 0);
     }
 
-    /** The same with metadata. */
+    /** Returns this content with the given metadata. */
     public Content withMetadata(Map<String, String> more) {
         SortedMap<String, String> sorted =
                 more.isEmpty() ? NO_METADATA : java.util.Collections.unmodifiableSortedMap(new TreeMap<>(more));
         return new Content(tombstone, value, contentType, sorted, lastModifiedMillis, expiryMillis);
     }
 
-    /** The same with an absolute end of life, wall clock in ms; 0 for none. */
+    /** Returns this content with an expiry time in wall-clock milliseconds, or 0 for never. */
     public Content expiringAt(long millis) {
         return new Content(tombstone, value, contentType, metadata, lastModifiedMillis, millis);
     }
 
-    /** Whether a reader at that wall clock sees a value. */
+    /** Whether this is a value that has not expired at the given wall-clock time. */
     public boolean isLiveAt(long nowMillis) {
         return !tombstone && (expiryMillis == 0 || nowMillis < expiryMillis);
     }

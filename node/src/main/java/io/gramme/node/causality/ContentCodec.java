@@ -6,16 +6,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A version's content in bytes. Common types are one byte; the modification time is written as its distance to the stamp.
+ * Encodes a version's content. Common content types take one byte, and the modification time is stored as its offset
+ * from the version's timestamp.
  */
 public final class ContentCodec {
     private static final int TYPE_IN_FULL = 0;
-    /** Writers take 255 bytes of UTF-8. Earlier ones took 255 characters up to U+00FF, and what they stored is readable. */
+    /** New writes are limited to 255 bytes, but stored records may have up to 255 characters up to U+00FF. */
     private static final int MOST_TYPE_BYTES = 2 * 255;
 
     private static final int MOST_TEXT_BYTES = 1 << 16;
 
-    /** Codes 1.. in this order; frozen, new ones only at the end. */
+    /** Encoded as 1, 2, ... in this order. Part of the format: only append to this list. */
     private static final List<String> COMMON_TYPES = List.of(
             "",
             "application/octet-stream",

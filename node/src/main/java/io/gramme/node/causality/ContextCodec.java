@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A causal context in bytes: stamp, number of vector entries, entries, number of isolated dots, dots. Actors are written as
- * the difference to the one before, ascending, so there is one encoding per value.
+ * Encodes a causal context as: timestamp, number of vector entries, entries, number of isolated dots, dots. Actors are
+ * sorted and delta-encoded, so each context has exactly one encoding.
  */
 public final class ContextCodec {
     private ContextCodec() {}
@@ -81,7 +81,7 @@ public final class ContextCodec {
         return counter;
     }
 
-    /** Node index, generation and epoch: the first that differs as a difference, what follows it in full. */
+    /** Writes node index, generation and actor number: deltas up to the first part that differs, the rest in full. */
     private static void writeActor(long before, long actor, ByteSink sink) {
         int node = Actor.nodeIndex(actor) - Actor.nodeIndex(before);
         sink.varint(node);

@@ -11,14 +11,17 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Contexts as clients carry them: opaque, authenticated, bound to one key. Token = base64url of version(1) | key hash(4) |
- * context | HMAC-SHA-256(version, key, context) cut to 8 bytes. A forged "future" entry would delete writes not yet made,
- * which is why a token is never taken on trust.
+ * Converts causal contexts to and from the encoded contexts that clients hold, which are opaque, authenticated and
+ * bound to one key. Authentication is needed because a forged entry with a future counter would delete writes that have
+ * not been made yet.
  *
- * <p>One loop owns it. Two secrets may be valid while the secret rotates: the first makes tokens, both are accepted.
+ * <p>The format is base64url of: version(1) | key hash(4) | context | HMAC-SHA-256(version, key, context) truncated to
+ * 8 bytes. During a secret rotation two secrets are accepted, and the first one signs.
+ *
+ * <p>Confined to one event loop.
  */
 public final class ContextTokens {
-    /** Longest token, in characters. */
+    /** The maximum length of an encoded context, in characters. */
     public static final int MAX_CHARACTERS = 4096;
 
     private static final int VERSION = 1;
@@ -27,7 +30,7 @@ public final class ContextTokens {
 
     private final List<Mac> macs = new ArrayList<>();
 
-    /** @param secrets context keys derived from the cluster's secrets, newest first; one or two, not empty */
+    /** @param secrets one or two non-empty keys derived from the cluster secrets, newest first */
     public ContextTokens(List<byte[]> secrets) {
         if (secrets.isEmpty() || secrets.size() > 2) {
             throw new IllegalArgumentException(secrets.size() + " context secrets, allowed 1 or 2");
@@ -43,11 +46,11 @@ public final class ContextTokens {
             mac.init(new SecretKeySpec(secret, "HmacSHA256"));
             return mac;
         } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException("every Java platform has HmacSHA256", missing);
+            throw new IllegalStateException("HmacSHA256 is unavailable, although every Java platform must provide it", missing);
         }
     }
 
-    /** The token of a context; a context too large for one is cut by {@link #fitting}. */
+    /** Encodes a context. One that is too large is first reduced by {@link #fitting}. */
     public String encode(Key key, CausalContext context) {
         ByteSink sink = body(key, context);
         if (sink.size() > MOST_BYTES - MAC_BYTES) {
@@ -67,7 +70,7 @@ public final class ContextTokens {
         return sink;
     }
 
-    /** Reads what a client sent; never throws for its content. */
+    /** Decodes and verifies a client's encoded context. Invalid input yields an outcome, not an exception. */
     public TokenOutcome decode(Key key, String token) {
         if (token.length() > MAX_CHARACTERS) {
             return new TokenOutcome.Malformed(token.length() + " characters, at most " + MAX_CHARACTERS);
@@ -115,7 +118,7 @@ public final class ContextTokens {
         }
     }
 
-    /** The key enters whole and delimited, not only by its hash. */
+    /** Signs the whole key with length prefixes, not just its hash, followed by the body. */
     private static byte[] sign(Mac mac, Key key, byte[] body, int length) {
         mac.update((byte) key.bucket().length);
         mac.update(key.bucket());
@@ -141,8 +144,8 @@ public final class ContextTokens {
     }
 
     /**
-     * The context itself, or, where it would not fit a token, one that covers less, which is safe: first isolated dots, then
-     * vector entries, are left out, smallest counters first.
+     * Reduces a context until it fits the length limit, which is safe because it then covers less. Isolated dots are
+     * dropped before vector entries, lowest counters first.
      */
     static CausalContext fitting(CausalContext context) {
         CausalContext fitted = context;

@@ -11,37 +11,38 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pure part of coordinating a write on the newest applied record of a key. Call it only with log space and queue room
- * reserved: a dot that is issued is never taken back.
+ * The pure part of coordinating a write: applies it to the key's newest applied record and issues its dot. Reserve log
+ * space and queue capacity before calling it, because an issued dot cannot be withdrawn.
  */
 public final class Coordination {
-    /** A client's write that would leave more siblings is refused. */
+    /** A client write that would result in more siblings than this is rejected. */
     public static final int MAX_SIBLINGS = 100;
-    /** From here on an answer warns. */
+    /** The number of siblings at which the response carries a warning. */
     public static final int CROWDED_SIBLINGS = 25;
-    /** A client's write that would leave a larger record is refused: 16 MiB. */
+    /** A client write that would make the record larger than this is rejected. */
     public static final long MAX_RECORD_BYTES = 16L << 20;
-    /** Isolated dots that the context of a PUT may carry before old ones are left out. */
+    /** The number of isolated dots that a PUT's returned context may hold before old ones are omitted. */
     public static final int MAX_ISOLATED_DOTS = 64;
 
     private final ActorIdentity identity;
     private final EpochRange epochs;
 
-    /** @param epochs must have a number left at each write, see {@link EpochRange#isExhausted} */
+    /** @param epochs must have an actor number available at each write; see {@link EpochRange#isExhausted} */
     public Coordination(ActorIdentity identity, EpochRange epochs) {
         this.identity = identity;
         this.epochs = epochs;
     }
 
-    /** The bounds of a record, smaller in tests. */
+    /** The limits on a record. Tests use smaller ones. */
     record Limits(int siblings, long recordBytes) {
         static final Limits DEFAULT = new Limits(MAX_SIBLINGS, MAX_RECORD_BYTES);
     }
 
     /**
-     * The answer to a retry, if the record knows the request. Ask before reserving; {@link #write} asks again.
+     * Detects a retry of a request that the record already knows. Call it before reserving space; {@link #write} checks
+     * again.
      *
-     * @return {@code null} when it is a new write
+     * @return the outcome to return for the retry, or {@code null} for a new write
      */
     public static @Nullable Known retryOf(KeyRecord local, Write write) {
         RequestTag request = write.request();
@@ -63,18 +64,18 @@ public final class Coordination {
         return 0;
     }
 
-    /** The stamp that a new dot's must be above, so that stamps grow along causality. */
+    /** The timestamp that a new dot must exceed, so that timestamps increase in causal order. */
     public static long stampFloor(KeyRecord local, Write write) {
         return Math.max(local.hlc(), write.context().hlc());
     }
 
     /**
-     * Applies a write. Where the last writer wins it leaves one version of whatever the record holds, siblings from before
-     * the bucket's setting was known everywhere too: their dots stay covered, and no later merge brings them back. The
-     * record's own flag stays {@code keep} where it was, since keep wins every merge.
+     * Applies a write. In an LWW bucket the write replaces every version in the record, including siblings written
+     * before the bucket's setting reached all nodes. Their dots remain covered, so no later merge restores them. A
+     * record whose mode is {@code keep} retains that mode, because it wins every merge.
      *
-     * @param local newest applied record and its marker, synced or not
-     * @param hlc the new dot's stamp, above {@link #stampFloor}
+     * @param local the newest applied record and its marker, whether or not it has been synced
+     * @param hlc the new dot's timestamp, which must be above {@link #stampFloor}
      */
     public WriteOutcome write(StoredRecord local, Write write, long hlc) {
         return write(local, write, hlc, Limits.DEFAULT);
@@ -87,7 +88,7 @@ public final class Coordination {
             return retry;
         }
         if (hlc <= stampFloor(record, write)) {
-            throw new IllegalArgumentException("stamp " + hlc + " not above " + stampFloor(record, write));
+            throw new IllegalArgumentException("timestamp " + hlc + " not above " + stampFloor(record, write));
         }
         boolean lastWins = write.mode() == SiblingsMode.LWW;
         Remaining remaining = Remaining.of(record, write);
@@ -111,7 +112,7 @@ public final class Coordination {
         return new Accepted(new StoredRecord(marker, written), dot, answer, discarded, count >= CROWDED_SIBLINGS);
     }
 
-    /** The local marker if it still may be used, else a new actor. */
+    /** Returns the local marker if it is still usable, and otherwise a marker for a new actor. */
     private Marker markerFor(StoredRecord local, CausalContext shown) {
         Marker marker = local.marker();
         boolean usable = marker != null
@@ -120,7 +121,7 @@ public final class Coordination {
         return usable && marker != null ? marker : identity.newMarker(epochs.next());
     }
 
-    /** What a write leaves of the siblings, and whom it retires. */
+    /** The siblings that survive a write, and the retired requests including those that the write supersedes. */
     private record Remaining(List<Sibling> kept, RetiredRequests retired) {
         static Remaining of(KeyRecord record, Write write) {
             List<Sibling> kept = new ArrayList<>(record.siblings().size() + 1);
@@ -158,8 +159,9 @@ public final class Coordination {
     }
 
     /**
-     * Past 64 isolated dots leaves out the oldest (smallest counter, then actor) of those that the coordinator's record
-     * covers and no longer holds: whoever merges with that record drops them anyway.
+     * Limits the returned context to 64 isolated dots by omitting the oldest (lowest counter, then actor). Only dots
+     * that the coordinator's record covers but no longer holds are omitted, because a merge with that record drops
+     * their versions anyway.
      */
     private static CausalContext putContext(KeyRecord record, CausalContext full) {
         int excess = full.isolated().size() - MAX_ISOLATED_DOTS;

@@ -1,10 +1,11 @@
 package io.gramme.node.causality;
 
 /**
- * The name of one write of one key, for ever: the counter-th write of an actor. Ordered by actor (unsigned), then counter.
+ * The permanent identifier of one write to one key: an actor and its write counter. Ordered by actor (unsigned), then
+ * by counter.
  *
- * @param actor packed, see {@link Actor}
- * @param counter from 1
+ * @param actor packed; see {@link Actor}
+ * @param counter starts at 1
  */
 public record Dot(long actor, long counter) implements Comparable<Dot> {
     /** @throws IllegalArgumentException for a counter below 1 */

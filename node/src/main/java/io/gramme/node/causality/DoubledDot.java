@@ -2,7 +2,7 @@ package io.gramme.node.causality;
 
 import java.util.Comparator;
 
-/** One dot that names two writes: it cannot happen unless an actor was reused, yet merge must stay deterministic. */
+/** Keeps the merge deterministic if one dot identifies two writes, which can happen only if an actor was reused. */
 final class DoubledDot {
     private static final Comparator<Sibling> ORDER = Comparator.comparingLong(Sibling::hlc)
             .thenComparing(sibling -> sibling.content().tombstone())
@@ -12,7 +12,7 @@ final class DoubledDot {
 
     private DoubledDot() {}
 
-    /** The greater of the two by stamp, then content. */
+    /** Returns the greater of the two by timestamp, then by content. */
     static Sibling choose(Sibling one, Sibling other) {
         return ORDER.compare(one, other) >= 0 ? one : other;
     }

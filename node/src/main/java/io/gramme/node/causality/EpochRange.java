@@ -1,21 +1,21 @@
 package io.gramme.node.causality;
 
-/** The epoch numbers one shard may hand out, refilled from the node's {@link ActorLease}. One loop owns it. */
+/** The actor numbers that one shard may issue, refilled from {@link ActorLease}. Confined to the shard's loop. */
 public final class EpochRange {
     private long next;
     private long end;
     private long spareFrom;
     private long spareTo;
 
-    /** Empty: nothing can be issued before a refill. */
+    /** Creates an empty range, which must be refilled before use. */
     public EpochRange() {}
 
-    /** Whether it has room for a further range: ask the lease for one. */
+    /** Whether the spare range is empty, so that the caller should request another. */
     public boolean isLow() {
         return spareFrom == spareTo;
     }
 
-    /** Whether the next coordination that needs a new actor must wait. */
+    /** Whether no number is left, so that a write that needs a new actor must wait. */
     public boolean isExhausted() {
         return next == end && spareFrom == spareTo;
     }
@@ -41,7 +41,7 @@ public final class EpochRange {
             spareFrom = spareTo;
         }
         if (next == end) {
-            throw new IllegalStateException("no epoch number left: refill before coordinating");
+            throw new IllegalStateException("no actor number left: refill before coordinating");
         }
         return next++;
     }

@@ -1,11 +1,14 @@
 package io.gramme.node.causality;
 
 /**
- * Hybrid logical clock (Kulkarni et al. 2014): 48 bits of wall-clock milliseconds, 16 bits of counter, in one non-negative
- * long. Stamps grow along causality: each is above the floor it was asked for. One loop owns it; it reads no clock.
+ * A hybrid logical clock (Kulkarni et al. 2014). A timestamp is a non-negative long with 48 bits of wall-clock
+ * milliseconds and 16 bits of counter. Each timestamp exceeds the floor that the caller passes, so timestamps increase
+ * in causal order.
+ *
+ * <p>Confined to one event loop. The wall-clock time is an argument.
  */
 public final class HybridClock {
-    /** A stamp further ahead of the wall clock than this is alarmed and does not move the clock. */
+    /** A timestamp further ahead of the wall clock than this raises an alarm and does not advance the clock. */
     public static final long FAR_AHEAD_MILLIS = 10_000;
 
     private static final long LATEST_MILLIS = (1L << 47) - 1;
@@ -13,19 +16,19 @@ public final class HybridClock {
     private long last;
 
     /**
-     * A stamp.
+     * A newly issued timestamp.
      *
-     * @param hlc the stamp
-     * @param farAhead its floor lay more than 10 s ahead of the wall clock: raise the alarm
+     * @param hlc the timestamp
+     * @param farAhead whether its floor was more than 10 s ahead of the wall clock; the caller should raise an alarm
      */
     public record Stamp(long hlc, boolean farAhead) {}
 
-    /** @param floor greatest stamp known to have been used before, 0 for none */
+    /** @param floor the highest timestamp known to have been used, or 0 for none */
     public HybridClock(long floor) {
         this.last = floor;
     }
 
-    /** The stamp of that millisecond with counter 0. */
+    /** The timestamp for the given millisecond, with counter 0. */
     public static long of(long millis) {
         if (millis < 0 || millis > LATEST_MILLIS) {
             throw new IllegalArgumentException("wall clock " + millis + " ms");
@@ -39,19 +42,19 @@ public final class HybridClock {
     }
 
     /**
-     * Whether this node may stamp at all: not while its own clock is far ahead of what its peers show.
+     * Whether this node may issue timestamps. It may not while its clock is far ahead of its peers' clocks.
      *
      * @param nowMillis this node's wall clock
-     * @param peersMillis the peers' wall clock as this node knows it (median), or a negative number when unknown
+     * @param peersMillis the median of the peers' wall clocks as known to this node; negative if unknown
      */
     public static boolean mayStamp(long nowMillis, long peersMillis) {
         return peersMillis < 0 || nowMillis - peersMillis <= FAR_AHEAD_MILLIS;
     }
 
     /**
-     * A new stamp, above the floor and above every stamp this clock gave within its own range.
+     * Issues a timestamp above the floor and above all earlier ones from this clock, except those that were far ahead.
      *
-     * @param nowMillis wall clock; may go backwards
+     * @param nowMillis the wall clock, which may go backwards
      * @param floor see {@link Coordination#stampFloor}
      */
     public Stamp stamp(long nowMillis, long floor) {
@@ -66,7 +69,7 @@ public final class HybridClock {
         return new Stamp(above, farAhead);
     }
 
-    /** A stamp seen elsewhere: later ones of this clock are above it, unless it is far ahead of the wall clock. */
+    /** Advances the clock to a timestamp from another source, unless that is far ahead of the wall clock. */
     public void observe(long nowMillis, long hlc) {
         if (hlc > last && !isFarAhead(hlc, nowMillis)) {
             last = hlc;

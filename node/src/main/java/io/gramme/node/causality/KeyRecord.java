@@ -5,58 +5,59 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything one replica knows of a key: (V, D), a causal context and the live siblings by explicit dot. V covers every dot
- * and alias of D. Immutable.
+ * One replica's state for a key, written (V, D): a causal context V and the current siblings D, each with an explicit
+ * dot. V covers every dot and alias in D. Immutable.
  *
  * @param context V
- * @param siblings D, ascending by dot, tombstones included
- * @param mode what happens to concurrent writes
- * @param retired tagged writes no longer held, newest first, at most 8
+ * @param siblings D, in ascending order of dot, including tombstones
+ * @param mode how concurrent writes are handled
+ * @param retired superseded writes that had a request id, newest first; at most 8
  */
 public record KeyRecord(
         CausalContext context, List<Sibling> siblings, SiblingsMode mode, List<RetiredRequest> retired) {
-    /** Remembered retired requests. */
+    /** The maximum number of retired requests that a record remembers. */
     public static final int MAX_RETIRED = 8;
 
-    /** Lists must be immutable already; they are taken as they are. */
+    /** Copies the lists unless they are already immutable. */
     public KeyRecord {
         siblings = List.copyOf(siblings);
         retired = List.copyOf(retired);
     }
 
-    /** A key never seen. */
+    /** The record of a key that has never been seen. */
     public static KeyRecord empty(SiblingsMode mode) {
         return new KeyRecord(CausalContext.EMPTY, List.of(), mode, List.of());
     }
 
-    /** Greatest stamp among all that V covers. */
+    /** The highest timestamp of the writes that V covers. */
     public long hlc() {
         return context.hlc();
     }
 
     /**
-     * The join of two replicas' records: commutative, associative, idempotent; reads neither clock nor settings. Returns one
-     * of the two when it already says everything.
+     * Joins two replicas' records. The merge is commutative, associative and idempotent, and depends on neither clocks
+     * nor settings. It returns one of its arguments if that already equals the result.
      */
     public static KeyRecord merge(KeyRecord one, KeyRecord other) {
         return RecordMerge.merge(one, other).record();
     }
 
-    /** {@link #merge} with the account of what last-writer-wins dropped and of dots that named two values. */
+    /** Like {@link #merge}, but also counts versions discarded by LWW and dots that identified two values. */
     public static Merged mergeCounting(KeyRecord one, KeyRecord other) {
         return RecordMerge.merge(one, other);
     }
 
     /**
-     * A merge and what to count.
+     * The result of a merge, with counts for metrics.
      *
-     * @param record the join
-     * @param discarded concurrent versions that last-writer-wins dropped here
-     * @param doubledDots dots under which the two sides held different writes; above 0 a dot was issued twice: alarm
+     * @param record the merged record
+     * @param discarded the concurrent versions that LWW discarded in this merge
+     * @param doubledDots the dots under which the two sides held different writes; above 0, a dot was issued twice and
+     *     the caller should raise an alarm
      */
     public record Merged(KeyRecord record, int discarded, int doubledDots) {}
 
-    /** Whether both hold the same dots and know the same: no repair is needed. */
+    /** Whether both records have the same versions, context and mode, so that no repair is needed. */
     public boolean sameVersions(KeyRecord other) {
         if (siblings.size() != other.siblings.size() || mode != other.mode || !context.sameDots(other.context)) {
             return false;
@@ -79,7 +80,7 @@ public record KeyRecord(
         return null;
     }
 
-    /** The dot under which this record knows a tagged write, live or retired; then a retry makes no new one. */
+    /** The dot of the live or retired write with this request tag, if any. A retry reuses it. */
     public @Nullable Dot known(RequestTag request) {
         for (int i = 0; i < siblings.size(); i++) {
             if (request.equals(siblings.get(i).request())) {
@@ -104,7 +105,7 @@ public record KeyRecord(
         return true;
     }
 
-    /** Whether any version is a delete. */
+    /** Whether any version is a tombstone. */
     public boolean holdsTombstone() {
         for (int i = 0; i < siblings.size(); i++) {
             if (siblings.get(i).content().tombstone()) {
@@ -115,9 +116,9 @@ public record KeyRecord(
     }
 
     /**
-     * What a reader sees at a wall-clock time: tombstones and expired versions are passed over, yet covered by the context.
+     * The reader's view of the record. Tombstones and expired versions are hidden, but the context still covers them.
      *
-     * @param nowMillis wall clock
+     * @param nowMillis the wall clock
      */
     public LiveView liveAt(long nowMillis) {
         List<Sibling> live = siblings;
@@ -133,8 +134,8 @@ public record KeyRecord(
     }
 
     /**
-     * {@link #liveAt(long)} by the bucket's setting: where the last writer wins, the version with the greatest (stamp, dot)
-     * is all there is to see, also in a record that holds siblings from before the setting was known everywhere.
+     * Like {@link #liveAt(long)}, but applies the bucket's setting. In an LWW bucket only the version with the highest
+     * (timestamp, dot) is visible, even if the record holds siblings from before the setting reached all nodes.
      */
     public LiveView liveAt(long nowMillis, SiblingsMode bucket) {
         if (bucket == SiblingsMode.KEEP || siblings.size() < 2) {
@@ -145,10 +146,10 @@ public record KeyRecord(
     }
 
     /**
-     * The 64-bit hash of V and the dots of D: equal on all replicas that hold the same versions. Neither values nor expiry
-     * nor stamps enter.
+     * The 64-bit hash of V and the dots of D, which is equal on all replicas that hold the same versions. It excludes
+     * values, expiry times and timestamps.
      *
-     * @param treeKey the cluster's, fixed at founding
+     * @param treeKey the cluster's hash key, fixed at bootstrap
      */
     public long versionHash(SipHash treeKey) {
         SipHash.Stream hash = treeKey.stream();
@@ -166,7 +167,7 @@ public record KeyRecord(
         return hash.end();
     }
 
-    /** What the index keeps beside the record. */
+    /** The summary that the index stores for this record. */
     public HeaderValues headerValues(SipHash treeKey) {
         long newest = 0;
         long firstExpiry = 0;
@@ -183,10 +184,10 @@ public record KeyRecord(
     }
 
     /**
-     * Takes actors without a live dot out of the clock; only under the purge conditions, with the second half in the ledger
-     * of every owner.
+     * Removes actors that have no live dot from the version vector. This is safe only under the conditions for a purge,
+     * with the removed part recorded in every owner's purge ledger.
      *
-     * @return the shorter record and the context of what was taken out, or {@code null} when nothing could be
+     * @return the trimmed record and the removed context, or {@code null} if no actor can be removed
      */
     public @Nullable Trimmed trimmed() {
         VersionVector vector = context.vector();

@@ -4,14 +4,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a purge took away, kept for a time so that late copies stay dead. In every merge it counts as the record
- * (context, no siblings).
+ * An entry in the purge ledger. It is kept for a while to prevent delayed copies from resurrecting purged versions. In
+ * a merge it acts as a record with this context and no siblings.
  *
- * @param kind whether the key went, or only old actors of its clock
- * @param context V of the purged record; for a trimmed clock only the removed actors
+ * @param kind whether the whole key was purged or only old actors were trimmed
+ * @param context the purged record's context, or only the removed actors after a trim
  */
 public record LedgerEntry(Kind kind, CausalContext context) {
-    /** What was taken away. */
+    /** The extent of the purge. */
     public enum Kind {
         /** The whole record. */
         PURGED,
@@ -20,10 +20,10 @@ public record LedgerEntry(Kind kind, CausalContext context) {
     }
 
     /**
-     * Merges an incoming record where this entry applies.
+     * Merges an incoming record for this entry's key.
      *
-     * @param local the local record without its clock's purged part, or {@code null} for none
-     * @return the record to store, or {@code null} when nothing of it is alive
+     * @param local the local record, whose context lacks the purged part; {@code null} if there is none
+     * @return the record to store, or {@code null} if no version survives
      */
     public @Nullable KeyRecord merge(@Nullable KeyRecord local, KeyRecord incoming) {
         KeyRecord gone = new KeyRecord(context, List.of(), incoming.mode(), List.of());
@@ -36,9 +36,10 @@ public record LedgerEntry(Kind kind, CausalContext context) {
     }
 
     /**
-     * Whether the sender still has the deletion that went from here, and dropped for it what was written here since with an
-     * earlier stamp: the last writer wins, whoever has forgotten its stamp. Otherwise the two would differ for as long as this
-     * entry lives, and the deletion could not go from the others. A deletion shows nothing when it comes back.
+     * Whether the sender still holds the tombstone that was purged here, and has discarded a later local write in its
+     * favour because that write has a lower timestamp. The tombstone must then win here too. Otherwise the replicas
+     * would differ for as long as this entry exists, and the other replicas could not purge the tombstone. Restoring a
+     * tombstone exposes no data.
      */
     private boolean isBeatenByDeletion(KeyRecord local, KeyRecord incoming) {
         return kind == Kind.PURGED
@@ -50,19 +51,19 @@ public record LedgerEntry(Kind kind, CausalContext context) {
     }
 
     /**
-     * The record that this entry counts as: V, no siblings. Its mode is the one that gives way in a merge, so that a key
-     * written anew is as its bucket says.
+     * This entry as a record with its context and no siblings. Its mode is LWW, which yields in a merge, so a key that
+     * is written again takes its bucket's mode.
      */
     public KeyRecord asRecord() {
         return new KeyRecord(context, List.of(), SiblingsMode.LWW, List.of());
     }
 
-    /** The entry for what was taken away by two purges of a key, the newer one's kind. */
+    /** Combines this entry with an older one for the same key, keeping this entry's kind. */
     public LedgerEntry after(LedgerEntry older) {
         return new LedgerEntry(kind, context.union(older.context));
     }
 
-    /** A trimmed actor stays out of the clock as long as nothing newer of it is known and it names nothing alive. */
+    /** Removes the trimmed actors again, unless the record has a newer counter or a live dot for them. */
     public KeyRecord trim(KeyRecord merged) {
         VersionVector vector = merged.context().vector();
         boolean[] removed = new boolean[vector.size()];

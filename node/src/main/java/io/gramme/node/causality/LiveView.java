@@ -4,13 +4,13 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * A record as a reader sees it at one moment.
+ * The reader's view of a record at one moment.
  *
- * @param siblings values only, ascending by dot; empty reads as not-found
- * @param context what a GET answers with: it covers the whole record, tombstones and expired versions too
+ * @param siblings the live values in ascending order of dot; empty means not found
+ * @param context the context that a GET returns; it covers the whole record, including tombstones and expired versions
  */
 public record LiveView(List<Sibling> siblings, CausalContext context) {
-    /** Frozen and public: every node must give one answer the same tag. */
+    /** A fixed, non-secret key, because every node must compute the same ETag for the same response. */
     private static final SipHash ETAG_HASH = SipHash.withKey(0x4772616d6d650002L, 0x6554616748617368L);
 
     static void addDots(SipHash.Stream hash, List<Sibling> siblings) {
@@ -25,7 +25,7 @@ public record LiveView(List<Sibling> siblings, CausalContext context) {
         return siblings.isEmpty();
     }
 
-    /** 16 hexadecimal digits over the set of visible dots, without quotes; representations add their own suffix. */
+    /** A hash of the visible dots as 16 hexadecimal digits, unquoted. Each representation adds its own suffix. */
     public String etag() {
         SipHash.Stream hash = ETAG_HASH.stream();
         addDots(hash, siblings);

@@ -1,11 +1,12 @@
 package io.gramme.node.causality;
 
 /**
- * Bytes that are no canonical encoding: corrupt, cut off, from a newer version, or made by someone else. Checked, because
- * whoever decodes must decide what it means (a storage error, a refused peer); never a not-found.
+ * Thrown if bytes are not a canonical encoding: they are corrupt, truncated, from a newer release or from another
+ * source. It is checked because the caller must decide whether it is a storage error or a reason to reject a peer. It
+ * must never be treated as not-found.
  */
 public final class MalformedRecordException extends Exception {
-    /** @param what what is wrong, with the offending number and the offset in bytes */
+    /** @param what the problem, including the offending value and its byte offset */
     public MalformedRecordException(String what) {
         super(what);
     }

@@ -5,16 +5,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records in bytes: our own format, canonical (one encoding per record, and nothing else decodes), versioned by its first
- * byte. The wire form is the record; the stored form has the node's marker before it. Decoding keeps values as slices of
- * the array that was given.
+ * Encodes and decodes records. The format is versioned by its first byte and canonical: each record has one encoding,
+ * and the decoder rejects any other. The wire form is the record alone; the stored form is prefixed with the node's
+ * actor marker. Decoded values are slices of the input array.
  *
  * <pre>
  * stored = 0 | record            without a marker
- *          1 actor(8) run | record
+ *          1 actor(8) start number | record
  * record = 1 mode | context | n sibling* | n retired*
- * sibling = flags | dot | stamp below the context's | [request(16) hash(8)] | [n alias*] | content
- * retired = request(16) hash(8) | stamp | dot
+ * sibling = flags | dot | offset from the context's timestamp | [request(16) hash(8)] | [n alias*] | content
+ * retired = request(16) hash(8) | timestamp | dot
  * </pre>
  */
 public final class RecordCodec {
@@ -27,14 +27,14 @@ public final class RecordCodec {
 
     private RecordCodec() {}
 
-    /** The wire form: without any marker. */
+    /** Encodes the wire form, which has no marker. */
     public static byte[] encode(KeyRecord record) {
         ByteSink sink = new ByteSink((int) Math.min(sizeBound(record), 1 << 24));
         write(record, sink);
         return sink.toByteArray();
     }
 
-    /** The stored form. */
+    /** Encodes the stored form. */
     public static byte[] encodeStored(StoredRecord stored) {
         ByteSink sink = new ByteSink((int) Math.min(sizeBound(stored.record()) + 20, 1 << 24));
         Marker marker = stored.marker();
@@ -52,7 +52,7 @@ public final class RecordCodec {
         return read(new ByteSource(wire, 0));
     }
 
-    /** As {@link #decode(byte[])} for a part of an array, which the values go on sharing. */
+    /** Like {@link #decode(byte[])} for part of an array. The decoded values share the array. */
     public static KeyRecord decode(byte[] array, int offset, int length) throws MalformedRecordException {
         ValueBytes part = ValueBytes.of(array, offset, length);
         return read(new ByteSource(array, offset, offset + part.length()));
@@ -65,7 +65,7 @@ public final class RecordCodec {
         return new StoredRecord(marker, read(source));
     }
 
-    /** The wire form inside a stored payload, not copied: what may be sent as it is. */
+    /** Returns the wire form inside a stored payload, without copying. It can be sent unchanged. */
     public static ValueBytes wireOf(byte[] payload) throws MalformedRecordException {
         ByteSource source = new ByteSource(payload, 0);
         readMarker(source);
@@ -80,7 +80,7 @@ public final class RecordCodec {
         return marked == 0 ? null : new Marker(source.fixed64(), source.varint(Long.MAX_VALUE));
     }
 
-    /** An upper bound of the encoded length in bytes, cheap. */
+    /** A cheap upper bound of the encoded length in bytes. */
     public static long sizeBound(KeyRecord record) {
         long bound = 32 + 28L * record.context().size() + 64L * record.retired().size();
         for (Sibling sibling : record.siblings()) {
@@ -89,7 +89,7 @@ public final class RecordCodec {
         return bound;
     }
 
-    /** An upper bound of the length in bytes that a sibling with this content adds to a record, cheap. */
+    /** A cheap upper bound of the bytes that a sibling with this content adds to a record. */
     public static long sizeBound(Content content) {
         long bound = 96 + content.value().length() + 3L * content.contentType().length();
         for (var entry : content.metadata().entrySet()) {

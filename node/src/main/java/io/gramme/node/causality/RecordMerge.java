@@ -6,15 +6,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one merge, in three steps.
+ * The record merge that every path uses. It has three steps:
  *
- * <p>(1) A version survives if both sides hold it, or if the other side's V covers none of its names: what a V covers and
- * does not hold was overwritten there. (2) Keep: versions with equal request tags become the one with the smallest dot; a
- * tagged write that is dead on either side is dead under every name. (3) Last writer wins: the greatest (stamp, dot) of the
- * survivors stays, tags play no part, so that D is always the greatest of all that V covers.
+ * <ol>
+ *   <li>A version survives if both sides hold it, or if the other side's context covers neither its dot nor an alias. A
+ *       version that a side covers but does not hold was overwritten there.
+ *   <li>In keep mode, versions with equal request tags collapse into the one with the smallest dot. A tagged write that
+ *       was superseded on either side is dropped under all of its dots.
+ *   <li>In LWW mode, only the survivor with the highest (timestamp, dot) remains. Tags are ignored, so that the
+ *       remaining version is always the highest that the context covers.
+ * </ol>
  *
- * <p>Two records that hold something never merge to one that holds nothing: where unlike modes or a forgotten retired
- * request would lead there, the version with the greatest stamp stays.
+ * <p>Two non-empty records never merge into an empty one. If different modes or a forgotten retired request would cause
+ * that, the version with the highest timestamp is kept.
  */
 final class RecordMerge {
     private final KeyRecord one;
@@ -51,7 +55,7 @@ final class RecordMerge {
 
     private record Parts(CausalContext context, SiblingsMode mode, List<RetiredRequest> retired) {}
 
-    /** Spares the copy when one side already is the result. */
+    /** Avoids a copy if one side already equals the result. */
     private KeyRecord reuse(Parts parts) {
         if (isResult(one, parts)) {
             return one;
@@ -59,7 +63,7 @@ final class RecordMerge {
         return isResult(other, parts) ? other : new KeyRecord(parts.context, survivors, parts.mode, parts.retired);
     }
 
-    @SuppressWarnings("ReferenceEquality") // spares a copy only where the very objects are there already
+    @SuppressWarnings("ReferenceEquality") // avoids a copy only if the side holds the identical objects
     private boolean isResult(KeyRecord side, Parts parts) {
         if (side.context() != parts.context && !side.context().equals(parts.context)) {
             return false;
@@ -75,7 +79,7 @@ final class RecordMerge {
         return side.retired().equals(parts.retired);
     }
 
-    /** Step 1: both lists are ascending by dot, so is the result. */
+    /** Step 1. Both inputs and the result are in ascending order of dot. */
     private void collectSurvivors() {
         List<Sibling> mine = one.siblings();
         List<Sibling> theirs = other.siblings();
@@ -156,7 +160,7 @@ final class RecordMerge {
         return retired;
     }
 
-    /** Step 2. Dropping a version adds its dot to what is retired, which may only lower the remembered dot. */
+    /** Step 2. Dropping a version adds its dot to the retired requests, which can only lower the remembered dot. */
     private void joinTagged(List<RetiredRequest> shared) {
         if (retired == null && shared.isEmpty() && survivors.size() < 2) {
             return;
@@ -202,7 +206,7 @@ final class RecordMerge {
     }
 
     /** Step 3; returns how many were dropped. */
-    @SuppressWarnings("ReferenceEquality") // all of the list but that element
+    @SuppressWarnings("ReferenceEquality") // skips exactly that element of the list
     private int keepTheNewest() {
         int dropped = survivors.size() - 1;
         if (dropped < 1) {

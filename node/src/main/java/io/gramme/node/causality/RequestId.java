@@ -1,6 +1,6 @@
 package io.gramme.node.causality;
 
-/** A client's name for one write, stable across retries: 128 bits, compared unsigned. */
+/** The client's identifier for one write, which stays the same across retries: 128 bits, compared unsigned. */
 public record RequestId(long high, long low) implements Comparable<RequestId> {
     @Override
     public int compareTo(RequestId other) {

@@ -3,14 +3,14 @@ package io.gramme.node.causality;
 import java.util.Map;
 
 /**
- * What makes two writes the same one: the request id and a hash of what was to be written. Equal ids with unequal hashes
- * are a client's mistake and stay two writes.
+ * Identifies a write across retries by its request id and a hash of its content. Equal ids with different hashes are a
+ * client error and are treated as two writes.
  */
 public record RequestTag(RequestId id, long valueHash) implements Comparable<RequestTag> {
-    /** Frozen, public: the hash guards against mistakes, not against an adversary, who could send any id. */
+    /** A fixed, non-secret key. The hash guards against mistakes, not against an attacker, who could send any id. */
     private static final SipHash VALUE_HASH = SipHash.withKey(0x4772616d6d650001L, 0x76616c7565486173L);
 
-    /** The tag of a write: hashes value, type and metadata, not the times, which differ between retries. */
+    /** Computes a write's tag from its value, type and metadata. Times are excluded because retries change them. */
     public static RequestTag of(RequestId id, Content content) {
         SipHash.Stream hash = VALUE_HASH.stream();
         ValueBytes value = content.value();

@@ -1,14 +1,15 @@
 package io.gramme.node.causality;
 
 /**
- * A tagged write that a record no longer holds, remembered so that a late retry of it stays dead and is answered.
+ * A superseded write that had a request id. The record remembers it so that a late retry is acknowledged without
+ * resurrecting the value.
  *
- * @param request id and value hash
- * @param hlc stamp of that write
+ * @param request the request id and value hash
+ * @param hlc the write's timestamp
  * @param dot the smallest dot under which the write was dropped
  */
 public record RetiredRequest(RequestTag request, long hlc, Dot dot) {
-    /** Newest first: by stamp, then dot. */
+    /** Orders newest first, by timestamp and then by dot. */
     static int newestFirst(RetiredRequest one, RetiredRequest other) {
         int byStamp = Long.compare(other.hlc, one.hlc);
         return byStamp != 0 ? byStamp : other.dot.compareTo(one.dot);

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The union of retired requests in the making: one entry per tag with its smallest dot, cut to the 8 newest at the end. There
- * are a few, so they are looked through one by one.
+ * Builds the union of retired requests: one entry per tag with its smallest dot, finally truncated to the 8 newest. The
+ * list is short, so it is searched linearly.
  */
 final class RetiredRequests {
     private final List<RetiredRequest> all = new ArrayList<>(2 * KeyRecord.MAX_RETIRED);

@@ -7,11 +7,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * One version of a key.
  *
- * @param dot its name; where retries made several, the smallest
- * @param hlc hybrid clock stamp given with the dot
- * @param content value or tombstone
- * @param request id and value hash, when the writer gave an id
- * @param aliases the other dots of the same write, ascending; a context that covers one of them covers this version
+ * @param dot the version's identifier; the smallest, if retries produced several
+ * @param hlc the timestamp issued with the dot
+ * @param content the value or tombstone
+ * @param request the request id and value hash, if the client sent an id
+ * @param aliases the other dots of the same write, in ascending order; a context that covers any of them covers this
+ *     version
  */
 public record Sibling(
         Dot dot, long hlc, Content content, @Nullable RequestTag request, List<Dot> aliases) {
@@ -23,7 +24,7 @@ public record Sibling(
         }
     }
 
-    /** Whether the dot or an alias is this one. */
+    /** Whether {@code name} is this version's dot or one of its aliases. */
     boolean isNamed(Dot name) {
         return dot.equals(name) || (!aliases.isEmpty() && aliases.contains(name));
     }
@@ -41,7 +42,7 @@ public record Sibling(
         return false;
     }
 
-    /** One write seen under other dots: the smaller dot's version, which lists all others. */
+    /** Combines two copies of one write into the version with the smaller dot, with all other dots as aliases. */
     Sibling collapse(Sibling other) {
         Sibling smaller = dot.compareTo(other.dot) <= 0 ? this : other;
         TreeSet<Dot> names = new TreeSet<>(aliases);
@@ -55,13 +56,13 @@ public record Sibling(
                 : new Sibling(smaller.dot, smaller.hlc, smaller.content, smaller.request, all);
     }
 
-    /** Last writer wins: by stamp, then dot. */
+    /** The LWW order: by timestamp, then by dot. */
     static int byStamp(Sibling one, Sibling other) {
         int byStamp = Long.compare(one.hlc, other.hlc);
         return byStamp != 0 ? byStamp : one.dot.compareTo(other.dot);
     }
 
-    /** Whether both carry the same write; false under one dot means that the dot was issued twice. */
+    /** Whether both hold the same write. If they do not but share a dot, that dot was issued twice. */
     boolean sameWrite(Sibling other) {
         return hlc == other.hlc && java.util.Objects.equals(request, other.request) && content.equals(other.content);
     }

@@ -2,7 +2,7 @@ package io.gramme.node.causality;
 
 import org.jspecify.annotations.Nullable;
 
-/** A dot as clients see it ({@code ?sibling=}, the tag in a siblings document): base64url, canonical. */
+/** Encodes a dot for clients ({@code ?sibling=} and the tags in a siblings document) as canonical base64url. */
 public final class SiblingTag {
     private static final int LONGEST = 32;
 
@@ -17,7 +17,7 @@ public final class SiblingTag {
         return Base64Url.encode(sink.toByteArray());
     }
 
-    /** @return {@code null} for anything that is not exactly the encoding of a dot */
+    /** @return {@code null} unless the tag is the canonical encoding of a dot */
     public static @Nullable Dot decode(String tag) {
         if (tag.length() > LONGEST) {
             return null;

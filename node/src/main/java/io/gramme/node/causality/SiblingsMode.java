@@ -1,10 +1,10 @@
 package io.gramme.node.causality;
 
-/** What a record does with concurrent writes. */
+/** How a record handles concurrent writes. */
 public enum SiblingsMode {
-    /** All are kept as siblings. Wins when records of both kinds meet. */
+    /** All are kept as siblings. This mode wins if records with different modes are merged. */
     KEEP("keep"),
-    /** Only the one with the greatest (stamp, dot) is kept: last writer wins. */
+    /** Last writer wins: only the version with the highest (timestamp, dot) is kept. */
     LWW("lww");
 
     private final String text;
@@ -17,7 +17,7 @@ public enum SiblingsMode {
         return this == LWW ? other : this;
     }
 
-    /** As the API shows it; frozen. */
+    /** The name in the API. Must not change. */
     public String text() {
         return text;
     }

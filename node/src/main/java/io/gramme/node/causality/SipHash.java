@@ -1,9 +1,10 @@
 package io.gramme.node.causality;
 
 /**
- * SipHash-2-4 (Aumasson and Bernstein 2012): a keyed 64-bit hash that nobody without the key can steer. Immutable.
+ * SipHash-2-4 (Aumasson and Bernstein 2012), a keyed 64-bit hash whose output cannot be controlled without the key.
+ * Immutable.
  *
- * <p>Bytes are read as little-endian words; a stream of n longs hashes as their 8n bytes.
+ * <p>Bytes are read as little-endian words, so a stream of n longs has the same hash as their 8n bytes.
  */
 public final class SipHash {
     private final long k0;
@@ -19,7 +20,7 @@ public final class SipHash {
         return new SipHash(k0, k1);
     }
 
-    /** The hash of a part of an array. */
+    /** Hashes part of an array. */
     public long of(byte[] bytes, int offset, int length) {
         Stream stream = stream();
         int end = offset + length;
@@ -42,7 +43,7 @@ public final class SipHash {
         return new Stream(k0, k1);
     }
 
-    /** A hash in the making. Not shared. */
+    /** An incremental hash. Not thread-safe. */
     static final class Stream {
         private long v0;
         private long v1;

@@ -3,9 +3,9 @@ package io.gramme.node.causality;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record as one node stores it: with its own ownership marker, which never leaves the node.
+ * A record as one node stores it, together with the node's actor marker, which is never sent to peers.
  *
- * @param marker {@code null} for a record that came from elsewhere
+ * @param marker {@code null} if the record came from another node
  */
 public record StoredRecord(@Nullable Marker marker, KeyRecord record) {
     /** A record without a marker. */
@@ -14,23 +14,23 @@ public record StoredRecord(@Nullable Marker marker, KeyRecord record) {
     }
 
     /**
-     * Merges what came from elsewhere (write, hint, repair, transfer, restore). The marker ends where the incoming record
-     * shows one of this node's actors ahead of the local copy: this node forgot something.
+     * Merges a record received through a write, hint, repair, transfer or restore. If the incoming record is ahead of
+     * the local one for any of this node's own actors, this node has lost writes and the marker is dropped.
      */
     public StoredRecord receive(KeyRecord incoming, ActorIdentity identity) {
         return receiveCounting(incoming, identity).stored();
     }
 
     /**
-     * A merge and what to count.
+     * The result of a merge, with a count for metrics.
      *
-     * @param stored the very record that received when nothing is new
-     * @param discarded concurrent versions that last-writer-wins dropped here
+     * @param stored the same instance as before if the merge changed nothing
+     * @param discarded the concurrent versions that LWW discarded in this merge
      */
     public record Received(StoredRecord stored, int discarded) {}
 
-    /** {@link #receive} with the account of what last-writer-wins dropped. */
-    @SuppressWarnings("ReferenceEquality") // merge returns the very record when nothing is new
+    /** Like {@link #receive}, but also counts the versions discarded by LWW. */
+    @SuppressWarnings("ReferenceEquality") // merge returns the same instance if nothing changed
     public Received receiveCounting(KeyRecord incoming, ActorIdentity identity) {
         boolean keeps = marker != null && !identity.isBehind(record.context(), incoming.context());
         KeyRecord.Merged account = KeyRecord.mergeCounting(record, incoming);

@@ -1,16 +1,19 @@
 package io.gramme.node.causality;
 
-/** What a client's context token turned out to be. Only {@link Valid} may be used; the rest is 400 {@code invalid-context}. */
+/**
+ * The result of decoding a client's encoded context. Every outcome except {@link Valid} is rejected with 400
+ * {@code invalid-context}.
+ */
 public sealed interface TokenOutcome {
-    /** Made by this cluster for this key. */
+    /** Issued by this cluster for this key. */
     record Valid(CausalContext context) implements TokenOutcome {}
 
-    /** No token of a known version. */
+    /** Not an encoded context in a known format version. */
     record Malformed(String reason) implements TokenOutcome {}
 
-    /** Well-formed, but not made with a secret that is valid now. */
+    /** Well-formed, but not signed with a currently valid secret. */
     record Forged() implements TokenOutcome {}
 
-    /** Made for another key. */
+    /** Issued for another key. */
     record OtherKey() implements TokenOutcome {}
 }

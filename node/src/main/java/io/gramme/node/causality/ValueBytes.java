@@ -4,11 +4,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * A slice of an array, shared and not copied: decoding a record keeps its values where they lie. Nobody may write to the
- * array.
+ * A shared slice of a byte array, which lets a record be decoded without copying its values. The array must not be
+ * modified.
  */
 public final class ValueBytes {
-    /** No bytes. */
+    /** The empty slice. */
     public static final ValueBytes EMPTY = new ValueBytes(new byte[0], 0, 0);
 
     private final byte[] array;
@@ -21,12 +21,12 @@ public final class ValueBytes {
         this.length = length;
     }
 
-    /** The whole array, not copied. */
+    /** Wraps the whole array without copying it. */
     public static ValueBytes of(byte[] array) {
         return array.length == 0 ? EMPTY : new ValueBytes(array, 0, array.length);
     }
 
-    /** A part of an array, not copied. */
+    /** Wraps part of an array without copying it. */
     public static ValueBytes of(byte[] array, int offset, int length) {
         if (offset < 0 || length < 0 || length > array.length - offset) {
             throw new IllegalArgumentException(
@@ -35,32 +35,32 @@ public final class ValueBytes {
         return length == 0 ? EMPTY : new ValueBytes(array, offset, length);
     }
 
-    /** Text as UTF-8. */
+    /** Encodes text as UTF-8. */
     public static ValueBytes of(String text) {
         return of(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The array that holds the slice; read only. */
+    /** The backing array, which must not be modified. */
     public byte[] array() {
         return array;
     }
 
-    /** Where the slice begins in {@link #array()}. */
+    /** The start of the slice in {@link #array()}. */
     public int offset() {
         return offset;
     }
 
-    /** In bytes. */
+    /** The length in bytes. */
     public int length() {
         return length;
     }
 
-    /** A copy of the slice alone. */
+    /** Copies the slice into a new array. */
     public byte[] toByteArray() {
         return Arrays.copyOfRange(array, offset, offset + length);
     }
 
-    /** Lexicographic, bytes unsigned. */
+    /** Compares lexicographically, treating bytes as unsigned. */
     int compare(ValueBytes other) {
         return Arrays.compareUnsigned(
                 array, offset, offset + length, other.array, other.offset, other.offset + other.length);
@@ -84,7 +84,7 @@ public final class ValueBytes {
         return hash;
     }
 
-    /** As UTF-8 text, for messages. */
+    /** Decodes the bytes as UTF-8, for use in messages. */
     @Override
     public String toString() {
         return new String(array, offset, length, StandardCharsets.UTF_8);

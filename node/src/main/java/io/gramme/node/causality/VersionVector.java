@@ -3,11 +3,10 @@ package io.gramme.node.causality;
 import java.util.Arrays;
 
 /**
- * Per actor, the counter up to which every write is known. Immutable, sorted by actor (unsigned); lookups are by binary
- * search, merges linear.
+ * Maps each actor to the counter up to which all of its writes have been seen. Immutable and sorted by actor
+ * (unsigned), so lookups use binary search and merges take linear time.
  */
 public final class VersionVector {
-    /** Knows nothing. */
     public static final VersionVector EMPTY = new VersionVector(new long[0], new long[0]);
 
     private final long[] actors;
@@ -18,7 +17,7 @@ public final class VersionVector {
         this.counters = counters;
     }
 
-    /** Takes arrays that are already sorted by unsigned actor, without duplicates, counters from 1; not copied. */
+    /** Wraps the arrays without copying. Actors must be unique and sorted (unsigned), and counters at least 1. */
     static VersionVector ofSorted(long[] actors, long[] counters) {
         return actors.length == 0 ? EMPTY : new VersionVector(actors, counters);
     }
@@ -42,18 +41,18 @@ public final class VersionVector {
         return counters[index];
     }
 
-    /** The counter of an actor, 0 when unknown. */
+    /** The counter of an actor, or 0 if it is absent. */
     public long counter(long actor) {
         int index = indexOf(actor);
         return index < 0 ? 0 : counters[index];
     }
 
-    /** Whether a write is known. */
+    /** Whether the write with this dot has been seen. */
     public boolean covers(Dot dot) {
         return counter(dot.actor()) >= dot.counter();
     }
 
-    /** Whether everything the other knows is known here. */
+    /** Whether this vector dominates or equals the other. */
     @SuppressWarnings("ReferenceEquality") // only a shortcut
     public boolean covers(VersionVector other) {
         if (other == this) {
@@ -75,7 +74,7 @@ public final class VersionVector {
         return true;
     }
 
-    /** What either knows; returns one of the two unchanged when it knows all of the other. */
+    /** The pointwise maximum. Returns one of the two vectors unchanged if it covers the other. */
     public VersionVector union(VersionVector other) {
         if (covers(other)) {
             return this;
@@ -104,7 +103,7 @@ public final class VersionVector {
         return theirs == other.actors.length ? -1 : Long.compareUnsigned(actors[mine], other.actors[theirs]);
     }
 
-    /** The same with an actor's counter set; the counter must not be below the present one. */
+    /** Returns this vector with an actor's counter set. The counter must not decrease. */
     VersionVector with(long actor, long counter) {
         int index = indexOf(actor);
         if (index >= 0) {
@@ -124,7 +123,7 @@ public final class VersionVector {
         return more;
     }
 
-    /** The same with those actors left out whose index is marked. */
+    /** Returns this vector without the actors whose positions are marked in {@code removed}. */
     VersionVector without(boolean[] removed) {
         long[] keptActors = new long[actors.length];
         long[] keptCounters = new long[actors.length];

@@ -3,12 +3,13 @@ package io.gramme.node.causality;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's put or delete as its coordinator sees it.
+ * A client's put or delete, as passed to the coordinator.
  *
- * @param content what to write
- * @param context what its writer was shown; {@link CausalContext#EMPTY} for a blind write, concurrent with everything
- * @param request id and value hash when the request carries an id
- * @param mode the bucket's setting: with {@code LWW} the write replaces whatever the record holds
+ * @param content the value or tombstone to write
+ * @param context the versions that the client has seen; {@link CausalContext#EMPTY} for a blind write, which is
+ *     concurrent with all others
+ * @param request the request id and value hash, if the request has an id
+ * @param mode the bucket's setting; with {@code LWW} the write replaces every version in the record
  */
 public record Write(
         Content content, CausalContext context, @Nullable RequestTag request, SiblingsMode mode) {}

@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * Host and port, as {@code host:port}; IPv6 addresses in brackets. Names are not resolved here.
+ * A host and port, written {@code host:port} with IPv6 addresses in brackets. Host names are not resolved here.
  *
  * @param host a name or a literal address, without brackets
  * @param port 0 to 65535; 0 lets the system choose
@@ -13,7 +13,7 @@ public record Address(String host, int port) {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_]([A-Za-z0-9_.-]{0,252})");
     private static final Pattern IPV6 = Pattern.compile("[0-9A-Fa-f:.]{2,45}(%[A-Za-z0-9._-]{1,32})?");
 
-    /** @throws IllegalArgumentException when host or port cannot be */
+    /** @throws IllegalArgumentException if the host or port is invalid */
     public Address {
         checkHost(host);
         if (port < 0 || port > 65_535) {
@@ -22,13 +22,13 @@ public record Address(String host, int port) {
     }
 
     /**
-     * An address from its text.
+     * Parses {@code host:port}.
      *
-     * @throws IllegalArgumentException with the reason when it is none
+     * @throws IllegalArgumentException with the reason, if the text is not a valid address
      */
     public static Address parse(String text) {
         if (text.contains("://")) {
-            throw new IllegalArgumentException("it is an address without http://");
+            throw new IllegalArgumentException("write the address without http://");
         }
         int colon = text.lastIndexOf(':');
         String host = colon < 0 ? text : text.substring(0, colon);
@@ -39,7 +39,7 @@ public record Address(String host, int port) {
         if (host.startsWith("[") && host.endsWith("]")) {
             host = host.substring(1, host.length() - 1);
         } else if (host.indexOf(':') >= 0) {
-            throw new IllegalArgumentException("an IPv6 address stands in brackets, as in [::1]:7070");
+            throw new IllegalArgumentException("an IPv6 address must be in brackets, as in [::1]:7070");
         }
         return new Address(host, Integer.parseInt(port));
     }
@@ -49,11 +49,11 @@ public record Address(String host, int port) {
                 ? NAME.matcher(host).matches()
                 : IPV6.matcher(host).matches();
         if (!fits) {
-            throw new IllegalArgumentException("\"" + host + "\" is no host name or address");
+            throw new IllegalArgumentException("\"" + host + "\" is not a valid host name or address");
         }
     }
 
-    /** True if only this machine can reach it: localhost, 127.0.0.0/8 or ::1. */
+    /** Whether only this machine can reach the address: localhost, 127.0.0.0/8 or ::1. */
     public boolean isLoopback() {
         String name = host.toLowerCase(Locale.ROOT);
         return name.equals("localhost")
@@ -61,7 +61,7 @@ public record Address(String host, int port) {
                 || name.matches("(0{0,4}:){2,7}0{0,3}1");
     }
 
-    /** True if it stands for all addresses of the machine: 0.0.0.0 or ::. */
+    /** Whether this is a wildcard address: 0.0.0.0 or ::. */
     public boolean isWildcard() {
         return host.equals("0.0.0.0") || host.matches("(0{0,4}:){2,7}0{0,4}");
     }

@@ -20,7 +20,7 @@ import io.gramme.node.config.GrammeConfig.Upgrade;
 import java.util.List;
 import java.util.Optional;
 
-/** Turns checked values into records. */
+/** Builds the configuration records from validated values. */
 final class Assembly {
     private final Values values;
 

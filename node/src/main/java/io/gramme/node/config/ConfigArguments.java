@@ -10,16 +10,16 @@ import java.util.TreeMap;
 
 /**
  * A node's command line: {@code -c FILE} or {@code --config FILE}, {@code --insecure}, and {@code --section.name VALUE}
- * for every setting; {@code --x=VALUE} does too.
+ * or {@code --section.name=VALUE} for any setting.
  *
- * @param file the file named, if any
- * @param flags text by key; keys are not checked here
- * @param faults arguments that are no flags, or lack a value
+ * @param file the configuration file, if one was given
+ * @param flags the values by key; keys are not validated here
+ * @param faults errors for arguments that are not flags or lack a value
  */
 public record ConfigArguments(Optional<String> file, Map<String, String> flags, List<Fault> faults) {
     private static final String FILE = "config";
 
-    /** Reads the arguments; the last of equal flags wins. */
+    /** Parses the arguments. If a flag is repeated, the last one wins. */
     public static ConfigArguments parse(List<String> arguments) {
         Map<String, String> flags = new LinkedHashMap<>();
         List<Fault> faults = new ArrayList<>();
@@ -27,7 +27,7 @@ public record ConfigArguments(Optional<String> file, Map<String, String> flags, 
             String argument = arguments.get(at).equals("-c") ? "--" + FILE : arguments.get(at);
             int equals = argument.indexOf('=');
             if (!argument.startsWith("--") || argument.length() < 3) {
-                faults.add(new Fault(argument, "", "command line", "is no flag; flags look like --replication.n 3"));
+                faults.add(new Fault(argument, "", "command line", "is not a flag; flags look like --replication.n 3"));
             } else if (equals > 0) {
                 flags.put(argument.substring(2, equals), argument.substring(equals + 1));
             } else if (argument.equals("--insecure")) {

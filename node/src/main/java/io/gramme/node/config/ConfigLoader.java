@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.nodes.Node;
 
-/** Reads a configuration from all its sources and checks it as a whole. */
+/** Loads a configuration from all of its sources and validates it as a whole. */
 public final class ConfigLoader {
     private static final String NO_FILE = "configuration";
 
@@ -29,7 +29,7 @@ public final class ConfigLoader {
                 new YamlFile(sources.file().map(ConfigSources.TextFile::name).orElse(NO_FILE), faults);
     }
 
-    /** The configuration, or all faults in the order file, environment, flags, values, rules. */
+    /** Returns the configuration, or all errors in this order: file, environment, flags, values, cross-checks. */
     public static ConfigResult load(ConfigSources sources) {
         return new ConfigLoader(sources).result(sources);
     }
@@ -59,20 +59,20 @@ public final class ConfigLoader {
             return values.get(direct);
         }
         if (values.isSet(direct)) {
-            values.refuse(fileSetting, "is set beside " + direct.key() + "; keep one of them");
+            values.refuse(fileSetting, "is set together with " + direct.key() + "; set only one of them");
             return Optional.empty();
         }
         String text = read(values, fileSetting, path.get()).strip();
         try {
             Optional<Secret> secret = direct.type().read().apply(text);
-            // An empty file of the previous one is how a rotation ends.
+            // The previous secret's file may be empty: emptying it ends a rotation.
             boolean needed = fileSetting.key().equals(Schema.SECRET_FILE.key());
             if (secret.isEmpty() && needed && values.readable(fileSetting)) {
                 values.refuse(fileSetting, "names an empty file");
             }
             return secret;
         } catch (IllegalArgumentException wrong) {
-            values.refuse(fileSetting, "must hold " + direct.type().expected() + "; " + wrong.getMessage());
+            values.refuse(fileSetting, "must contain " + direct.type().expected() + "; " + wrong.getMessage());
             return Optional.empty();
         }
     }
@@ -83,7 +83,7 @@ public final class ConfigLoader {
             return inFile == null ? List.of() : new Tokens(yaml, faults).read(inFile);
         }
         if (inFile != null) {
-            values.refuse(Schema.TOKENS_FILE, "is set beside auth.tokens; keep one of them");
+            values.refuse(Schema.TOKENS_FILE, "is set together with auth.tokens; set only one of them");
             return List.of();
         }
         YamlFile tokensFile = new YamlFile(path.get(), faults);
@@ -91,7 +91,7 @@ public final class ConfigLoader {
         return root == null ? List.of() : new Tokens(tokensFile, faults).read(root);
     }
 
-    /** Looks into the files of the TLS settings; returns what clients may not like about them. */
+    /** Validates the TLS files and returns warnings about certificates that clients may reject. */
     private List<String> tls(Values values, Optional<Instant> now) {
         Tls tls = new Assembly(values).tls();
         if (!tls.isOn()) {

@@ -3,14 +3,14 @@ package io.gramme.node.config;
 import io.gramme.node.config.ConfigResult.Shown;
 import java.util.List;
 
-/** Prints a configuration as YAML that reads back as the same one, except for secrets and tokens. */
+/** Prints a configuration as YAML that loads as the same configuration, except for secrets and access tokens. */
 public final class ConfigPrinter {
     private ConfigPrinter() {}
 
     /**
-     * The settings, grouped by section.
+     * Prints the settings, grouped by section.
      *
-     * @param withOrigin adds where each comes from, as a comment
+     * @param withOrigin whether to add each setting's origin as a comment
      */
     public static String print(List<Shown> settings, boolean withOrigin) {
         StringBuilder out = new StringBuilder();
@@ -30,7 +30,7 @@ public final class ConfigPrinter {
         return out.toString();
     }
 
-    /** Plain where YAML cannot take it for anything else. */
+    /** Quotes the text unless it is unambiguous as a plain YAML scalar. */
     private static String quoted(String text) {
         if (text.matches("[A-Za-z0-9][A-Za-z0-9._/%-]*")) {
             return text;

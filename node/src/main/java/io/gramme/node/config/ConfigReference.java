@@ -2,7 +2,7 @@ package io.gramme.node.config;
 
 import java.util.Locale;
 
-/** Writes {@code docs/reference/configuration.md} from the schema; a test keeps the file equal to this. */
+/** Generates {@code docs/reference/configuration.md} from the schema. A test checks that the file is current. */
 public final class ConfigReference {
     private static final String HEAD = """
             # Configuration
@@ -18,23 +18,25 @@ public final class ConfigReference {
             | environment | `GRAMME_REPLICATION_N=3` |
             | flag | `--replication.n 3` or `--replication.n=3` |
 
-            Times, sizes and yes or no are read [as people write them](units.md): `2 h`, `64KB`, `Yes`. Words are taken in any letter
-            case. Lists are separated by commas in the environment and in flags. A node with a fault in its configuration does not
-            start; it names every fault at once, with value, origin and what is allowed. Unknown keys are faults.
-            `gramme config check` does the same without starting, `gramme config print --show-origin` shows what is in force.
+            Durations, sizes and booleans accept the [common notations](units.md), such as `2 h`, `64KB` and `Yes`.
+            Keywords are case-insensitive. In environment variables and flags, lists are separated by commas.
+            
+            A node does not start if its configuration is invalid or has an unknown key. It reports all errors together,
+            each with the value, its origin and the allowed values. `gramme config check` runs the same checks without
+            starting a node, and `gramme config print --show-origin` shows the effective settings.
             """;
     private static final String TOKENS = """
 
-            `auth.tokens` (in the file, or as a list of its own in `auth.tokensFile`) is a list of at most 1000 entries:
+            `auth.tokens` lists at most 1000 access tokens, either in `gramme.yaml` or in `auth.tokensFile`:
 
             | field | values | meaning |
             |---|---|---|
-            | `name` | 1 to 64 letters, digits, '.', '_' or '-' | Who it is; shown in logs. Distinct. |
-            | `hash` | `sha256:` and 64 hex digits | SHA-256 of the token; the token itself is stored nowhere. |
-            | `allow` | list of `read`, `write`, `admin` | What it may do. |
-            | `buckets` | list of names | Buckets it is good for; all when missing. |
-            | `requests` | a number a second, such as `100/s` | Most requests a second at this node; any number when missing. |
-            | `bytes` | a rate, such as `10MiB/s` | Most bytes a second at this node, of bodies both ways; any number when missing. |
+            | `name` | 1 to 64 letters, digits, '.', '_' or '-' | Unique name of the client, shown in logs. |
+            | `hash` | `sha256:` and 64 hex digits | SHA-256 of the token; the token itself is not stored. |
+            | `allow` | list of `read`, `write`, `admin` | The token's permissions. |
+            | `buckets` | list of names | Buckets that the token may access; all if omitted. |
+            | `requests` | a rate, such as `100/s` | Maximum requests per second on this node; unlimited if omitted. |
+            | `bytes` | a rate, such as `10MiB/s` | Maximum request and response body bytes per second on this node; unlimited if omitted. |
             """;
 
     private ConfigReference() {}

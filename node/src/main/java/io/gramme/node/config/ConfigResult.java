@@ -2,23 +2,23 @@ package io.gramme.node.config;
 
 import java.util.List;
 
-/** A configuration, or everything that is wrong with it. */
+/** A valid configuration, or all of its errors. */
 public sealed interface ConfigResult {
     /**
      * Every check passed.
      *
      * @param shown all settings in order, for printing
-     * @param warnings allowed but unwise; to be logged at start
+     * @param warnings about settings that are allowed but risky; logged at startup
      */
     record Loaded(GrammeConfig config, List<Shown> shown, List<String> warnings) implements ConfigResult {}
 
-    /** At least one fault; the node does not start. */
+    /** There is at least one error, so the node does not start. */
     record Rejected(List<Fault> faults) implements ConfigResult {}
 
     /**
-     * A setting's text and origin.
+     * A setting's effective value and its origin.
      *
-     * @param text as set, or the default; {@code ***} for a secret that is set
+     * @param text the configured or default value; {@code ***} for a secret that is set
      * @param origin {@code default}, {@code gramme.yaml:4}, {@code environment NAME} or {@code flag --key}
      */
     record Shown(String key, String text, String origin) {}

@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Where a configuration comes from; later ones win: defaults, file, environment, flags.
+ * The sources of a configuration. Later ones override earlier ones: defaults, file, environment, flags.
  *
  * @param file {@code gramme.yaml}, if there is one
- * @param environment all environment variables; only those that begin with {@code GRAMME_} matter
- * @param flags by key, such as {@code replication.n}
- * @param files reads the files that settings such as {@code cluster.secretFile} name
- * @param now for what holds until a date; empty where it does not matter
+ * @param environment all environment variables; only those that begin with {@code GRAMME_} are used
+ * @param flags the values by key, such as {@code replication.n}
+ * @param files reads the files named by settings such as {@code cluster.secretFile}
+ * @param now the time against which certificate validity is checked; empty to skip that check
  */
 public record ConfigSources(
         Optional<TextFile> file,
@@ -21,7 +21,7 @@ public record ConfigSources(
         TextFiles files,
         Optional<Instant> now) {
 
-    /** Sources for which time stands still. */
+    /** Creates sources without a current time. */
     public ConfigSources(
             Optional<TextFile> file, Map<String, String> environment, Map<String, String> flags, TextFiles files) {
         this(file, environment, flags, files, Optional.empty());
@@ -33,7 +33,7 @@ public record ConfigSources(
     /** Reads small text files. */
     @FunctionalInterface
     public interface TextFiles {
-        /** @throws IOException when it cannot be read; the message says why */
+        /** @throws IOException with the reason, if the file cannot be read */
         String read(String path) throws IOException;
     }
 }

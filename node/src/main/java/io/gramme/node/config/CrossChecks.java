@@ -8,19 +8,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Rules that bind several settings. A rule is skipped while one of its settings could not be read. */
+/** Validation rules that involve several settings. A rule is skipped if one of its settings is itself invalid. */
 final class CrossChecks {
     private final Values values;
     private final boolean tokens;
     private final List<String> warnings = new ArrayList<>();
 
-    /** @param tokens at least one is configured */
+    /** @param tokens whether at least one access token is configured */
     CrossChecks(Values values, boolean tokens) {
         this.values = values;
         this.tokens = tokens;
     }
 
-    /** Runs every rule; returns what is allowed but unwise. */
+    /** Runs every rule and returns the warnings. */
     List<String> run() {
         quorums();
         durability();
@@ -39,14 +39,14 @@ final class CrossChecks {
                 && values.get(Schema.TRACES_EXPORTER) == TraceExporter.NONE
                 && !values.isSet(Schema.TRACES_EXPORTER)
                 && (values.isSet(Schema.TRACES_ENDPOINT) || values.isSet(Schema.TRACES_RATIO))) {
-            warnings.add("traces.exporter is not set, so nothing is traced: otlp and zipkin are the choices");
+            warnings.add("traces.exporter is not set, so nothing is traced; set it to otlp or zipkin");
         }
     }
 
     private void withoutEffect() {
         new TreeMap<>(Schema.WITHOUT_EFFECT).forEach((key, reason) -> {
             if (values.isSet(key)) {
-                warnings.add(key + " has no effect any more and can be left out: " + reason);
+                warnings.add(key + " no longer has any effect and can be removed: " + reason);
             }
         });
     }
@@ -100,7 +100,7 @@ final class CrossChecks {
         }
     }
 
-    /** A cluster is founded by a majority of one seed list; a single founder beside others could found a second one. */
+    /** Bootstrap needs a majority of one seed list. A seed that bootstraps alone could create a second cluster. */
     private void founding() {
         if (!values.readable(Schema.SEEDS, Schema.BOOTSTRAP_EXPECT)) {
             return;
@@ -135,7 +135,7 @@ final class CrossChecks {
         if (values.readable(Schema.PEER, Schema.ADVERTISE)
                 && values.get(Schema.PEER).isWildcard()
                 && values.get(Schema.ADVERTISE).isEmpty()) {
-            values.refuse(Schema.PEER, "binds all addresses, so listen.advertise must name the host that others reach");
+            values.refuse(Schema.PEER, "binds all addresses, so listen.advertise must be set to a host that others can reach");
         }
     }
 
@@ -150,14 +150,14 @@ final class CrossChecks {
                 || !values.isSet(Schema.TLS_CERT)) {
             return;
         }
-        warnings.add("tls.mode is optional: plain HTTP is taken too; set it to on once every client uses https://");
+        warnings.add("tls.mode is optional, so plain HTTP is also accepted; set it to on once every client uses https://");
         if (values.isSet(Schema.TLS_CLIENT_CA)) {
-            warnings.add("tls.clientCa is set, so requests by plain HTTP are refused all the same:"
-                    + " they come without a certificate");
+            warnings.add("tls.clientCa is set, so plain HTTP requests are still rejected:"
+                    + " they have no client certificate");
         }
     }
 
-    /** Who can be reached from other machines needs what keeps strangers out and listeners away, or a word that it does not. */
+    /** A listener that other machines can reach needs authentication and encryption, or an explicit opt-out. */
     private void exposure() {
         if (values.readable(Schema.INSECURE, Schema.TLS_MODE, Schema.TLS_CERT, Schema.TLS_CLIENT_CA)) {
             expose(Schema.DATA, clientsNeed());
@@ -167,12 +167,12 @@ final class CrossChecks {
             expose(Schema.PEER, peersNeed());
         }
         if (values.get(Schema.ALLOWED_ORIGINS).contains("*")) {
-            warnings.add("listen.allowedOrigins is *: every web page that a browser near this node opens can use it"
-                    + " (with auth.tokens, only one that knows a token)");
+            warnings.add("listen.allowedOrigins is *: any web page opened in a browser that can reach this node can use it"
+                    + " (with auth.tokens, only a page that has a token)");
         }
     }
 
-    /** What a listener beyond this machine lacks, and what lacking it means. */
+    /** The protection that an exposed listener lacks, and the consequence. */
     private record Need(String what, String meaning) {}
 
     private Optional<Need> clientsNeed() {
@@ -182,24 +182,24 @@ final class CrossChecks {
         if (!tls && !off) {
             return Optional.of(new Need(
                     "TLS (tls.cert, tls.key)" + (known ? "" : " and auth.tokens")
-                            + "; gramme init makes certificates and a token."
-                            + " Behind a mesh or proxy that encrypts, say tls: off",
+                            + "; gramme init creates certificates and a token."
+                            + " Behind a mesh or proxy that encrypts, set tls: off",
                     "without TLS" + (known ? "" : " and tokens")));
         }
         return known
                 ? Optional.empty()
                 : Optional.of(new Need(
                         "auth.tokens" + (off ? "" : ", or client certificates (tls.clientCa)")
-                                + "; gramme init makes a token",
-                        "without tokens: everybody may do everything"));
+                                + "; gramme init creates a token",
+                        "without tokens: every client has full access"));
     }
 
     private Optional<Need> peersNeed() {
         return values.isSet(Schema.SECRET) || values.isSet(Schema.SECRET_FILE)
                 ? Optional.empty()
                 : Optional.of(new Need(
-                        "cluster.secret, the same on all nodes; gramme init makes one",
-                        "without cluster.secret: whoever reaches it can join the cluster"));
+                        "cluster.secret, the same on all nodes; gramme init creates one",
+                        "without cluster.secret: any host that can reach it can join the cluster"));
     }
 
     private void expose(Setting<Address> listener, Optional<Need> need) {
@@ -207,12 +207,12 @@ final class CrossChecks {
             return;
         }
         if (values.get(Schema.INSECURE)) {
-            warnings.add(listener.key() + " is open beyond this machine " + need.get().meaning + " (listen.insecure)");
+            warnings.add(listener.key() + " can be reached from other machines " + need.get().meaning + " (listen.insecure)");
         } else {
             values.refuse(
                     listener,
-                    "can be reached from other machines, which needs " + need.get().what
-                            + ". On a network you trust, --insecure allows it without");
+                    "can be reached from other machines, which requires " + need.get().what
+                            + ". On a trusted network, --insecure waives this requirement");
         }
     }
 }

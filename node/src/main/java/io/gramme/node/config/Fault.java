@@ -3,12 +3,12 @@ package io.gramme.node.config;
 import java.util.List;
 
 /**
- * What is wrong with a configuration.
+ * One error in a configuration.
  *
- * @param key the setting, or several
- * @param value its text as shown, {@code ***} for a secret; empty when there is none
- * @param origin where it comes from; empty when several settings are at fault together
- * @param problem what is wrong and what is allowed
+ * @param key the setting or settings concerned
+ * @param value the value for display, or {@code ***} for a secret; empty if there is none
+ * @param origin the source of the value; empty if several settings cause the error together
+ * @param problem the problem and the allowed values
  */
 public record Fault(String key, String value, String origin, String problem) {
     @Override
@@ -19,7 +19,7 @@ public record Fault(String key, String value, String origin, String problem) {
                 + ": " + problem;
     }
 
-    /** All faults as one message, a line for each under a heading. */
+    /** Formats all errors as one message: a heading, then one line per error. */
     public static String message(List<Fault> faults) {
         StringBuilder out = new StringBuilder(
                 faults.size() == 1 ? "1 fault in the configuration:" : faults.size() + " faults in the configuration:");

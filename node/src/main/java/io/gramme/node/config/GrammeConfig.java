@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** A checked configuration. Ranges and meanings stand in {@link Schema} and in the generated reference. */
+/** A validated configuration. {@link Schema} and the generated reference describe each setting and its range. */
 public record GrammeConfig(
         Cluster cluster,
         Node node,
@@ -27,12 +27,12 @@ public record GrammeConfig(
         Traces traces) {
 
     /**
-     * What all nodes of a cluster share.
+     * The settings that all nodes of a cluster share.
      *
-     * @param seeds peer addresses, distinct; empty for a node that founds alone
-     * @param bootstrapExpect founders that must hear each other, at most the number of seeds
-     * @param secret what peers prove to know; without one, keys derive from the cluster id
-     * @param previousSecret a second one that is still accepted while secrets are rotated
+     * @param seeds distinct peer addresses; empty for a node that bootstraps alone
+     * @param bootstrapExpect how many initial members must be in contact to bootstrap; at most the number of seeds
+     * @param secret authenticates peers; without it, keys are derived from the cluster id
+     * @param previousSecret a second secret that is still accepted during a rotation
      */
     public record Cluster(
             String name,
@@ -42,18 +42,18 @@ public record GrammeConfig(
             Optional<Secret> previousSecret) {}
 
     /**
-     * This node.
+     * The settings of this node.
      *
-     * @param shards event loops, a power of two; empty for as many as there are cores
+     * @param shards the number of event loops, a power of two; empty to derive it from the number of cores
      */
     public record Node(String name, String zone, double weight, String dataDir, OptionalInt shards) {}
 
     /**
-     * Where it listens.
+     * The node's listeners.
      *
-     * @param advertise host that others are told instead of the bound one
-     * @param insecure binds beyond this machine are allowed without tokens and TLS
-     * @param allowedOrigins of web pages that may use both HTTP ports, or {@code *}; empty for none
+     * @param advertise the host to advertise in place of the bound address
+     * @param insecure whether non-loopback addresses may be bound without access tokens and TLS
+     * @param allowedOrigins the web origins that may use both HTTP ports, or {@code *}; empty for none
      */
     public record Listen(
             Address data,
@@ -64,26 +64,27 @@ public record GrammeConfig(
             List<String> allowedOrigins) {}
 
     /**
-     * TLS of both HTTP ports. Files are PEM; they are read when the node starts and whenever they change.
+     * The TLS settings of both HTTP ports. The files are in PEM format and are read at startup and whenever they
+     * change.
      *
-     * @param cert the node's certificate and its issuers'; empty for no TLS
-     * @param key the certificate's private key; empty when {@code cert} holds it too
-     * @param clientCa who may issue clients' certificates; empty when clients need none
+     * @param cert the node's certificate chain; empty for no TLS
+     * @param key the certificate's private key; empty if {@code cert} contains it
+     * @param clientCa the CAs that may issue client certificates; empty if clients need none
      */
     public record Tls(TlsMode mode, Optional<String> cert, Optional<String> key, Optional<String> clientCa) {
-        /** Whether the ports speak TLS. */
+        /** Whether the ports use TLS. */
         public boolean isOn() {
             return mode != TlsMode.OFF && cert.isPresent();
         }
     }
 
-    /** What the HTTP ports take once there is a certificate. */
+    /** The protocols that the HTTP ports accept once a certificate is configured. */
     public enum TlsMode {
-        /** TLS alone. */
+        /** TLS only. */
         ON("on"),
         /** TLS and plain HTTP. */
         OPTIONAL("optional"),
-        /** Plain HTTP alone. */
+        /** Plain HTTP only. */
         OFF("off");
 
         private final String text;
@@ -92,26 +93,26 @@ public record GrammeConfig(
             this.text = text;
         }
 
-        /** As settings say it; frozen. */
+        /** The name in the configuration. Must not change. */
         public String text() {
             return text;
         }
     }
 
     /**
-     * What clients of buckets may expect that have no objectives of their own.
+     * The default service level objectives, for buckets that have none of their own.
      *
-     * @param answered requests in 100,000 that are to be answered
-     * @param latency in which 99 of 100 are to be
+     * @param answered the availability target, in requests per 100,000
+     * @param latency the target for the 99th percentile
      */
     public record Objectives(int answered, Duration latency) {
-        /** What {@link #answered(String)} takes, for people. */
+        /** Describes the values that {@link #answered(String)} accepts. */
         public static final String ANSWERED = "a percentage from 95% to 99.999%";
 
-        /** What {@link #latency(String)} takes, for people. */
+        /** Describes the values that {@link #latency(String)} accepts. */
         public static final String LATENCY = "a duration from 1ms to 1m (ms, s, m)";
 
-        /** @throws IllegalArgumentException for another one than {@link #ANSWERED} */
+        /** @throws IllegalArgumentException if the text does not match {@link #ANSWERED} */
         public static int answered(String text) {
             int answered = Units.thousandthsOfPercent(text);
             if (answered < 95_000 || answered > 99_999) {
@@ -120,7 +121,7 @@ public record GrammeConfig(
             return answered;
         }
 
-        /** @throws IllegalArgumentException for another one than {@link #LATENCY} */
+        /** @throws IllegalArgumentException if the text does not match {@link #LATENCY} */
         public static Duration latency(String text) {
             long millis = Units.millis(text);
             if (millis < 1 || millis > 60_000) {
@@ -130,17 +131,17 @@ public record GrammeConfig(
         }
     }
 
-    /** Copies and quorums. Q, N and the hash are fixed at founding. */
+    /** Replication and quorums. Q, N and the hash function are fixed at bootstrap. */
     public record Replication(int n, int r, int w, int pr, int pw, boolean sloppy, int partitions) {}
 
-    /** Budgets of a whole request and of one replica's answer. */
+    /** The timeouts for a whole request and for one replica's response. */
     public record Timeouts(Duration request, Duration replica) {}
 
     /**
-     * The engine.
+     * The storage engine's settings.
      *
-     * @param segmentBytes length of a log segment
-     * @param highWatermarkPercent disk use above which writes are refused
+     * @param segmentBytes the size of a log segment
+     * @param highWatermarkPercent the disk usage above which writes are rejected
      */
     public record Storage(Sync sync, Duration syncInterval, long segmentBytes, int highWatermarkPercent) {}
 
@@ -148,7 +149,7 @@ public record GrammeConfig(
     public enum Sync {
         /** After an fsync that many writes share. */
         GROUP("group"),
-        /** At once; the fsync follows within the interval. A crash may lose acknowledged writes of this node. */
+        /** Immediately, with an fsync within the interval. A crash may lose writes that this node acknowledged. */
         INTERVAL("interval");
 
         private final String text;
@@ -157,20 +158,20 @@ public record GrammeConfig(
             this.text = text;
         }
 
-        /** As settings say it; frozen. */
+        /** The name in the configuration. Must not change. */
         public String text() {
             return text;
         }
     }
 
-    /** Writes kept for owners that were away. */
+    /** The limits on hints stored for unreachable owners. */
     public record Hints(Duration maxAge, long maxBytes) {}
 
     /**
-     * Anti-entropy, purge, cleanup.
+     * The settings for anti-entropy, purge and cleanup.
      *
-     * @param auditInterval for one look at all trees and all records
-     * @param throttleBytesPerSecond full rate of the background budget
+     * @param auditInterval the period of one complete scrub
+     * @param throttleBytesPerSecond the full rate of the background budget
      */
     public record Repair(
             Duration interval,
@@ -183,33 +184,33 @@ public record GrammeConfig(
     /** Failure detection. */
     public record Gossip(Duration interval, Duration probeInterval, Duration probeTimeout, int suspicionMultiplier) {}
 
-    /** @param auto whether the cluster's feature level may rise by itself */
+    /** @param auto whether the cluster's feature level rises automatically */
     public record Upgrade(boolean auto) {}
 
-    /** Bounds. */
+    /** The limits on value size, connections and requests in flight. */
     public record Limits(long maxValueBytes, int connections, int inflight) {}
 
-    /** Who may do what. No tokens: everybody may do everything. */
+    /** Access control. Without access tokens, every client has full access. */
     public record Auth(List<Token> tokens) {}
 
     /**
-     * A bearer token.
+     * An access token.
      *
-     * @param sha256 hex digest of the token, 64 lower-case digits
-     * @param allow sorted, not empty
-     * @param buckets empty for all
-     * @param requests a second at each node, 0 for any number
-     * @param bytes a second at each node, 0 for any number
+     * @param sha256 the token's hash, as 64 lower-case hex digits
+     * @param allow the permissions; sorted and not empty
+     * @param buckets the permitted buckets; empty for all
+     * @param requests the maximum requests per second on each node, or 0 for no limit
+     * @param bytes the maximum bytes per second on each node, or 0 for no limit
      */
     public record Token(
             String name, String sha256, List<Permission> allow, List<String> buckets, long requests, long bytes) {
-        /** One without limits. */
+        /** Creates a token without rate limits. */
         public Token(String name, String sha256, List<Permission> allow, List<String> buckets) {
             this(name, sha256, allow, buckets, 0, 0);
         }
     }
 
-    /** What a token allows. */
+    /** A permission that an access token grants. */
     public enum Permission {
         READ("read"),
         WRITE("write"),
@@ -221,28 +222,27 @@ public record GrammeConfig(
             this.text = text;
         }
 
-        /** As settings say it; frozen. */
+        /** The name in the configuration. Must not change. */
         public String text() {
             return text;
         }
     }
 
-    /** Logging. */
     public record Log(LogLevel level, LogFormat format) {}
 
     /**
-     * Traces of single requests.
+     * The settings for request tracing.
      *
-     * @param endpoint empty for the exporter's usual one on this machine
-     * @param ratio share of requests without a {@code traceparent} that are traced, 0 to 1
+     * @param endpoint the collector's URL; empty for the exporter's default on localhost
+     * @param ratio the sampling ratio for requests without a {@code traceparent} header, 0 to 1
      */
     public record Traces(TraceExporter exporter, Optional<URI> endpoint, double ratio) {
-        /** Whether any are made. */
+        /** Whether tracing is enabled. */
         public boolean isOn() {
             return exporter != TraceExporter.NONE;
         }
 
-        /** Where spans are sent: one that names no path gets the exporter's usual one. */
+        /** The URL to which spans are sent. An endpoint without a path gets the exporter's default path. */
         public URI url() {
             URI usual = URI.create(exporter.usual);
             URI given = endpoint.orElse(usual);
@@ -251,7 +251,7 @@ public record GrammeConfig(
         }
     }
 
-    /** What a collector is sent. */
+    /** The protocol in which spans are sent to the collector. */
     public enum TraceExporter {
         NONE("none", "http://localhost/"),
         /** OpenTelemetry's protocol, over HTTP. */
@@ -267,7 +267,7 @@ public record GrammeConfig(
             this.usual = usual;
         }
 
-        /** As settings say it; frozen. */
+        /** The name in the configuration. Must not change. */
         public String text() {
             return text;
         }
@@ -287,13 +287,13 @@ public record GrammeConfig(
             this.text = text;
         }
 
-        /** As settings say it; frozen. */
+        /** The name in the configuration. Must not change. */
         public String text() {
             return text;
         }
     }
 
-    /** One line for each event, for people or for machines. */
+    /** The format of log lines. Both formats use one line per event. */
     public enum LogFormat {
         TEXT("text"),
         JSON("json");
@@ -304,7 +304,7 @@ public record GrammeConfig(
             this.text = text;
         }
 
-        /** As settings say it; frozen. */
+        /** The name in the configuration. Must not change. */
         public String text() {
             return text;
         }

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 
-/** Lays file, environment and flags over each other. Unknown keys are faults with the nearest known one. */
+/** Merges the file, the environment and the flags. An unknown key is an error that suggests the closest known key. */
 final class Layers {
     private static final String PREFIX = "GRAMME_";
-    /** What Kubernetes injects for a service called gramme-something; not ours. */
+    /** Variables that Kubernetes injects for a service whose name begins with "gramme-". They are ignored. */
     private static final Pattern SERVICE_LINK =
             Pattern.compile(".*_(SERVICE_HOST|SERVICE_PORT(_.*)?|PORT(_[0-9]+_.*)?)");
 
@@ -37,7 +37,7 @@ final class Layers {
         return accepted;
     }
 
-    /** What was set, by key. */
+    /** The explicitly set values, by key. */
     Map<String, RawValue> values() {
         return values;
     }
@@ -102,7 +102,7 @@ final class Layers {
         });
     }
 
-    /** Variables of other tools may begin with GRAMME_ too; only GRAMME_SECTION_ is claimed. */
+    /** Other tools may also use the prefix GRAMME_, so only GRAMME_SECTION_ is reserved for settings. */
     private static boolean namesSection(String variable) {
         return sections().stream()
                 .anyMatch(section -> variable.startsWith(PREFIX + section.toUpperCase(Locale.ROOT) + "_"));
@@ -112,7 +112,7 @@ final class Layers {
         new TreeMap<>(flags).forEach((flag, text) -> {
             String key = Schema.IN_A_WORD.getOrDefault(flag, flag);
             if (key.equals(Schema.TOKENS)) {
-                faults.add(new Fault(key, "", "flag --" + key, "can be set in the file or by auth.tokensFile only"));
+                faults.add(new Fault(key, "", "flag --" + key, "can be set only in the file or through auth.tokensFile"));
             } else if (!accepted.contains(key)) {
                 faults.add(unknown(key, "flag --" + key, known));
             } else {

@@ -3,7 +3,7 @@ package io.gramme.node.config;
 import java.net.URI;
 import java.util.Locale;
 
-/** Addresses of web pages as browsers name them: scheme, host and, where it is not the usual one, port. */
+/** Parses web origins into the form that browsers send: scheme, host, and the port unless it is the default. */
 final class Origins {
     private Origins() {}
 
@@ -20,14 +20,14 @@ final class Origins {
             }
             String scheme = uri.getScheme() == null ? "" : uri.getScheme().toLowerCase(Locale.ROOT);
             if (uri.getHost() == null || !(scheme.equals("http") || scheme.equals("https"))) {
-                throw ValueType.wrong("it begins with http:// or https:// and names a host");
+                throw ValueType.wrong("it must begin with http:// or https:// and include a host");
             }
             boolean more = !(uri.getRawPath().isEmpty() || uri.getRawPath().equals("/"))
                     || uri.getRawQuery() != null
                     || uri.getRawFragment() != null
                     || uri.getRawUserInfo() != null;
             if (more) {
-                throw ValueType.wrong("an origin ends after host and port");
+                throw ValueType.wrong("an origin must end after the host and port");
             }
             int usual = scheme.equals("http") ? 80 : 443;
             String port = uri.getPort() < 0 || uri.getPort() == usual ? "" : ":" + uri.getPort();

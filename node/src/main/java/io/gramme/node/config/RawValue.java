@@ -1,4 +1,4 @@
 package io.gramme.node.config;
 
-/** A text that somebody gave a setting, and where. */
+/** A setting's unparsed value and its origin. */
 record RawValue(String text, String origin) {}

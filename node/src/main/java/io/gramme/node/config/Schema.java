@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Every setting, in the order of printing. {@link #TOKENS} is the only one that is not a scalar or a list of such. */
+/** All settings, in printing order. Each is a scalar or a list of scalars, except {@link #TOKENS}. */
 final class Schema {
-    /** A list of maps, in the file only. */
+    /** A list of maps, which can be set only in the file. */
     static final String TOKENS = "auth.tokens";
 
     private static final List<Setting<?>> ALL_MUTABLE = new ArrayList<>();
@@ -25,28 +25,32 @@ final class Schema {
             "cluster.name",
             ValueTypes.name(),
             "gramme",
-            "Name of the cluster, the same on all nodes: a new node joins no cluster of another name.");
+            "Name of the cluster, the same on all nodes. A new node does not join a cluster with a"
+ + " different name.");
     static final Setting<List<Address>> SEEDS = add(
             "cluster.seeds",
             ValueTypes.list(ValueTypes.address(), 64),
             "",
-            "Peer addresses to find the cluster at, the same list on all nodes. Only a node in its own list may found.");
+            "Peer addresses used to find the cluster; the same list on all nodes. Only a node that is"
+ + " in its own list takes part in bootstrap.");
     static final Setting<OptionalInt> BOOTSTRAP_EXPECT = add(
             "cluster.bootstrapExpect",
             ValueTypes.or("all", ValueTypes.whole(1, 64)),
             "all",
-            "Founders that must hear each other before a cluster is founded; `all` is the number of seeds.");
+            "Number of initial members that must be in contact before the cluster bootstraps; `all` is"
+ + " the number of seeds.");
     static final Setting<Optional<Secret>> SECRET =
-            addSecret("cluster.secret", "Shared secret that peers prove to know. Without one only loopback is safe.");
+            addSecret("cluster.secret", "Shared secret that authenticates peers. Without one, only a loopback peer address is safe.");
     static final Setting<Optional<String>> SECRET_FILE = add(
-            "cluster.secretFile", ValueTypes.optionalPath(), "", "File that holds the secret; instead of `secret`.");
+            "cluster.secretFile", ValueTypes.optionalPath(), "", "File that contains the secret, as an alternative to `secret`.");
     static final Setting<Optional<Secret>> PREVIOUS_SECRET = addSecret(
-            "cluster.previousSecret", "A second secret that is still accepted while secrets are being rotated.");
+            "cluster.previousSecret", "A second secret that is still accepted during a secret rotation.");
     static final Setting<Optional<String>> PREVIOUS_SECRET_FILE = add(
             "cluster.previousSecretFile",
             ValueTypes.optionalPath(),
             "",
-            "File that holds the previous secret; instead of `previousSecret`. Empty: none.");
+            "File that contains the previous secret, as an alternative to `previousSecret`. An empty"
+ + " file means none.");
 
     static final Setting<String> NODE_NAME =
             add("node.name", ValueTypes.name(), "n1", "Name of this node, unique in its cluster.");
@@ -54,116 +58,120 @@ final class Schema {
             "node.zone",
             ValueTypes.name(),
             "a",
-            "Failure domain. Owners of a partition lie in distinct zones while there are enough.");
+            "Failure domain. A partition's owners are placed in different zones if there are enough.");
     static final Setting<Double> WEIGHT = add(
             "node.weight", ValueTypes.decimal("0.01", "100"), "1.0", "Share of partitions, relative to other nodes.");
     static final Setting<String> DATA_DIR = add(
             "node.dataDir",
             ValueTypes.path(),
             "./data",
-            "Directory of everything this node keeps; one node at a time.");
+            "Directory for all of this node's data. Only one node can use it at a time.");
     static final Setting<OptionalInt> SHARDS = add(
             "node.shards",
             ValueTypes.or("auto", ValueTypes.powerOfTwo(1, 16)),
             "auto",
-            "Event loops that share the partitions; `auto` is the number of cores, rounded down. May change at each start.");
+            "Number of event loops that share the partitions; `auto` is the number of cores, rounded"
+ + " down to a power of two. May be changed at any restart.");
 
     static final Setting<Address> DATA = add(
-            "listen.data", ValueTypes.address(), "127.0.0.1:7070", "Data API (HTTP). Port 0 lets the system choose.");
+            "listen.data", ValueTypes.address(), "127.0.0.1:7070", "Address of the data API (HTTP). Port 0 lets the system choose.");
     static final Setting<Address> ADMIN =
-            add("listen.admin", ValueTypes.address(), "127.0.0.1:7071", "Admin API, health and metrics (HTTP).");
+            add("listen.admin", ValueTypes.address(), "127.0.0.1:7071", "Address of the admin API, health and metrics (HTTP).");
     static final Setting<Address> PEER =
-            add("listen.peer", ValueTypes.address(), "127.0.0.1:7072", "Other nodes (TCP and UDP).");
+            add("listen.peer", ValueTypes.address(), "127.0.0.1:7072", "Address for traffic between nodes (TCP and UDP).");
     static final Setting<Optional<String>> ADVERTISE = add(
             "listen.advertise",
             ValueTypes.host(),
             "",
-            "Host that others are told to reach this node at; needed when `peer` binds all addresses.");
+            "Host that this node advertises to peers and clients. Required if `peer` binds all addresses.");
     static final Setting<Boolean> INSECURE = add(
             "listen.insecure",
             ValueTypes.truth(),
             "false",
-            "Allows binds beyond this machine without tokens and TLS. As a flag: `--insecure`.");
+            "Allows binding non-loopback addresses without access tokens and TLS. The flag is `--insecure`.");
     static final Setting<List<String>> ALLOWED_ORIGINS = add(
             "listen.allowedOrigins",
             ValueTypes.list(Origins.origin(), 64),
             "",
-            "Web pages whose scripts may use the data and the admin port from a browser; `*` for all. None by default.");
+            "Web origins whose scripts may use the data and admin ports from a browser (CORS); `*` allows all.");
 
     static final Setting<TlsMode> TLS_MODE = add(
             "tls.mode",
             ValueTypes.tlsMode(),
             "on",
-            "Both HTTP ports speak TLS once `cert` is set; `optional` takes plain HTTP too, while clients are moved;"
-                    + " `off` is for nodes behind a mesh or a proxy that encrypts. `tls: off` means the same.");
+            "With `on`, both HTTP ports use TLS once `cert` is set. `optional` also accepts plain HTTP"
+ + " while clients migrate."
+                    + " `off`, also written `tls: off`, is for nodes behind a mesh or proxy that encrypts.");
     static final Setting<Optional<String>> TLS_CERT = add(
             "tls.cert",
             ValueTypes.optionalPath(),
             "",
-            "PEM file of this node's certificate, those of its issuers after it. Read again when it changes.");
+            "PEM file with this node's certificate, followed by its issuers. Reloaded when it changes.");
     static final Setting<Optional<String>> TLS_KEY = add(
             "tls.key",
             ValueTypes.optionalPath(),
             "",
-            "PEM file of the certificate's private key; not needed when `cert` holds it too.");
+            "PEM file with the certificate's private key. Not needed if `cert` contains the key.");
     static final Setting<Optional<String>> TLS_CLIENT_CA = add(
             "tls.clientCa",
             ValueTypes.optionalPath(),
             "",
-            "PEM file of the authorities whose client certificates are taken; every client then needs one.");
+            "PEM file with the certificate authorities (CAs) for client certificates. If it is set,"
+ + " every client needs a certificate.");
 
     static final Setting<Integer> N =
-            add("replication.n", ValueTypes.whole(1, 7), "3", "Copies of each key. Fixed at founding.");
+            add("replication.n", ValueTypes.whole(1, 7), "3", "Number of replicas of each key. Fixed at bootstrap.");
     static final Setting<OptionalInt> R = add(
             "replication.r",
             ValueTypes.or("majority", ValueTypes.whole(1, 7)),
             "majority",
-            "Copies a read waits for by default, at most n; `majority` of 3 is 2.");
+            "Default number of responses that a read waits for, at most `n`; `majority` of 3 is 2.");
     static final Setting<OptionalInt> W = add(
             "replication.w",
             ValueTypes.or("majority", ValueTypes.whole(1, 7)),
             "majority",
-            "Durable copies a write waits for by default, at most n.");
+            "Default number of durable acknowledgements that a write waits for, at most `n`.");
     static final Setting<Integer> PR =
-            add("replication.pr", ValueTypes.whole(0, 7), "0", "How many of them must be owners, for a read.");
+            add("replication.pr", ValueTypes.whole(0, 7), "0", "Number of a read's responses that must come from owners.");
     static final Setting<Integer> PW =
-            add("replication.pw", ValueTypes.whole(0, 7), "0", "How many of them must be owners, for a write.");
+            add("replication.pw", ValueTypes.whole(0, 7), "0", "Number of a write's acknowledgements that must come from owners.");
     static final Setting<Boolean> SLOPPY = add(
             "replication.sloppy",
             ValueTypes.truth(),
             "true",
-            "Other nodes stand in for unreachable owners and keep hints for them.");
+            "Enables sloppy quorums: fallbacks take the place of unreachable owners and store hints for them.");
     static final Setting<Integer> PARTITIONS = add(
             "replication.partitions",
             ValueTypes.powerOfTwo(1, 4_096),
             "256",
-            "Parts the key space is cut into. Fixed at founding.");
+            "Number of partitions that the key space is divided into. Fixed at bootstrap.");
 
     static final Setting<Duration> REQUEST_TIMEOUT =
-            add("timeouts.request", ValueTypes.duration("10ms", "10m"), "2s", "Budget of a request that names none.");
+            add("timeouts.request", ValueTypes.duration("10ms", "10m"), "2s", "Timeout of a request that does not specify one.");
     static final Setting<Duration> REPLICA_TIMEOUT = add(
             "timeouts.replica",
             ValueTypes.duration("5ms", "10m"),
             "1500ms",
-            "Longest wait for one replica, shorter than `request`.");
+            "Timeout for one replica's response. Must be shorter than `request`.");
 
     static final Setting<Sync> SYNC = add(
             "storage.sync",
             ValueTypes.choice(Sync.class, Sync::text),
             "group",
-            "`group` acknowledges after an fsync that many writes share; `interval` at once, with an fsync each `syncInterval`.");
+            "`group` acknowledges a write after an fsync that many writes share. `interval`"
+ + " acknowledges it immediately and fsyncs every `syncInterval`.");
     static final Setting<Duration> SYNC_INTERVAL = add(
             "storage.syncInterval",
             ValueTypes.duration("1ms", "10s"),
             "10ms",
             "Time between two fsyncs under `sync: interval`.");
     static final Setting<Long> SEGMENT =
-            add("storage.segment", ValueTypes.size("1MiB", "1GiB"), "64MiB", "Length of a log segment.");
+            add("storage.segment", ValueTypes.size("1MiB", "1GiB"), "64MiB", "Size of a log segment.");
     static final Setting<Integer> HIGH_WATERMARK = add(
             "storage.highWatermark",
             ValueTypes.percent(50, 98),
             "90%",
-            "Disk use above which writes are refused; reads, deletes and repair go on.");
+            "Disk usage above which writes are rejected. Reads, deletes and repair continue.");
 
     static final Setting<Duration> HINTS_MAX_AGE = add(
             "hints.maxAge",
@@ -171,35 +179,36 @@ final class Schema {
             "3h",
             "Age at which a hint may be dropped if enough owners are known to hold its record.");
     static final Setting<Long> HINTS_MAX_BYTES =
-            add("hints.maxBytes", ValueTypes.size("1MiB", "16TiB"), "2GiB", "Room for hints on this node.");
+            add("hints.maxBytes", ValueTypes.size("1MiB", "16TiB"), "2GiB", "Maximum disk space for hints on this node.");
 
     static final Setting<Duration> REPAIR_INTERVAL = add(
             "repair.interval",
             ValueTypes.duration("1s", "30d"),
             "10m",
-            "Time in which each partition is compared with each of its other owners.");
+            "Period in which anti-entropy compares each partition with each of its other owners.");
     static final Setting<Duration> AUDIT_INTERVAL = add(
             "repair.auditInterval",
             ValueTypes.duration("1s", "365d"),
             "7d",
-            "Time in which every tree is compared with the store and every record is read.");
+            "Period of the scrub, which reads every record and compares every Merkle tree with the store.");
     static final Setting<Duration> PURGE_AFTER = add(
             "repair.purgeAfter", ValueTypes.duration("1m", "365d"), "24h", "Age at which a tombstone may be purged.");
     static final Setting<Duration> LEDGER_KEEP = add(
             "repair.ledgerKeep",
             ValueTypes.duration("1m", "365d"),
             "24h",
-            "Time for which each owner remembers what was purged, so that late copies stay dead.");
+            "How long each owner remembers purged keys, so that delayed copies cannot resurrect them.");
     static final Setting<Duration> CLEANUP_AFTER = add(
             "repair.cleanupAfter",
             ValueTypes.duration("1m", "365d"),
             "24h",
-            "Time for which data of partitions that moved away is kept.");
+            "How long a former owner keeps the data of a partition that has moved away.");
     static final Setting<Long> REPAIR_THROTTLE = add(
             "repair.throttle",
             ValueTypes.rate("64KiB/s", "10GiB/s"),
             "4MiB/s",
-            "Full rate of all background work together; bytes of compaction count an eighth. It falls while clients suffer.");
+            "Maximum combined rate of all background work; compaction bytes count one eighth. The rate"
+ + " is reduced when client latency rises.");
 
     static final Setting<Duration> GOSSIP_INTERVAL =
             add("gossip.interval", ValueTypes.duration("20ms", "10s"), "200ms", "Time between two rounds of gossip.");
@@ -209,50 +218,52 @@ final class Schema {
             "gossip.probeTimeout",
             ValueTypes.duration("20ms", "30s"),
             "500ms",
-            "Wait for a direct answer before others are asked to probe, shorter than `probeInterval`.");
+            "Timeout of a direct probe, after which other members probe indirectly. Must be shorter"
+ + " than `probeInterval`.");
     static final Setting<Integer> SUSPICION_MULTIPLIER = add(
             "gossip.suspicionMultiplier",
             ValueTypes.whole(1, 20),
             "4",
-            "Shortest suspicion, in probe intervals, of a cluster of ten or fewer; it grows with log10 of the members.");
+            "Minimum duration of a suspicion, in probe intervals, for up to ten members. It grows with"
+ + " log10 of the cluster size.");
 
     static final Setting<Boolean> UPGRADE_AUTO = add(
             "upgrade.auto",
             ValueTypes.truth(),
             "true",
-            "Raise the cluster's feature level when all members have been up with the new release for ten minutes;"
-                    + " there is no way back to the older one then. `false` on every node waits for"
+            "Raises the cluster's feature level once all members have run the new release for ten minutes;"
+                    + " a downgrade is then no longer possible. If it is `false` on every node, the cluster waits for"
                     + " `gramme cluster upgrade`.");
 
     static final Setting<Long> MAX_VALUE =
-            add("limits.maxValue", ValueTypes.size("1KiB", "8MiB"), "1MiB", "Longest value a client may write.");
+            add("limits.maxValue", ValueTypes.size("1KiB", "8MiB"), "1MiB", "Largest value that a client may write.");
     static final Setting<Integer> CONNECTIONS = add(
             "limits.connections",
             ValueTypes.whole(16, 1_000_000),
             "10000",
-            "Client connections open at once; fewer where the process may have few files open.");
+            "Maximum number of open client connections. Reduced if the process has a low open-file limit.");
     static final Setting<Integer> INFLIGHT = add(
             "limits.inflight",
             ValueTypes.whole(16, 65_536),
             "512",
-            "Requests worked on at once by each shard; more are answered 503 `overloaded`.");
+            "Maximum number of requests in flight on each shard. Further requests get 503 `overloaded`.");
 
     static final Setting<Integer> OBJECTIVE_ANSWERED = add(
             "objectives.availability",
             new ValueType<>(Objectives.ANSWERED, Objectives::answered),
             "99.9%",
-            "Share of a bucket's requests that are to be answered, unless the bucket has an objective of its own.");
+            "Availability target for a bucket's requests, unless the bucket has its own objective.");
     static final Setting<Duration> OBJECTIVE_LATENCY = add(
             "objectives.latency",
             new ValueType<>(Objectives.LATENCY, Objectives::latency),
             "100ms",
-            "Time in which 99% of the answers are to come, unless the bucket has an objective of its own.");
+            "Latency target for 99% of the responses, unless the bucket has its own objective.");
 
     static final Setting<Optional<String>> TOKENS_FILE = add(
             "auth.tokensFile",
             ValueTypes.optionalPath(),
             "",
-            "File that holds the list of tokens; instead of `tokens`.");
+            "File that contains the list of access tokens, as an alternative to `tokens`.");
 
     static final Setting<LogLevel> LOG_LEVEL = add(
             "log.level",
@@ -263,31 +274,32 @@ final class Schema {
             "log.format",
             ValueTypes.choice(LogFormat.class, LogFormat::text),
             "text",
-            "One line of text for each event, or of JSON.");
+            "Format of the log: one line of text or JSON per event.");
 
     static final Setting<TraceExporter> TRACES_EXPORTER = add(
             "traces.exporter",
             ValueTypes.choice(TraceExporter.class, TraceExporter::text),
             "none",
-            "What takes the traces of requests: `otlp` for an OpenTelemetry collector, by HTTP, `zipkin`, or `none`.");
+            "Exporter for request traces: `otlp` (OpenTelemetry over HTTP), `zipkin` or `none`.");
     static final Setting<Optional<URI>> TRACES_ENDPOINT = add(
             "traces.endpoint",
             ValueTypes.url(),
             "",
-            "URL of the collector. Empty: the exporter's usual one on this machine, `http://localhost:4318/v1/traces` or"
+            "URL of the collector. If empty, the exporter's default is used:"
+ + " `http://localhost:4318/v1/traces` or"
                     + " `http://localhost:9411/api/v2/spans`.");
     static final Setting<Double> TRACES_RATIO = add(
             "traces.ratio",
             ValueTypes.decimal("0", "1"),
             "0.01",
-            "Share of requests that are traced; a client that sends a `traceparent` header decides itself.");
+            "Fraction of requests that are traced. A client's `traceparent` header overrides it.");
 
-    /** Settings of earlier releases that change nothing any more, each with the reason; a file that has them still loads. */
+    /** Obsolete settings, each with the reason it has no effect. A file that contains them still loads. */
     static final Map<String, String> WITHOUT_EFFECT = Map.of(
-            "node.warmUp", "nodes no longer play a cluster in themselves to have their code compiled",
-            "storage.groupWindow", "an fsync begins as soon as the last one is done");
+            "node.warmUp", "nodes no longer run an internal cluster to warm up the JIT compiler",
+            "storage.groupWindow", "an fsync starts as soon as the previous one has finished");
 
-    /** Sections that may hold one word in place of their settings, each with the setting that the word is for. */
+    /** Sections that accept a single value as shorthand, each mapped to the setting that receives the value. */
     static final Map<String, String> IN_A_WORD = Map.of("tls", TLS_MODE.key());
 
     /** Every setting but {@link #TOKENS}. */
@@ -307,7 +319,7 @@ final class Schema {
         return setting;
     }
 
-    /** Every key there is, in order. */
+    /** All keys, in order. */
     static List<String> keys() {
         List<String> keys = new ArrayList<>(ALL.stream().map(Setting::key).toList());
         keys.add(keys.indexOf(TOKENS_FILE.key()), TOKENS);

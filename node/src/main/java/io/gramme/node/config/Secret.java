@@ -4,11 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import org.jspecify.annotations.Nullable;
 
-/** A secret text that does not show itself in logs. Equality takes the same time wherever the difference is. */
+/** A secret string that is masked in logs. Equality is checked in constant time. */
 public final class Secret {
     private final byte[] utf8;
 
-    /** A secret of this text. */
     public Secret(String text) {
         this.utf8 = text.getBytes(StandardCharsets.UTF_8);
     }

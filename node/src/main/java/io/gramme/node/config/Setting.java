@@ -3,13 +3,13 @@ package io.gramme.node.config;
 import java.util.Locale;
 
 /**
- * One setting.
+ * The definition of one setting.
  *
  * @param key {@code section.name}
- * @param type how its text is read
- * @param standard the text it has when nobody sets it
- * @param secret true if its value is never shown
- * @param meaning one sentence for the reference
+ * @param type the parser for its value
+ * @param standard the default value, as text
+ * @param secret whether its value is always masked
+ * @param meaning its description in the reference
  */
 record Setting<T>(String key, ValueType<T> type, String standard, boolean secret, String meaning) {
     String section() {
@@ -20,12 +20,12 @@ record Setting<T>(String key, ValueType<T> type, String standard, boolean secret
         return key.substring(key.indexOf('.') + 1);
     }
 
-    /** {@code GRAMME_SECTION_NAME}, words of the name separated by {@code _}. */
+    /** The environment variable: {@code GRAMME_SECTION_NAME}, with {@code _} between the words of the name. */
     String environment() {
         return environment(key);
     }
 
-    /** The same for a key that is no setting any more. */
+    /** The environment variable for any key, including an obsolete one. */
     static String environment(String key) {
         return "GRAMME_"
                 + key.replace('.', '_').replaceAll("([a-z])([A-Z])", "$1_$2").toUpperCase(Locale.ROOT);

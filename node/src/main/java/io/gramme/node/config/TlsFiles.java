@@ -20,23 +20,23 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the files of the TLS settings hold.
+ * The contents of the TLS files.
  *
- * @param credentials what clients are shown
- * @param clientCa whose certificates of clients are good; empty when clients need none
+ * @param credentials the node's certificate chain and private key
+ * @param clientCa the CAs trusted for client certificates; empty if clients need none
  */
 public record TlsFiles(Credentials credentials, List<X509Certificate> clientCa) {
-    /** Before its end a certificate should be renewed; authorities that renew by themselves do it earlier. */
+    /** How long before a certificate expires the warnings begin. Automatic issuers renew earlier than this. */
     private static final Duration SOON = Duration.ofDays(14);
-    /** The same for one that is made for days or hours, as a part of its time: the usual is to renew with a third left. */
+    /** A short-lived certificate warns in the last quarter of its validity; renewal usually leaves a third. */
     private static final int SOON_PART = 4;
 
-    /** Reads the files; without a result, the faults say why, each beginning with its setting. */
+    /** Reads the files. On failure, returns empty and adds errors that each begin with the setting's key. */
     public static Optional<TlsFiles> read(Tls tls, TextFiles files, List<String> faults) {
         return read(tls, files, (setting, fault) -> faults.add(setting.key() + " " + fault));
     }
 
-    /** @param refuse told of every file that is at fault, and how */
+    /** @param refuse called with the setting and the problem for each invalid file */
     static Optional<TlsFiles> read(Tls tls, TextFiles files, BiConsumer<Setting<?>, String> refuse) {
         Reading reading = new Reading(files, refuse);
         List<X509Certificate> chain = reading.parse(Schema.TLS_CERT, tls.cert(), Pem::certificates);
@@ -59,7 +59,7 @@ public record TlsFiles(Credentials credentials, List<X509Certificate> clientCa) 
 
     private static PrivateKey keyBeside(String certificates) throws PemFault {
         if (!certificates.contains("PRIVATE KEY-----")) {
-            throw new PemFault("holds no private key: name the key's file in " + Schema.TLS_KEY.key());
+            throw new PemFault("contains no private key; specify the key file in " + Schema.TLS_KEY.key());
         }
         return Pem.key(certificates);
     }
@@ -69,7 +69,7 @@ public record TlsFiles(Credentials credentials, List<X509Certificate> clientCa) 
     }
 
     private record Reading(TextFiles files, BiConsumer<Setting<?>, String> refuse) {
-        /** What the file holds, or {@code null} after a fault. */
+        /** The parsed file, or {@code null} after reporting an error. */
         <T> @Nullable T parse(Setting<?> setting, Optional<String> path, Parser<T> parser) {
             String name = path.orElseThrow();
             try {
@@ -85,33 +85,34 @@ public record TlsFiles(Credentials credentials, List<X509Certificate> clientCa) 
         }
     }
 
-    /** From when on people are told that the certificate ends. */
+    /** The time from which the node warns that the certificate is about to expire. */
     public Instant ending() {
         Duration part = Duration.between(credentials.begin(), credentials.end()).dividedBy(SOON_PART);
         return credentials.end().minus(part.compareTo(SOON) < 0 ? part : SOON);
     }
 
     /**
-     * Why clients may refuse what they are shown. A node starts all the same: its peers need it, and do not look at this.
+     * Returns the reasons why clients may reject the certificate. The node starts anyway, because its peers need it and
+     * do not use this certificate.
      *
-     * @param host that clients are told to reach the node at; empty when it is not known
+     * @param host the host advertised to clients; empty if unknown
      */
     List<String> warnings(Instant now, Optional<String> host) {
         List<String> warnings = new ArrayList<>();
         if (credentials.end().isBefore(now)) {
-            warnings.add("tls.cert ended at " + credentials.end() + ": clients refuse it; renew it");
+            warnings.add("tls.cert expired at " + credentials.end() + " and clients will reject it; renew it");
         } else if (ending().isBefore(now)) {
-            warnings.add("tls.cert ends at " + credentials.end() + ": renew it; the node reads it again by itself");
+            warnings.add("tls.cert expires at " + credentials.end() + "; renew it, and the node will reload it automatically");
         }
         if (credentials.begin().isAfter(now)) {
-            warnings.add("tls.cert is good from " + credentials.begin()
-                    + " on, and clients refuse it until then; is this machine's clock right?");
+            warnings.add("tls.cert is not valid before " + credentials.begin()
+                    + ", and clients will reject it until then; check this machine's clock");
         }
         if (host.isPresent() && !credentials.isFor(host.get())) {
             List<String> names = credentials.names();
-            warnings.add("tls.cert is not for " + host.get() + ", at which clients are told to reach this node"
-                    + " (listen.advertise), but for " + (names.isEmpty() ? "no host" : String.join(", ", names))
-                    + ": clients refuse it");
+            warnings.add("tls.cert is not valid for " + host.get() + ", the host advertised to clients"
+                    + " (listen.advertise); it is valid for " + (names.isEmpty() ? "no host" : String.join(", ", names))
+                    + ", so clients will reject it");
         }
         return warnings;
     }

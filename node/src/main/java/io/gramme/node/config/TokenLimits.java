@@ -3,10 +3,10 @@ package io.gramme.node.config;
 import io.gramme.ring.text.Units;
 import java.util.function.ToLongFunction;
 
-/** What a token may use in a second, as people write it. */
+/** Parses the per-second rate limits of an access token. */
 public final class TokenLimits {
     public static final TokenLimits REQUESTS =
-            new TokenLimits("a number of requests a second from 1/s to 1000000/s", 1, 1_000_000, Units::countPerSecond);
+            new TokenLimits("a number of requests per second from 1/s to 1000000/s", 1, 1_000_000, Units::countPerSecond);
     public static final TokenLimits BYTES =
             new TokenLimits("a rate from 1KiB/s to 1TiB/s", 1L << 10, 1L << 40, Units::bytesPerSecond);
 
@@ -22,12 +22,12 @@ public final class TokenLimits {
         this.reader = reader;
     }
 
-    /** What has to be there, for people. */
+    /** Describes the accepted values. */
     public String expected() {
         return expected;
     }
 
-    /** Throws {@link IllegalArgumentException} for what is none of that. */
+    /** @throws IllegalArgumentException if the text is malformed or out of range */
     public long read(String text) {
         long limit = reader.applyAsLong(text);
         if (limit < least || limit > most) {

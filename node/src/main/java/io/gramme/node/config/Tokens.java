@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.yaml.snakeyaml.nodes.Node;
 
-/** Reads the list of tokens: maps of name, hash, allow and, where they are wanted, buckets and limits. */
+/** Parses the list of access tokens. Each has a name, a hash, permissions, and optionally buckets and limits. */
 final class Tokens {
     private static final int MOST = 1_000;
     private static final List<String> FIELDS = List.of("name", "hash", "allow", "buckets", "requests", "bytes");
@@ -37,7 +37,7 @@ final class Tokens {
         for (int i = 0; i < elements.size(); i++) {
             Token token = token(Schema.TOKENS + "[" + i + "]", elements.get(i));
             if (!names.add(token.name())) {
-                faults.add(new Fault(Schema.TOKENS, token.name(), file.at(elements.get(i)), "two tokens of this name"));
+                faults.add(new Fault(Schema.TOKENS, token.name(), file.at(elements.get(i)), "is the name of two tokens"));
             }
             tokens.add(token);
         }
@@ -69,7 +69,7 @@ final class Tokens {
                 limit(key, "bytes", fields, TokenLimits.BYTES));
     }
 
-    /** 0 where there is none. */
+    /** The limit, or 0 if none is set. */
     private long limit(String key, String name, Map<String, Node> fields, TokenLimits limits) {
         Node node = fields.get(name);
         String text = node == null ? null : file.text(key + "." + name, node);

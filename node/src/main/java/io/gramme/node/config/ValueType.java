@@ -3,14 +3,14 @@ package io.gramme.node.config;
 import java.util.function.Function;
 
 /**
- * How the text of a setting is read.
+ * The parser for one type of setting.
  *
- * @param expected what is allowed, with unit and range, to be read after "must be"
- * @param read text to value; throws {@link IllegalArgumentException}, whose message, if any, says more than
+ * @param expected the allowed values with unit and range, worded to follow "must be"
+ * @param read parses the text, or throws an {@link IllegalArgumentException} whose optional message adds detail to
  *     {@code expected}
  */
 record ValueType<T>(String expected, Function<String, T> read) {
-    /** The fault of a text that is none of these values. */
+    /** The exception for an invalid value. */
     static IllegalArgumentException wrong(String more) {
         return new IllegalArgumentException(more);
     }

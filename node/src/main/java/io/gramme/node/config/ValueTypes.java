@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
 
-/** The kinds of values that settings have, each with its range. */
+/** The types of setting values, each with its allowed range. */
 final class ValueTypes {
-    /** What is shown of a secret. */
+    /** The mask that is displayed in place of a secret. */
     static final String HIDDEN = "***";
 
     private ValueTypes() {}
@@ -43,7 +43,7 @@ final class ValueTypes {
         return new ValueType<>(expected, text -> inRange(Units.bytesPerSecond(text), from, to));
     }
 
-    /** With or without the sign. */
+    /** A percentage, with or without the percent sign. */
     static ValueType<Integer> percent(int least, int most) {
         ValueType<Integer> number = whole(least, most);
         String expected = "a percentage from " + least + "% to " + most + "%";
@@ -59,7 +59,7 @@ final class ValueTypes {
         });
     }
 
-    /** A number, or the given word for one that follows from other things. */
+    /** A number, or a keyword that requests a value derived elsewhere. */
     static ValueType<OptionalInt> or(String word, ValueType<Integer> number) {
         return new ValueType<>(
                 word + ", or " + number.expected(),
@@ -117,7 +117,7 @@ final class ValueTypes {
         });
     }
 
-    /** Tools that read and write YAML by its older rules turn {@code off} into {@code false}. */
+    /** Also accepts booleans, because YAML 1.1 tools rewrite {@code off} as {@code false}. */
     static ValueType<TlsMode> tlsMode() {
         ValueType<TlsMode> words = choice(TlsMode.class, TlsMode::text);
         return new ValueType<>(words.expected(), text -> {
@@ -168,11 +168,11 @@ final class ValueTypes {
             URI url = URI.create(text);
             boolean http = "http".equalsIgnoreCase(url.getScheme()) || "https".equalsIgnoreCase(url.getScheme());
             if (!http || url.getHost() == null) {
-                throw ValueType.wrong("it begins with http:// or https:// and names a host");
+                throw ValueType.wrong("it must begin with http:// or https:// and include a host");
             }
             if (url.getRawUserInfo() != null || url.getRawQuery() != null) {
-                throw ValueType.wrong("a password or key in it would be shown to whoever reads settings and logs;"
-                        + " a collector of your own can add one");
+                throw ValueType.wrong("credentials or a query in the URL would be exposed in the settings and logs;"
+                        + " use your own collector to add them");
             }
             return Optional.of(url);
         });
@@ -181,7 +181,7 @@ final class ValueTypes {
     static ValueType<Optional<Secret>> secret(int leastLength) {
         return new ValueType<>("a secret of at least " + leastLength + " characters, or empty", text -> {
             if (text.equals(HIDDEN)) {
-                throw ValueType.wrong("this is only what is shown in its place");
+                throw ValueType.wrong("this is only the mask that is displayed in place of a secret");
             }
             if (!text.isEmpty() && text.length() < leastLength) {
                 throw ValueType.wrong("it has " + text.length());
@@ -203,7 +203,7 @@ final class ValueTypes {
             for (String part : text.isBlank() ? new String[0] : text.split(",", -1)) {
                 T value = element(element, part.strip());
                 if (values.contains(value)) {
-                    throw ValueType.wrong("\"" + part.strip() + "\" stands there twice");
+                    throw ValueType.wrong("\"" + part.strip() + "\" is listed twice");
                 }
                 values.add(value);
             }
@@ -218,7 +218,7 @@ final class ValueTypes {
         try {
             return type.read().apply(text);
         } catch (IllegalArgumentException wrong) {
-            throw ValueType.wrong("\"" + text + "\" is not one: " + wrong.getMessage());
+            throw ValueType.wrong("\"" + text + "\" is invalid: " + wrong.getMessage());
         }
     }
 

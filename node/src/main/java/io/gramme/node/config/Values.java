@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The settings' values, each from its text or its default. A text that cannot be read is a fault and keeps the default. */
+/** The parsed value of every setting. An invalid value is reported as an error and replaced by the default. */
 final class Values {
     private final Map<String, RawValue> raw;
     private final List<Fault> faults;
@@ -43,7 +43,7 @@ final class Values {
         faults.add(new Fault(setting.key(), shown, origin, problem));
     }
 
-    /** The value; its class is what the setting's type made. */
+    /** The value of a setting. The cast is safe because the setting's own type produced the value. */
     @SuppressWarnings("unchecked")
     <T> T get(Setting<T> setting) {
         Object value = values.get(setting.key());
@@ -53,7 +53,7 @@ final class Values {
         return (T) value;
     }
 
-    /** True if all of them could be read, so that a check across them means something. */
+    /** Whether all of these settings are valid so far, so that a cross-check between them is meaningful. */
     boolean readable(Setting<?>... settings) {
         for (Setting<?> setting : settings) {
             if (faulty.contains(setting.key())) {
@@ -72,7 +72,7 @@ final class Values {
         return given != null && !given.text().isBlank();
     }
 
-    /** A fault of a setting's value in the light of others. */
+    /** Reports an error for a value that parsed but failed a later check. */
     void refuse(Setting<?> setting, String problem) {
         RawValue given = raw.get(setting.key());
         String text = given == null ? setting.standard() : given.text();

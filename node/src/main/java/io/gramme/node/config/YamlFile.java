@@ -21,25 +21,25 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 
 /**
- * Reads a YAML document as written: scalars stay texts, so YAML 1.1's octal, sexagesimal and on/off readings never
- * happen, and each value knows its line. Nothing is constructed from tags.
+ * Reads a YAML document literally. Scalars remain strings, which avoids YAML 1.1's octal, sexagesimal and on/off
+ * conversions, and each value keeps its line number. Tags never construct objects.
  */
 final class YamlFile {
     private static final int MOST_CHARACTERS = 1 << 20;
 
-    /** What looks like a space, or like nothing, and is a letter to YAML: pages and word processors put it into what is copied. */
+    /** Unicode spaces and invisible characters that YAML treats as text. They often arrive by copy and paste. */
     private static final Pattern HIDDEN = Pattern.compile("[\\p{Zs}\\u200B\\u2060\\uFEFF&&[^ ]]");
 
     private final String name;
     private final List<Fault> faults;
 
-    /** @param faults receives what is wrong */
+    /** @param faults receives the errors */
     YamlFile(String name, List<Fault> faults) {
         this.name = name;
         this.faults = faults;
     }
 
-    /** The document's root, or {@code null} when it is empty or broken (then there is a fault). */
+    /** The document's root, or {@code null} if the document is empty or malformed. The latter adds an error. */
     @Nullable
     Node root(String text) {
         LoaderOptions options = new LoaderOptions();
@@ -59,7 +59,7 @@ final class YamlFile {
         return null;
     }
 
-    /** For a document with other faults: a fault that names the line where a hidden character may be their cause. */
+    /** For a document that has errors, adds one that locates the first invisible character, a likely cause. */
     void tellOfHiddenCharacters(String text) {
         List<String> lines = text.lines().toList();
         for (int i = 0; i < lines.size(); i++) {
@@ -70,14 +70,14 @@ final class YamlFile {
                         name + ":" + (i + 1),
                         "",
                         "",
-                        "character " + (hidden.start() + 1) + " looks like a space and is none (" + code
-                                + "): type a space there"));
+                        "character " + (hidden.start() + 1) + " looks like a space but is not one (" + code
+                                + "); replace it with a space"));
                 return;
             }
         }
     }
 
-    /** The entries of a mapping; a fault if the node is none, has keys that are no texts, or a key twice. */
+    /** The entries of a mapping. Adds an error for any other node, a non-scalar key or a duplicate key. */
     Map<String, Node> mapping(String key, Node node) {
         Map<String, Node> entries = new LinkedHashMap<>();
         if (node instanceof MappingNode mapping) {
@@ -92,14 +92,14 @@ final class YamlFile {
 
     private void addEntry(Map<String, Node> entries, String key, NodeTuple entry) {
         if (!(entry.getKeyNode() instanceof ScalarNode scalar)) {
-            faults.add(new Fault(key, "", at(entry.getKeyNode()), "names must be plain texts"));
+            faults.add(new Fault(key, "", at(entry.getKeyNode()), "keys must be plain strings"));
         } else if (entries.putIfAbsent(scalar.getValue(), entry.getValueNode()) != null) {
             String whole = key.isEmpty() ? scalar.getValue() : key + "." + scalar.getValue();
-            faults.add(new Fault(whole, "", at(scalar), "stands there twice"));
+            faults.add(new Fault(whole, "", at(scalar), "is specified twice"));
         }
     }
 
-    /** A scalar's text, or the texts of a list of scalars joined by commas; {@code null} after a fault. */
+    /** A scalar's text, or a list's scalars joined by commas; {@code null} after reporting an error. */
     @Nullable
     String text(String key, Node node) {
         if (node instanceof ScalarNode scalar) {
@@ -112,20 +112,20 @@ final class YamlFile {
         return null;
     }
 
-    /** The texts of a list of scalars; a fault for whatever is none. */
+    /** The texts of a list of scalars. Adds an error for each element that is not a scalar. */
     List<String> texts(String key, Node node) {
         List<String> texts = new ArrayList<>();
         for (Node element : elements(key, node)) {
             if (element instanceof ScalarNode scalar) {
                 texts.add(scalar.getValue());
             } else {
-                faults.add(new Fault(key, "", at(element), "must be a list of plain texts"));
+                faults.add(new Fault(key, "", at(element), "must be a list of plain strings"));
             }
         }
         return texts;
     }
 
-    /** The elements of a list; a fault if the node is none. */
+    /** The elements of a list. Adds an error for any other node. */
     List<Node> elements(String key, Node node) {
         if (node instanceof SequenceNode sequence) {
             return sequence.getValue();
@@ -136,7 +136,7 @@ final class YamlFile {
         return List.of();
     }
 
-    /** {@code gramme.yaml:4}. */
+    /** The node's location, such as {@code gramme.yaml:4}. */
     String at(Node node) {
         return name + ":" + (node.getStartMark().getLine() + 1);
     }

@@ -1,9 +1,11 @@
 /**
- * A node's configuration: read from defaults, file, environment and flags, checked as a whole, then immutable.
+ * A node's configuration, which is loaded from defaults, a file, the environment and flags, and validated as a whole.
+ * All errors are reported together. The package opens no files: it receives texts and a file reader.
  *
- * <p>Invariants: {@link io.gramme.node.config.Schema} is the only list of settings, and reading, printing, suggestions
- * and the reference document all come from it; a configuration that exists has passed every check. All faults are
- * reported at once. Nothing here opens a file: texts and a file reader are arguments. Thread rule: values, any thread.
+ * <p>Invariants: {@link io.gramme.node.config.Schema} is the only list of settings, and parsing, printing, suggestions
+ * and the reference page all derive from it. A loaded configuration has passed every check.
+ *
+ * <p>Thread rule: the results are immutable and may be used from any thread.
  */
 @NullMarked
 package io.gramme.node.config;

@@ -19,14 +19,14 @@ import java.util.List;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
-/** Sets logging up for the process: everything to standard error, a line for each event, as text or as JSON. */
+/** Configures logging for the process: everything goes to standard error, one line of text or JSON per event. */
 public final class Logging {
     private static final String OWN = "io.gramme";
     private static final NewestLines NEWEST = new NewestLines();
 
     private Logging() {}
 
-    /** Takes the process's logging over, that of libraries too. May be called again, with other settings. */
+    /** Takes over all logging in the process, including that of libraries. May be called again with other settings. */
     public static void install(Log log) {
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
@@ -35,15 +35,15 @@ public final class Logging {
         NEWEST.follow(context);
     }
 
-    /** The newest lines of this process, oldest first, as text whatever the log's format; none below info. */
+    /** The most recent log lines at info level or above, oldest first. Always text, regardless of the log format. */
     public static List<String> newest() {
         return NEWEST.lines();
     }
 
     /**
-     * Changes a level while the process runs.
+     * Changes a log level at runtime.
      *
-     * @param logger its name, {@code root} for all, empty for Gramme's own
+     * @param logger the logger's name, {@code root} for all loggers, or empty for Gramme's own
      */
     public static void level(String logger, LogLevel level) {
         String name =
@@ -51,7 +51,7 @@ public final class Logging {
         ((LoggerContext) LoggerFactory.getILoggerFactory()).getLogger(name).setLevel(logback(level));
     }
 
-    /** Libraries log at the level asked for too, but nothing below info: their debug lines show what peers send. */
+    /** Libraries use the configured level too, but never below info, because their debug lines expose traffic. */
     static void configure(LoggerContext context, Log log, OutputStream out) {
         context.reset();
         OutputStreamAppender<ILoggingEvent> appender = new OutputStreamAppender<>();
@@ -66,7 +66,7 @@ public final class Logging {
         context.getLogger(OWN).setLevel(logback(log.level()));
     }
 
-    /** A stream that outlives its appender: the next settings write to it too. */
+    /** Ignores close, so that the stream outlives its appender and can be reused after reconfiguration. */
     private static final class Kept extends FilterOutputStream {
         Kept(OutputStream out) {
             super(out);

@@ -9,18 +9,18 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Keeps the newest log lines in memory, for whoever cannot read where the process writes them. Nothing below info: debug
- * lines may show what clients send.
+ * Keeps the most recent log lines in memory, for operators without access to the process's output. Lines below info
+ * level are excluded because they may contain client data. Thread-safe.
  */
 final class NewestLines extends AppenderBase<ILoggingEvent> {
-    /** About two days of a node at rest; a few hundred KB of heap. */
+    /** About two days of output from an idle node, in a few hundred KB of heap. */
     static final int MOST_CHARS = 256 << 10;
 
     private final OneLineLayout layout = new OneLineLayout();
     private final Deque<String> lines = new ArrayDeque<>();
     private int chars;
 
-    /** Takes up that context's lines, once more after it was reset. */
+    /** Attaches this appender to the context. Must be called again after the context is reset. */
     void follow(LoggerContext context) {
         setContext(context);
         setName("newest");
@@ -28,7 +28,7 @@ final class NewestLines extends AppenderBase<ILoggingEvent> {
         context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).addAppender(this);
     }
 
-    /** Oldest first, without their ends. */
+    /** The lines, oldest first and without line terminators. */
     List<String> lines() {
         synchronized (lines) {
             return List.copyOf(lines);

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.KeyValuePair;
 
 /**
- * One line for each event: time in UTC, level, class, message, {@code key=value} pairs, and an exception with its causes
- * and innermost frames. Control characters are escaped, so what a client sends cannot forge a line.
+ * Formats each event as one line: UTC time, level, class, message, {@code key=value} pairs, and any exception with its
+ * causes and innermost frames. Control characters are escaped, so client input cannot forge a line.
  */
 final class OneLineLayout extends LayoutBase<ILoggingEvent> {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(

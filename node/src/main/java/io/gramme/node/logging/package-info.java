@@ -1,8 +1,8 @@
 /**
- * Where log lines go and how they look: the only place that names Logback.
+ * The destination and format of log lines. This is the only package that depends on Logback.
  *
- * <p>Log lines name the request they belong to by an explicit key-value pair, {@code log.atWarn().addKeyValue("request", id)}:
- * a thread serves many requests at once, so nothing is kept per thread.
+ * <p>Thread rule: a thread serves many requests concurrently, so there is no per-thread logging context. A log line
+ * identifies its request explicitly: {@code log.atWarn().addKeyValue("request", id)}.
  */
 @NullMarked
 package io.gramme.node.logging;

@@ -6,13 +6,13 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link DurableCell} for a loop: writes happen in order on an executor that may block for the disk, and the loop is
- * told when one is durable. A write that fails stops the node, and nothing that waits behind it ever happens; one that the
- * disk has no room for waits until it has, and so does all behind it.
+ * Writes a {@link DurableCell} asynchronously for an event loop. Writes run in order on an executor that may block, and
+ * the loop is notified when each is durable. A failed write stops the node, and nothing queued behind it runs. After
+ * {@link #waitingForRoom}, a write to a full disk instead waits for space, as does everything behind it.
  */
 public final class CellWriter {
     private static final long AGAIN_MILLIS = 1_000;
-    /** With less free than that, a write has failed for want of room. */
+    /** A write that fails with less free space than this is attributed to a full disk. */
     private static final long LEAST_FREE_BYTES = 1 << 20;
 
     private final DurableCell cell;
@@ -20,23 +20,23 @@ public final class CellWriter {
     private final SerialExecutor disk;
     private final SerialExecutor loop;
     private final FatalHandler fatal;
-    /** The disk's executor owns it. What it holds is bounded by what its users have under way. */
+    /** Confined to the disk executor. Bounded by the number of operations that the callers have in flight. */
     private final Deque<Step> steps = new ArrayDeque<>();
 
     private @Nullable Files files;
     private @Nullable Timers timers;
     private boolean failed;
 
-    /** Done, or to be tried again. */
+    /** A queued action, which returns {@code false} if it must be retried. */
     @FunctionalInterface
     private interface Step {
         boolean isDone();
     }
 
     /**
-     * @param what the content, for the operator
-     * @param disk where writes block
-     * @param loop where callbacks arrive, and where this is called
+     * @param what describes the content in error messages
+     * @param disk the executor on which writes block
+     * @param loop the event loop that calls this writer and receives its callbacks
      */
     public CellWriter(DurableCell cell, String what, SerialExecutor disk, SerialExecutor loop, FatalHandler fatal) {
         this.cell = cell;
@@ -47,10 +47,10 @@ public final class CellWriter {
     }
 
     /**
-     * Has writes wait for room on the disk instead of failing for want of it; before the first one.
+     * Makes writes wait for space on a full disk instead of failing. Call it before the first write.
      *
-     * @param on the disk of the cell
-     * @param by callable from any thread
+     * @param on the disk that holds the cell
+     * @param by timers that can be called from any thread
      */
     public CellWriter waitingForRoom(Files on, Timers by) {
         files = on;
@@ -58,12 +58,12 @@ public final class CellWriter {
         return this;
     }
 
-    /** Replaces the content. The array is given away. */
+    /** Replaces the content and takes ownership of the array. */
     public void write(byte[] payload, Runnable onDurable) {
         add(() -> isWritten(payload, onDurable));
     }
 
-    /** Runs a task on the loop once every write asked for before is durable. */
+    /** Runs a task on the loop once all earlier writes are durable. */
     public void afterWrites(Runnable task) {
         add(() -> {
             loop.execute(task);
@@ -71,7 +71,7 @@ public final class CellWriter {
         });
     }
 
-    /** Runs a task on the loop if what was asked for before has to wait for room. */
+    /** Runs a task on the loop if an earlier write is waiting for disk space. */
     public void ifWaiting(Runnable task) {
         disk.execute(() -> {
             if (!failed && !steps.isEmpty()) {
@@ -92,7 +92,7 @@ public final class CellWriter {
     private void goOn() {
         while (!failed && !steps.isEmpty()) {
             if (!steps.element().isDone()) {
-                Invariants.present(timers, "only who has timers waits")
+                Invariants.present(timers, "a write cannot wait for disk space without timers")
                         .schedule(AGAIN_MILLIS, () -> disk.execute(this::goOn));
                 return;
             }

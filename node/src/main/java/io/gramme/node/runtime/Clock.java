@@ -1,19 +1,19 @@
 package io.gramme.node.runtime;
 
-/** The node's two clocks. Cheap, callable from any thread. */
+/** The node's wall clock and monotonic clock. Cheap to read and thread-safe. */
 public interface Clock {
-    /** Wall-clock milliseconds since the Unix epoch. May step either way; only expiry, HLC and displays use it. */
+    /** Milliseconds since the Unix epoch. May jump either way; use it only for expiry, timestamps and display. */
     long wallMillis();
 
     /**
-     * What this machine's own clock shows, be it right or wrong: only for comparing it with others'. A clock that corrects
-     * itself by them answers something else as {@link #wallMillis()}.
+     * This machine's uncorrected wall clock, used only for comparison with other nodes. It differs from
+     * {@link #wallMillis()} if the clock corrects itself by its peers.
      */
     default long ownWallMillis() {
         return wallMillis();
     }
 
-    /** {@link #wallMillis()} in microseconds, as exactly as this machine tells them: for times that people compare. */
+    /** {@link #wallMillis()} in microseconds, at the machine's precision, for times that operators compare. */
     default long wallMicros() {
         return wallMillis() * 1_000;
     }

@@ -6,11 +6,13 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * A small file that is replaced as a whole: after a crash it holds the old bytes or the new ones, never a mixture. For
- * manifests, boot counters, leases, promises of the ring register and settings.
+ * A small file that is replaced atomically: after a crash it holds either the old or the new content. It is used for
+ * manifests, boot counters, counter ranges, the ring register's promises and settings.
  *
- * <p>File: magic (4 bytes), payload length (4), CRC32C of length and payload (4), payload; big-endian. A write goes to a
- * file aside, is forced, renamed and its directory forced. Calls block for the disk; one thread at a time.
+ * <p>The format is big-endian: magic (4 bytes), payload length (4), CRC32C of length and payload (4), payload. A write
+ * creates a temporary file, fsyncs it, renames it and fsyncs the directory.
+ *
+ * <p>Calls block on disk I/O. Not thread-safe.
  */
 public final class DurableCell {
     private static final int MAGIC = 0x47524d43;
@@ -32,11 +34,11 @@ public final class DurableCell {
     }
 
     /**
-     * What was last written.
+     * Reads the last payload written.
      *
-     * @return empty when nothing was ever written
-     * @throws DamagedCell when the file is there but its checksum is wrong
-     * @throws IOException when the disk fails
+     * @return empty if nothing was ever written
+     * @throws DamagedCell if the file exists but its checksum is wrong
+     * @throws IOException if the disk fails
      */
     public Optional<byte[]> read() throws IOException {
         if (!files.exists(path)) {
@@ -67,10 +69,10 @@ public final class DurableCell {
     }
 
     /**
-     * Replaces the payload; durable on return.
+     * Replaces the payload, which is durable when the call returns.
      *
-     * @throws IOException when the disk fails; whether the old or the new payload is durable is then unknown, so the
-     *     node must stop instead of trying again
+     * @throws IOException if the disk fails. It is then unknown which payload is durable, so the node must stop instead
+     *     of retrying
      */
     public void write(byte[] payload) throws IOException {
         String aside = path + ASIDE;
@@ -94,7 +96,7 @@ public final class DurableCell {
         return (int) crc.getValue();
     }
 
-    /** The file's checksum is wrong: bytes changed on the disk, for an acknowledged replacement cannot be torn. */
+    /** The file's checksum is wrong. An atomic replacement cannot be torn, so this indicates disk corruption. */
     public static final class DamagedCell extends IOException {
         private static final long serialVersionUID = 1;
 

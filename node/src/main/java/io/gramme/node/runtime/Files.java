@@ -5,12 +5,12 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The disk. Paths are relative to the node's data directory, with {@code /} between names. What is written is durable
- * only after {@link AppendFile#force()}, and a name (created, renamed, linked or deleted) only after
- * {@link #forceDirectory(String)} of its directory. All calls may block for a disk access; an {@link IOException} is a
- * fault of the environment and says the path.
+ * The port for disk access. Paths are relative to the node's data directory and separated by {@code /}. Data is durable
+ * only after {@link AppendFile#force()}. Creating, renaming, linking or deleting a file is durable only after
+ * {@link #forceDirectory(String)} on its directory. Every call may block. An {@link IOException} is a fault of the
+ * environment and includes the path.
  *
- * <p>There is no write in place: files only grow, or are replaced by rename.
+ * <p>Files are never modified in place: they are appended to, or replaced by a rename.
  */
 public interface Files {
     /** Creates a file for appending. Fails if it exists. Parent directories must exist. */
@@ -20,8 +20,8 @@ public interface Files {
     ReadFile open(String path) throws IOException;
 
     /**
-     * Atomically gives a file another name in the same directory, replacing what has that name. Moving elsewhere is a
-     * {@link #link} and a {@link #delete}, each made durable in its own directory.
+     * Atomically renames a file within its directory, replacing any file of that name. To move a file to another
+     * directory, use {@link #link} and {@link #delete} and fsync both directories.
      */
     void rename(String from, String to) throws IOException;
 
@@ -31,22 +31,22 @@ public interface Files {
     void delete(String path) throws IOException;
 
     /**
-     * Cuts a file to a length and makes the result durable (data and length); only recovery uses it, on a tail that was
-     * never acknowledged. A length equal to the file's size makes a file durable that a dead process left behind.
+     * Durably truncates a file. Only recovery uses this, on a tail that was never acknowledged. Truncating to the
+     * current size fsyncs a file that a crashed process left behind.
      */
     void truncate(String path, long length) throws IOException;
 
     /**
-     * Whether there is something of that name. Only "no such file" is an absence.
+     * Whether the path exists. Only "no such file" counts as absent.
      *
-     * @throws IOException when the disk could not say: whoever took that for an absence would begin anew over what is there
+     * @throws IOException if existence cannot be determined; treating that as absent could overwrite existing data
      */
     boolean exists(String path) throws IOException;
 
     /** Length in bytes. */
     long size(String path) throws IOException;
 
-    /** Names inside a directory, sorted; empty when the directory is missing, and only then. */
+    /** The sorted names in a directory. A missing directory yields an empty list; any other failure throws. */
     List<String> list(String directory) throws IOException;
 
     /** Creates a directory and its parents; nothing happens if it exists. Their names are durable on return. */
@@ -55,7 +55,7 @@ public interface Files {
     /** Makes the names inside a directory durable (fsync of the directory); the empty path is the data directory. */
     void forceDirectory(String directory) throws IOException;
 
-    /** Takes an exclusive lock that ends with the process. Fails if another process holds it. */
+    /** Takes an exclusive lock that is released when the process exits. Fails if another process holds it. */
     AutoCloseable lock(String path) throws IOException;
 
     /** Bytes still free for this node, and the size of the volume. */
@@ -67,9 +67,10 @@ public interface Files {
     }
 
     /**
-     * Checks a path: names joined by {@code /}, none empty, {@code .} or {@code ..}; the empty path is the data directory.
+     * Validates a path: names separated by {@code /}, none of which is empty, {@code .} or {@code ..}. The empty path
+     * is the data directory.
      *
-     * @throws IllegalArgumentException with the path when it is not of that form
+     * @throws IllegalArgumentException if the path is invalid
      */
     static String requireRelative(String path) {
         if (path.isEmpty()) {
@@ -83,13 +84,13 @@ public interface Files {
         return path;
     }
 
-    /** The directory that holds a path's last name; empty for a name in the data directory. */
+    /** The parent directory of a path; empty for a file directly in the data directory. */
     static String parentOf(String path) {
         int slash = path.lastIndexOf('/');
         return slash < 0 ? "" : path.substring(0, slash);
     }
 
-    /** A path's last name. */
+    /** The last component of a path. */
     static String nameOf(String path) {
         return path.substring(path.lastIndexOf('/') + 1);
     }
@@ -97,12 +98,12 @@ public interface Files {
     /** Usable bytes left, and the size of the volume in bytes. */
     record Space(long freeBytes, long totalBytes) {}
 
-    /** A file that only grows. One thread at a time. */
+    /** An append-only file. Not thread-safe. */
     interface AppendFile extends AutoCloseable {
         /**
-         * Sets space aside so that appends up to that length do not meet a full disk, where the file system can. The
-         * file's size grows to that length at once; bytes not yet appended read as zeros, and may stay so after a crash
-         * or a close. {@link #position()} does not move.
+         * Preallocates space, so that appends up to this length cannot hit a full disk if the file system supports it.
+         * The file's size grows immediately, but {@link #position()} does not move. Bytes not yet appended read as
+         * zeros and may remain after a crash or a close.
          */
         void allocate(long bytes) throws IOException;
 
@@ -119,27 +120,27 @@ public interface Files {
         void close() throws IOException;
     }
 
-    /** Random access to what a file held when opened, and to what has been appended since. Any thread. */
+    /** Random access to a file, including bytes appended after it was opened. Thread-safe. */
     interface ReadFile extends AutoCloseable {
         long size() throws IOException;
 
         /**
          * Fills the buffer from a position.
          *
-         * @return bytes read; fewer than asked only at the end of the file, 0 beyond it
+         * @return the bytes read; fewer than requested only at the end of the file, and 0 beyond it
          */
         int read(long position, ByteBuffer into) throws IOException;
 
         /**
-         * A read-only view of a range of an immutable file, mapped where the adapter can. Valid until this file is
-         * closed; reading it after that is a broken invariant that the caller must prevent (reference counts).
+         * A read-only view of a range of an immutable file, memory-mapped if the adapter supports it. The view is valid
+         * until this file is closed; the caller must prevent later reads, for example by reference counting.
          *
-         * <p>A page that the disk does not give ends the process if an intrinsic of the JVM reads it (checksums do), and
-         * makes an {@link InternalError} some time after any other read. {@link #read} has neither fault.
+         * <p>If the disk cannot read a mapped page, a JVM intrinsic such as a checksum crashes the process, and any
+         * other access throws an {@link InternalError} some time later. {@link #read} has neither problem.
          */
         ByteBuffer map(long position, long length) throws IOException;
 
-        /** Closes the file and unmaps its views at once. */
+        /** Closes the file and immediately unmaps its views. */
         @Override
         void close() throws IOException;
     }

@@ -12,17 +12,19 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks several at once, every shard or every peer, and goes on when all have answered. All answers come on one loop, each
- * exactly once: a peer that may stay silent is asked with a timeout, and {@code null} can stand for its answer.
+ * Scatter-gather: queries several shards or peers concurrently and continues when all have responded. Each response
+ * must arrive exactly once, and all on the same event loop. A peer that may not respond needs a timeout, after which
+ * {@code null} can represent its response.
  */
 public final class Gather {
     private Gather() {}
 
     /**
-     * Asks each of them.
+     * Queries each target.
      *
-     * @param ask gets one of them, and what takes its answer inside this call or later
-     * @param onAll gets the answers in the order of {@code asked}; with none to ask, inside this call
+     * @param ask receives a target and a callback for its response, which it may call immediately or later
+     * @param onAll receives the responses in the order of {@code asked}; called inside this call if there are no
+     *     targets
      */
     public static <T, A extends @Nullable Object> void each(
             Collection<T> asked, BiConsumer<T, Consumer<A>> ask, Consumer<List<A>> onAll) {
@@ -36,7 +38,7 @@ public final class Gather {
         for (T one : asked) {
             int place = next++;
             ask.accept(one, answer -> {
-                Invariants.check(!answers.containsKey(place), "two answers from one that was asked once");
+                Invariants.check(!answers.containsKey(place), "received two responses to one request");
                 answers.put(place, answer);
                 if (answers.size() == count) {
                     onAll.accept(new ArrayList<>(answers.values()));
@@ -46,10 +48,10 @@ public final class Gather {
     }
 
     /**
-     * Asks a question on each of several loops, such as those of all shards.
+     * Evaluates a function on each of several event loops, such as those of all shards.
      *
-     * @param question runs on the loop with the index it gets
-     * @param home the loop on which {@code onAll} gets the answers, in the order of {@code loops}
+     * @param question runs on each loop with that loop's index
+     * @param home the loop on which {@code onAll} receives the results, in the order of {@code loops}
      */
     public static <A extends @Nullable Object> void onLoops(
             List<SerialExecutor> loops, SerialExecutor home, IntFunction<A> question, Consumer<List<A>> onAll) {

@@ -2,7 +2,7 @@ package io.gramme.node.runtime;
 
 import org.jspecify.annotations.Nullable;
 
-/** Checks that are always on. A broken invariant means that the program is wrong: the node stops. */
+/** Assertions that are always enabled. A broken invariant is a bug and stops the node. */
 public final class Invariants {
     private Invariants() {}
 
@@ -14,9 +14,9 @@ public final class Invariants {
     }
 
     /**
-     * The value, which must be there.
+     * Returns the value, which must not be null.
      *
-     * @throws BrokenInvariant with the message when it is {@code null}
+     * @throws BrokenInvariant with the message if the value is {@code null}
      */
     public static <T> T present(@Nullable T value, String messageWhenAbsent) {
         if (value == null) {
@@ -25,7 +25,7 @@ public final class Invariants {
         return value;
     }
 
-    /** The program contradicted itself. Never caught except to stop the node. */
+    /** Signals a bug. It is caught only to stop the node. */
     public static final class BrokenInvariant extends IllegalStateException {
         public BrokenInvariant(String message) {
             super(message);

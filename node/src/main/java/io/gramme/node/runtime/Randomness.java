@@ -1,6 +1,6 @@
 package io.gramme.node.runtime;
 
-/** A seeded source of random numbers for one component. Not safe for several threads; fork one for each. */
+/** A seeded source of random numbers for one component. Not thread-safe; fork a source for each thread. */
 public interface Randomness {
     long nextLong();
 
@@ -11,8 +11,8 @@ public interface Randomness {
     double nextDouble();
 
     /**
-     * A new source for the component of that name. It depends on this source's seed and the name alone, not on what has
-     * been drawn, so a draw added in one component never shifts another.
+     * Creates a source for the named component. It depends only on this source's seed and the name, not on earlier
+     * draws, so adding a draw to one component never changes another's sequence.
      */
     Randomness fork(String name);
 }

@@ -3,9 +3,9 @@ package io.gramme.node.runtime;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A {@link Randomness} that one 64-bit seed determines (SplitMix64, Steele, Lea and Flood 2014). Not for secrets.
+ * A {@link Randomness} determined by a 64-bit seed (SplitMix64; Steele, Lea and Flood 2014). Not suitable for secrets.
  *
- * <p>A fork's seed is mixed from this source's seed and the FNV-1a hash of the name, so forking draws nothing.
+ * <p>A fork's seed mixes this source's seed with the FNV-1a hash of the name, so forking consumes no numbers.
  */
 public final class SeededRandomness implements Randomness {
     private static final long GOLDEN_GAMMA = 0x9e3779b97f4a7c15L;

@@ -1,8 +1,8 @@
 package io.gramme.node.runtime;
 
 /**
- * Runs tasks one at a time, in the order given: a shard's loop or the log writer. Tasks never block and never throw; a
- * task that throws is a broken invariant and stops the node.
+ * Runs tasks one at a time in submission order, like a shard's event loop or the log writer. Tasks on an event loop
+ * must not block. A task that throws is a broken invariant and stops the node.
  */
 public interface SerialExecutor {
     /** Queues a task; callable from any thread. The task never runs inside this call. */

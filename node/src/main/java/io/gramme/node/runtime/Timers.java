@@ -1,18 +1,18 @@
 package io.gramme.node.runtime;
 
-/** One-shot timers of one loop: a task runs on the loop these timers belong to. */
+/** One-shot timers whose tasks run on one event loop. */
 public interface Timers {
     /**
-     * Runs a task once, not before the delay has passed.
+     * Runs a task once, after at least the given delay.
      *
-     * @param delayMillis 0 or more; 0 runs on the loop's next turn
-     * @return a handle to cancel it; cancelling a timer that has fired does nothing
+     * @param delayMillis at least 0; 0 runs the task on the loop's next iteration
+     * @return a handle to cancel the timer; cancelling one that has fired has no effect
      */
     Timer schedule(long delayMillis, Runnable task);
 
     /** A scheduled task. */
     interface Timer {
-        /** Makes sure the task does not run, unless it already has. Called on the timer's loop. */
+        /** Prevents the task from running, unless it already has. Call it on the timer's loop. */
         void cancel();
     }
 }

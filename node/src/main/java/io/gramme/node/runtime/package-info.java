@@ -1,10 +1,12 @@
 /**
- * The ports through which the outside world enters: time, timers, randomness, execution and files.
+ * The node's ports to its environment: clocks, timers, randomness, executors and files. The production adapters are in
+ * {@code runtime.vertx} and {@code runtime.nio}; the simulator's are in {@code runtime.sim}, among the tests.
  *
- * <p>Invariant: nothing else in a node reads a clock, waits, draws an unseeded number or touches a disk. The simulator
- * supplies every port, so one seed replays a whole cluster. The adapters are {@code runtime.vertx} and
- * {@code runtime.nio}; those of the simulator, {@code runtime.sim}, are with the tests. Thread rule:
- * {@link io.gramme.node.runtime.Timers} and {@link io.gramme.node.runtime.SerialExecutor} belong to one loop each.
+ * <p>Invariant: no other code in a node reads a clock, waits, uses unseeded randomness or accesses a disk. The
+ * simulator supplies every port, so one seed replays a whole cluster.
+ *
+ * <p>Thread rule: each {@link io.gramme.node.runtime.Timers} and {@link io.gramme.node.runtime.SerialExecutor} belongs
+ * to one event loop.
  */
 @NullMarked
 package io.gramme.node.runtime;

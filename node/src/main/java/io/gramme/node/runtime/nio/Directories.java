@@ -9,17 +9,17 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** Makes directories that are still there after a power failure: their names are in their parents, which are forced. */
+/** Creates directories that survive a power failure, by fsyncing their parents. */
 final class Directories {
     private Directories() {}
 
-    /** Makes what is in a directory durable. */
+    /** Fsyncs a directory. */
     @FunctionalInterface
     interface Forcing {
         void force(Path directory) throws IOException;
     }
 
-    /** Makes a directory, with its parents, and its name and theirs durable; nothing happens if it exists. */
+    /** Durably creates a directory and its missing parents. Does nothing if it exists. */
     static void make(Path directory) throws IOException {
         make(directory, Directories::force);
     }
@@ -37,7 +37,7 @@ final class Directories {
             try {
                 forcing.force(parent);
             } catch (AccessDeniedException notReadable) {
-                // Who may write there and not read cannot force it.
+                // A directory that is writable but not readable cannot be fsynced.
             }
         }
     }

@@ -6,12 +6,12 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
 /**
- * The end of a real file. Pass direct buffers where speed matters: the JDK copies others.
+ * Appends to a real file. Pass direct buffers on hot paths, because the JDK copies heap buffers.
  *
- * <p>Forces ask for data only, not for all metadata ({@code fdatasync}): POSIX makes that cover whatever is needed to
- * read the data back, the length included, and spares the journal a commit where the length did not change. That is
- * also why {@link #allocate} writes zeros: Java has no {@code fallocate}, a byte written far out only leaves a hole that
- * can still meet a full disk, and blocks that were really written once need no more metadata when written again.
+ * <p>Forcing uses {@code fdatasync}. POSIX guarantees that it covers everything needed to read the data back, including
+ * the length, and it avoids a journal commit if the length has not changed. For the same reason {@link #allocate}
+ * writes zeros: blocks that were written once need no metadata update when they are overwritten. Java has no
+ * {@code fallocate}, and writing a single distant byte would create a sparse file that could still hit a full disk.
  */
 final class NioAppendFile implements AppendFile {
     private static final int ZEROS_BYTES = 1 << 20;

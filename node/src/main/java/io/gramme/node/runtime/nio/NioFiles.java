@@ -17,21 +17,19 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Files below one directory of a real disk (POSIX semantics: Linux and macOS). Safe for several threads; none of them
- * may be interrupted.
+ * The files under one directory of a real disk with POSIX semantics (Linux and macOS). Thread-safe, but the calling
+ * threads must not be interrupted.
  *
- * <p>Directories are forced by opening them for reading and calling fsync, which Java allows on POSIX systems.
+ * <p>A directory is fsynced by opening it for reading and forcing it, which Java allows on POSIX systems.
  */
 public final class NioFiles implements Files {
     private final Path root;
-    /** Found once: to find it reads the table of mounts, to ask it opens nothing. */
+    /** Cached, because looking it up reads the mount table, whereas querying it opens no file. */
     private final FileStore store;
 
     private final SpareFiles spares;
 
-    /**
-     * @param root the data directory; made, with its parents, if it is missing
-     */
+    /** @param root the data directory, which is created with its parents if it is missing */
     public NioFiles(Path root) throws IOException {
         Directories.make(root);
         this.root = root.toRealPath();
@@ -74,7 +72,7 @@ public final class NioFiles implements Files {
     public void truncate(String path, long length) throws IOException {
         try (FileChannel channel = spares.opened(() -> FileChannel.open(at(path), StandardOpenOption.WRITE))) {
             if (length < 0 || length > channel.size()) {
-                throw new IOException("cannot cut " + channel.size() + " bytes to " + length);
+                throw new IOException("cannot truncate " + channel.size() + " bytes to " + length);
             }
             channel.truncate(length);
             channel.force(true);
@@ -85,7 +83,7 @@ public final class NioFiles implements Files {
         }
     }
 
-    /** {@code java.nio.file.Files.exists} says no where it could not look as well. */
+    /** Avoids {@code java.nio.file.Files.exists}, which also returns false if the check fails. */
     @Override
     public boolean exists(String path) throws IOException {
         Path place = at(path);
@@ -96,18 +94,18 @@ public final class NioFiles implements Files {
             requireNoLink(path, place);
             return false;
         } catch (IOException fault) {
-            throw new IOException(path + ": cannot tell whether it is there: " + fault.getMessage(), fault);
+            throw new IOException(path + ": cannot determine whether it exists: " + fault.getMessage(), fault);
         }
     }
 
-    /** A link whose target is gone, such as a volume that is not mounted, is no absence. */
+    /** A dangling symbolic link, such as one to an unmounted volume, must not count as a missing file. */
     private static void requireNoLink(String path, Path place) throws IOException {
         try {
             java.nio.file.Files.readAttributes(place, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
         } catch (NoSuchFileException missing) {
             return;
         }
-        throw new IOException(path + ": is a link, and what it points to is missing");
+        throw new IOException(path + ": is a symbolic link whose target is missing");
     }
 
     @Override
@@ -179,7 +177,7 @@ public final class NioFiles implements Files {
         return root.resolve(Files.requireRelative(path));
     }
 
-    /** The same fault with the path in its message. */
+    /** Wraps the exception, adding the path to its message. */
     static IOException naming(String path, IOException fault) {
         return new IOException(path + ": " + fault.getMessage(), fault);
     }

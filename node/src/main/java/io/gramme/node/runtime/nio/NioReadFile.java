@@ -8,7 +8,7 @@ import java.nio.channels.FileChannel;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads of a real file: positional, so any thread may read; views are mapped and unmapped at close. */
+/** Reads a real file. Thread-safe, because reads are positional. Mapped views are unmapped on close. */
 final class NioReadFile implements ReadFile {
     private final String path;
     private final FileChannel channel;

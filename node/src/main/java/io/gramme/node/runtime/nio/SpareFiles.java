@@ -11,9 +11,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Keeps some files open for nothing, to close them when the store can open no other: many clients that connect at once take
- * every file that the process may have open, for the moment until those too many are closed, and no disk has failed then.
- * Thread-safe.
+ * Reserves file descriptors and releases them if the store cannot open a file. A burst of client connections can
+ * briefly exhaust the process's descriptors until the excess is closed, and that must not be mistaken for a disk
+ * failure. Thread-safe.
  */
 final class SpareFiles {
     private static final int MOST = 8;
@@ -27,13 +27,13 @@ final class SpareFiles {
         T open() throws IOException;
     }
 
-    /** @param any something that can be opened for reading as often as wanted */
+    /** @param any a path that can be opened for reading any number of times */
     SpareFiles(Path any) {
         this.any = any;
         refill();
     }
 
-    /** Opens a file, with the room of spare ones if there is no other. */
+    /** Opens a file, releasing reserved descriptors if necessary. */
     <T> T opened(Opening<T> opening) throws IOException {
         while (true) {
             try {
@@ -43,7 +43,7 @@ final class SpareFiles {
             } catch (NoSuchFileException | FileAlreadyExistsException | AccessDeniedException answer) {
                 throw answer;
             } catch (IOException fault) {
-                // Its words depend on the language of the system: tried again whatever it is.
+                // The error text depends on the system locale, so every other failure is retried.
                 if (!giveOne()) {
                     throw fault;
                 }
@@ -65,7 +65,7 @@ final class SpareFiles {
                 kept.add(FileChannel.open(any, StandardOpenOption.READ));
             }
         } catch (IOException noRoom) {
-            // The next file that can be opened finds room for these again.
+            // The reserve is refilled after the next successful open.
         }
     }
 

@@ -3,7 +3,7 @@ package io.gramme.node.runtime.nio;
 import io.gramme.node.runtime.Clock;
 import java.time.Instant;
 
-/** The operating system's clocks. Any thread. */
+/** The operating system's clocks. Thread-safe. */
 public final class SystemClock implements Clock {
     @Override
     public long wallMillis() {

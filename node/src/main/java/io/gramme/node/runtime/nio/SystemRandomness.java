@@ -5,13 +5,13 @@ import io.gramme.node.runtime.SeededRandomness;
 import java.security.SecureRandom;
 
 /**
- * Randomness from the operating system: fit for identities, nonces and keys, and slow (about a microsecond a draw). Any
- * thread. A fork is the same source again: there is no seed to fork.
+ * Secure randomness from the operating system, for identities, nonces and keys. It is slow (about a microsecond per
+ * draw) and thread-safe. It has no seed, so a fork returns the same source.
  */
 public final class SystemRandomness implements Randomness {
     private final SecureRandom random = new SecureRandom();
 
-    /** A fast source with a fresh unpredictable seed, for jitter and choices; not for secrets, and one thread only. */
+    /** A fast source with an unpredictable seed, for jitter and random choices. Not for secrets; not thread-safe. */
     public Randomness seeded() {
         return new SeededRandomness(random.nextLong());
     }

@@ -10,11 +10,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A serial executor on a daemon thread of its own, for the log writer: its tasks may wait for the disk. Tasks are taken
- * in batches, one lock per batch.
+ * A serial executor with its own daemon thread, for the log writer, whose tasks may block on disk I/O. It dequeues
+ * tasks in batches to reduce locking.
  *
- * <p>The thread is never interrupted, since that would close the channels it uses. It ends with the first task that
- * throws, after telling the handler it was given.
+ * <p>The thread is never interrupted, because that would close the channels it uses. If a task throws, the thread
+ * notifies the handler and exits.
  */
 public final class ThreadExecutor implements SerialExecutor {
     private static final int BATCH = 1024;
@@ -23,14 +23,15 @@ public final class ThreadExecutor implements SerialExecutor {
     private final Consumer<Throwable> onBroken;
     private final Thread thread;
     private final Runnable stop = this::markStopped;
-    private boolean stopped; // the thread's own
+    private boolean stopped; // confined to the executor's thread
 
     /**
      * Starts the thread.
      *
      * @param name the thread's name, for logs and dumps
-     * @param capacity most tasks that may wait; its users keep within it by reservations, more is a fault of theirs
-     * @param onBroken told, on the thread, of the task that threw; it stops the node
+     * @param capacity the maximum number of queued tasks; callers stay within it by reserving capacity, so an overflow
+     *     is a bug
+     * @param onBroken called on the thread if a task throws; it should stop the node
      */
     public ThreadExecutor(String name, int capacity, Consumer<Throwable> onBroken) {
         this.queue = new LinkedBlockingQueue<>(capacity);
@@ -40,22 +41,20 @@ public final class ThreadExecutor implements SerialExecutor {
         thread.start();
     }
 
-    /**
-     * @throws RejectedExecutionException when as many tasks wait as may
-     */
+    /** @throws RejectedExecutionException if the queue is full */
     @Override
     public void execute(Runnable task) {
         if (!queue.offer(task)) {
             throw new RejectedExecutionException(
-                    thread.getName() + ": more tasks wait than may (" + queue.size() + ")");
+                    thread.getName() + ": task queue is full (" + queue.size() + ")");
         }
     }
 
     /**
-     * Lets the thread end after the tasks queued so far, and waits for that. Later tasks never run. Not called on the
-     * thread itself.
+     * Stops the thread after the tasks queued so far and waits for it to exit. Later tasks never run. Must not be
+     * called from the executor's own thread.
      *
-     * @return whether the thread has ended within the time
+     * @return whether the thread exited in time
      * @throws InterruptedException if the waiting thread is interrupted
      */
     public boolean stop(Duration patience) throws InterruptedException {

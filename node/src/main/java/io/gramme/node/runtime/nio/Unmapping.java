@@ -8,10 +8,10 @@ import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 
 /**
- * Unmaps a mapped buffer at once. Java 17 has no supported way, and waiting for the garbage collector keeps deleted runs
- * on the disk for hours; {@code Unsafe.invokeCleaner} of the {@code jdk.unsupported} module is the usual way. It is
- * reached by reflection because the compiler warns about every mention of it. A read after unmapping crashes the
- * process, hence the reference counts of whoever maps.
+ * Unmaps a mapped buffer immediately. Java 17 has no supported way to do this, and waiting for the garbage collector
+ * keeps deleted sorted runs on disk for hours. The usual workaround is {@code Unsafe.invokeCleaner} in
+ * {@code jdk.unsupported}, called by reflection to avoid compiler warnings. A read after unmapping crashes the process,
+ * so callers must count references.
  */
 final class Unmapping {
     private static final MethodHandle INVOKE_CLEANER = find();

@@ -1,9 +1,11 @@
 /**
- * The ports over the JDK: files on a real disk, the system's clocks, the operating system's randomness, and a thread of
- * our own for the log writer.
+ * JDK adapters for the runtime ports: files on a real disk, the system clocks, the operating system's randomness, and a
+ * dedicated thread for the log writer.
  *
- * <p>Invariants: an {@link java.io.IOException} names the path; no thread that touches a file is ever interrupted (an
- * interrupt closes the channel for everybody). Thread rule: as each type says.
+ * <p>Invariants: an {@link java.io.IOException} includes the path. A thread that accesses a file is never interrupted,
+ * because an interrupt closes the channel for all threads.
+ *
+ * <p>Thread rule: documented on each type.
  */
 @NullMarked
 package io.gramme.node.runtime.nio;

@@ -8,8 +8,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 /**
- * One Vert.x event loop as a serial executor with timers. A task that throws is handed to the handler given, which stops
- * the node. Once the loop has ended, tasks given to it never run: threads that end after it may still have some.
+ * Adapts a Vert.x event loop to a serial executor with timers. An exception from a task goes to the handler, which
+ * stops the node. Tasks submitted after the loop has shut down are dropped, because other threads may outlive it.
  */
 public final class EventLoop implements SerialExecutor, Timers {
     private static final long NOT_ARMED = -1;
@@ -18,8 +18,8 @@ public final class EventLoop implements SerialExecutor, Timers {
     private final Consumer<Throwable> onBroken;
 
     /**
-     * @param context an event-loop context, not a worker's
-     * @param onBroken told, on the loop, of the task that threw
+     * @param context an event-loop context, not a worker context
+     * @param onBroken called on the loop if a task throws
      */
     public EventLoop(Context context, Consumer<Throwable> onBroken) {
         if (!context.isEventLoopContext()) {
@@ -38,11 +38,11 @@ public final class EventLoop implements SerialExecutor, Timers {
         try {
             context.runOnContext(ignored -> turn.run());
         } catch (RejectedExecutionException ended) {
-            // The process stops.
+            // The process is shutting down.
         }
     }
 
-    /** Callable from any thread, though the handle is the loop's own. */
+    /** Callable from any thread, but the returned handle is confined to the loop. */
     @Override
     public Timer schedule(long delayMillis, Runnable task) {
         if (delayMillis < 0) {
@@ -68,7 +68,7 @@ public final class EventLoop implements SerialExecutor, Timers {
         }
     }
 
-    /** One-shot; touched on the loop only, after it was made. */
+    /** A one-shot timer, confined to the loop after construction. */
     private final class LoopTimer implements Timer {
         private final Runnable task;
         private long id = NOT_ARMED;

@@ -1,7 +1,9 @@
 /**
- * The ports over a Vert.x event loop: a shard's executor and timers.
+ * Vert.x adapters for the runtime ports: a shard's executor and timers.
  *
- * <p>Invariant: what is given to one loop runs on that loop alone, in order. Thread rule: as the ports say.
+ * <p>Invariant: tasks submitted to a loop run only on that loop, in order.
+ *
+ * <p>Thread rule: documented on the ports.
  */
 @NullMarked
 package io.gramme.node.runtime.vertx;
