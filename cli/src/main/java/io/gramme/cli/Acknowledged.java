@@ -5,11 +5,11 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * How much of an ordered input is done, when its pieces end in any order: the offset before which everything is. Thread-safe;
- * holds as many pieces as are under way.
+ * Tracks the contiguous completed prefix of an ordered input whose pieces finish out of order. Thread-safe. Memory use
+ * is proportional to the number of pieces in flight.
  */
 final class Acknowledged {
-    /** Ends of the pieces that are not known to be done without a gap, by their number. */
+    /** The end offset of each piece that is not yet in the completed prefix, by piece number. */
     private final TreeMap<Long, Long> ends = new TreeMap<>();
 
     private final Set<Long> done = new HashSet<>();
@@ -17,23 +17,23 @@ final class Acknowledged {
     private long pieces;
     private long last;
 
-    /** @param offset up to which all was done before */
+    /** @param offset the end of the prefix that an earlier run completed */
     Acknowledged(long offset) {
         this(offset, 0);
     }
 
-    /** @param last number of the last piece done before */
+    /** @param last the number of the last piece that an earlier run completed */
     Acknowledged(long offset, long last) {
         this.offset = offset;
         this.last = last;
     }
 
-    /** A piece is under way; numbers and ends grow. */
+    /** Registers a piece as in flight. Numbers and end offsets must increase. */
     synchronized void onBegun(long number, long end) {
         ends.put(number, end);
     }
 
-    /** A piece is done. */
+    /** Marks a piece as complete and extends the prefix if possible. */
     synchronized void onDone(long number) {
         done.add(number);
         pieces++;
@@ -43,17 +43,17 @@ final class Acknowledged {
         }
     }
 
-    /** Everything before it is done. */
+    /** The end offset of the completed prefix. */
     synchronized long offset() {
         return offset;
     }
 
-    /** The last piece of those without a gap before them. */
+    /** The number of the last piece in the completed prefix. */
     synchronized long number() {
         return last;
     }
 
-    /** Pieces done, with and without gaps before them. */
+    /** The number of completed pieces, including those beyond a gap. */
     synchronized long pieces() {
         return pieces;
     }

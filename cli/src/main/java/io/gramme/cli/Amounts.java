@@ -4,39 +4,39 @@ import io.gramme.ring.text.Units;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Options that hold an amount, read by the rules of {@link Units}. */
+/** Converters for options that take a duration, size or percentage, parsed by {@link Units}. */
 final class Amounts {
     private Amounts() {}
 
     private static TypeConversionException wrong(String text, String what, IllegalArgumentException why) {
-        return new TypeConversionException("'" + text + "' is no " + what + ": " + why.getMessage());
+        return new TypeConversionException("'" + text + "' is not a valid " + what + ": " + why.getMessage());
     }
 
-    /** A time, kept as every node reads it, older ones too: {@code 2 H} as {@code 2h}. */
+    /** A duration, normalized so that older nodes can parse it too: {@code 2 H} becomes {@code 2h}. */
     static final class Time implements ITypeConverter<String> {
         @Override
         public String convert(String text) {
             try {
                 return Units.time(Units.millis(text));
             } catch (IllegalArgumentException why) {
-                throw wrong(text, "time, such as 500ms, 2s or 1m", why);
+                throw wrong(text, "duration, such as 500ms, 2s or 1m", why);
             }
         }
     }
 
-    /** Seconds, as a bare number or with another unit. */
+    /** A duration in seconds, given as a bare number or with a unit. */
     static final class Seconds implements ITypeConverter<Double> {
         @Override
         public Double convert(String text) {
             try {
                 return Units.millis(text.matches("[0-9.]+") ? text + "s" : text) / 1000.0;
             } catch (IllegalArgumentException why) {
-                throw wrong(text, "time, such as 30 or 5m", why);
+                throw wrong(text, "duration, such as 30 or 5m", why);
             }
         }
     }
 
-    /** Bytes, as a bare number or with another unit. */
+    /** A size in bytes, given as a bare number or with a unit. */
     static final class Bytes implements ITypeConverter<Integer> {
         @Override
         public Integer convert(String text) {
@@ -48,7 +48,7 @@ final class Amounts {
         }
     }
 
-    /** A whole number, with or without the sign. */
+    /** A whole percentage, with or without the percent sign. */
     static final class Percent implements ITypeConverter<Integer> {
         @Override
         public Integer convert(String text) {

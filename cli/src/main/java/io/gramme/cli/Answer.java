@@ -7,18 +7,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node answered.
+ * A node's HTTP response.
  *
- * @param from base address of the node
- * @param headers by name, in any case
- * @param body never {@code null}; empty when there was none
+ * @param from the base address of the node
+ * @param headers the headers, by case-insensitive name
+ * @param body never {@code null}; empty if the response had no body
  */
 record Answer(URI from, int status, Map<String, String> headers, byte[] body) {
     private static final int UNAUTHORIZED = 401;
     private static final int FORBIDDEN = 403;
-    /** The setting of nodes that want certificates, which they name to those who have none. */
+    /** The setting that a node names in its error if it requires a client certificate and received none. */
     private static final String CERTIFICATES = "tls.clientCa";
-    /** Who agrees to changes of the ring; no failure of a read or a write speaks of them. */
+    /** Identifies a quorum timeout of a ring change. Errors of reads and writes never contain this word. */
     private static final String DECIDERS = "deciders";
 
     @Nullable
@@ -31,19 +31,19 @@ record Answer(URI from, int status, Map<String, String> headers, byte[] body) {
     }
 
     /**
-     * The body as JSON.
+     * Parses the body as JSON.
      *
-     * @throws ToolFailure when it is none: something else listens at that address
+     * @throws ToolFailure if the body is not JSON, which suggests that another service listens at the address
      */
     public JsonNode json() {
         try {
             return Json.read(body);
         } catch (IOException notJson) {
-            throw new ToolFailure(ExitCodes.ERROR, from + " answered " + status + " with something that is no JSON");
+            throw new ToolFailure(ExitCodes.ERROR, from + " returned status " + status + " with a body that is not JSON");
         }
     }
 
-    /** The type of the problem that this answer tells of, or nothing. */
+    /** The problem type of an error response, or an empty string. */
     public String problem() {
         if (isGood()) {
             return "";
@@ -56,7 +56,7 @@ record Answer(URI from, int status, Map<String, String> headers, byte[] body) {
         }
     }
 
-    /** This answer, if it is no failure. */
+    /** Returns this response if it is successful; otherwise throws its failure. */
     Answer orFail() {
         if (!isGood()) {
             throw failure();
@@ -64,7 +64,7 @@ record Answer(URI from, int status, Map<String, String> headers, byte[] body) {
         return this;
     }
 
-    /** The problem document as a failure of the command. */
+    /** Converts the problem document into a command failure. */
     ToolFailure failure() {
         String type = "";
         StringBuilder message = new StringBuilder();
@@ -84,7 +84,7 @@ record Answer(URI from, int status, Map<String, String> headers, byte[] body) {
             }
             String outcome = problem.path("outcome").asText();
             if (outcome.equals("unknown") || outcome.equals("partial")) {
-                message.append("\nthe write may have happened: outcome ").append(outcome);
+                message.append("\nthe write may have been applied: outcome ").append(outcome);
             }
         } catch (IOException | IllegalArgumentException notProblem) {
             message.append(usual(status));
@@ -96,13 +96,13 @@ record Answer(URI from, int status, Map<String, String> headers, byte[] body) {
                 next(status == UNAUTHORIZED ? "unauthorized" : type, message.toString()));
     }
 
-    /** What an answer without words of its own means. */
+    /** The default message for an error response that has no detail. */
     private static String usual(int status) {
         return switch (status) {
             case UNAUTHORIZED ->
-                "this cluster takes requests with a token only, or does not know this one, or wants a certificate";
-            case FORBIDDEN -> "this token does not allow that";
-            default -> "the node answered " + status + " and did not say why";
+                "authentication failed: the access token is missing or unknown, or a client certificate is required";
+            case FORBIDDEN -> "the access token does not permit this operation";
+            default -> "the node returned status " + status + " without a reason";
         };
     }
 
@@ -110,22 +110,23 @@ record Answer(URI from, int status, Map<String, String> headers, byte[] body) {
         if (message.contains(CERTIFICATES)) {
             return TlsTrouble.CERTIFICATE;
         } else if (type.equals("quorum-timeout") && message.contains(DECIDERS)) {
-            return "gramme cluster status, and start who is down;"
-                    + " for nodes that never come back: gramme cluster recover --help";
+            return "gramme cluster status, then start the nodes that are down;"
+                    + " if they are permanently lost: gramme cluster recover --help";
         }
         return switch (type) {
-            case "context-required" -> "read it first and pass --context, or delete what a read shows with --force";
+            case "context-required" -> "read the key first and pass --context, or use --force to delete all versions that a read returns";
             case "not-enough-replicas", "quorum-failed", "quorum-timeout", "primaries-unavailable" ->
-                "gramme cluster status; a smaller --r or --w asks for less";
+                "gramme cluster status; a smaller --r or --w requires fewer replicas";
             case "no-plan" ->
                 "gramme plan join NODE, leave NODE, replace OLD NEW, weight NODE WEIGHT or zone NODE ZONE";
             case "unauthorized" ->
-                "--token TOKEN, GRAMME_TOKEN, or for good: gramme profile set NAME endpoints=URL token-file=FILE";
+                "pass --token TOKEN, set GRAMME_TOKEN, or save it: gramme profile set NAME endpoints=URL"
+ + " token-file=FILE";
             case "https-required" ->
-                "-e https://HOST:PORT, or for good: gramme profile set NAME endpoints=https://HOST:PORT";
+                "pass -e https://HOST:PORT, or save it: gramme profile set NAME endpoints=https://HOST:PORT";
             case "starting" -> "gramme cluster wait --for ready";
             case "no-such-route" ->
-                "-e names a data port (7070 and the like), --admin an admin port (7071): are they the other way round?";
+                "check that -e is a data port (such as 7070) and --admin an admin port (such as 7071)";
             default -> null;
         };
     }

@@ -25,10 +25,10 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /**
- * Runs what commands commonly run, so that the build can archive the classes they load (docs/adr/0018). Speaks to itself
- * alone and shows nothing.
+ * Runs common commands so that the build can put the classes they load into a class data archive (docs/adr/0018).
+ * Connects only to loopback addresses and prints nothing.
  */
-@Command(name = "archive-training", hidden = true, description = "For the build: loads the classes of common commands.")
+@Command(name = "archive-training", hidden = true, description = "Loads the classes of common commands; used by the build.")
 final class ArchiveTraining implements Runnable {
     private static final String DOCUMENT = """
             {"bucket":"b","key":"k","context":"C","siblings":[{"tag":"T","size":1,"text":"v"}],"members":[],
@@ -48,11 +48,11 @@ final class ArchiveTraining implements Runnable {
             run("--help");
             overTls();
         } catch (IOException noSocket) {
-            throw new ToolFailure(ExitCodes.ERROR, "no socket to train with: " + noSocket.getMessage());
+            throw new ToolFailure(ExitCodes.ERROR, "cannot open a socket for the training run: " + noSocket.getMessage());
         }
     }
 
-    /** The same command at a node that speaks TLS. */
+    /** Runs a read over TLS, to load the TLS classes. */
     private static void overTls() throws IOException {
         Authority authority = Authority.make("Training", 1, Instant.now());
         Issued node = authority.issue(Kind.NODE, List.of("127.0.0.1"), 1);
@@ -66,13 +66,13 @@ final class ArchiveTraining implements Runnable {
                 run("get", "b/k", "-e", "https://" + served(listener), "--ca", file.toString());
             }
         } catch (GeneralSecurityException noTls) {
-            throw new IOException("this Java speaks no TLS", noTls);
+            throw new IOException("TLS is not available in this Java runtime", noTls);
         } finally {
             Files.delete(file);
         }
     }
 
-    /** @return the address */
+    /** Starts a stub server on the listener and returns its address. */
     private static String served(ServerSocket listener) {
         Thread server = new Thread(() -> serve(listener), "training");
         server.setDaemon(true);
@@ -103,7 +103,7 @@ final class ArchiveTraining implements Runnable {
                     out.flush();
                 }
             } catch (IOException closed) {
-                // the next request, or the end of the training
+                // Continue with the next request, unless training has ended and closed the listener.
             }
         }
     }

@@ -8,17 +8,17 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Asks several nodes at once, so that one that is silent keeps nobody waiting. */
+/** Queries several nodes concurrently, so that an unresponsive node does not delay the others. */
 final class AtOnce {
     private static final int MOST = 8;
 
     private AtOnce() {}
 
     /**
-     * Asks each of them.
+     * Applies the query to every element, with a common timeout.
      *
-     * @param late stands for who has not answered when the time is over
-     * @return answers in the order of {@code all}
+     * @param late supplies the result for an element that times out
+     * @return the results, in the order of {@code all}
      */
     static <T, A> List<A> ask(List<T> all, Duration patience, Function<T, A> question, Function<T, A> late) {
         ExecutorService askers = Executors.newFixedThreadPool(MOST, task -> {

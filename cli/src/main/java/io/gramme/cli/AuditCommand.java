@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Who changed what. */
-@Command(name = "audit", description = "Who changed what, at all nodes, oldest first.")
+/** Prints the merged audit log of all nodes. */
+@Command(name = "audit", description = "Shows the audit log of all nodes, oldest event first.")
 final class AuditCommand implements Callable<Integer> {
     private final Tool tool;
 
@@ -22,10 +22,10 @@ final class AuditCommand implements Callable<Integer> {
             paramLabel = "TIME",
             defaultValue = "7d",
             converter = Amounts.Time.class,
-            description = "How far back, as in 12h (default: ${DEFAULT-VALUE}).")
+            description = "Period to show, such as 12h (default: ${DEFAULT-VALUE}).")
     String since = "7d";
 
-    @Option(names = "--node", paramLabel = "NODE", description = "Only what this node did.")
+    @Option(names = "--node", paramLabel = "NODE", description = "Shows only the events of this node.")
     @Nullable
     String node;
 
@@ -39,7 +39,7 @@ final class AuditCommand implements Callable<Integer> {
         for (LiveMember member : LiveMember.all(tool, node)) {
             Answer answer = tool.http().send(member.admin(), Ask.get("/v1/admin/audit?since=" + since));
             if (answer.problem().equals("no-such-route")) {
-                tool.console().warn(member.name() + " runs an older release, which keeps no such events");
+                tool.console().warn(member.name() + " runs an older release that has no audit log");
             } else {
                 answer.orFail().json().path("events").forEach(events::add);
             }
@@ -49,7 +49,7 @@ final class AuditCommand implements Callable<Integer> {
         events.forEach(all::add);
         tool.console().document(Json.object().set("events", all), () -> lines(events));
         if (events.isEmpty()) {
-            tool.console().note("nobody changed anything within " + since);
+            tool.console().note("no audit events in the last " + since);
         }
         return ExitCodes.OK;
     }
@@ -65,7 +65,7 @@ final class AuditCommand implements Callable<Integer> {
                     + ": " + event.path("what").asText()
                     + ": " + event.path("outcome").asText()
                     + (why.isEmpty() ? "" : ", " + why);
-            // What strangers asked for is among it.
+            // Events can contain text from unauthenticated requests, so mask control characters.
             lines.append(line.replaceAll("\\p{Cntrl}", "?")).append('\n');
         }
         return lines.toString();

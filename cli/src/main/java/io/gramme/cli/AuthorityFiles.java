@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 
-/** The authority in a folder: its certificate, which everybody may have, and its key. */
+/** Reads and writes a certificate authority (CA) in a directory: its public certificate and private key. */
 final class AuthorityFiles {
     static final String CERTIFICATE = "ca.crt";
     static final String KEY = "ca.key";
@@ -23,7 +23,7 @@ final class AuthorityFiles {
                 PemFile.read(folder.resolve(KEY)).key());
     }
 
-    /** The one that {@code gramme cert authority} has made there before, else a new one. */
+    /** Returns the CA that {@code gramme cert authority} created in the directory, or else a new one. */
     static Authority readOrMake(Path folder, String name) throws IOException {
         Instant now = Instant.now();
         return Files.exists(folder.resolve(KEY))

@@ -3,18 +3,18 @@ package io.gramme.cli;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/** Asks again and again until nothing is missing. */
+/** Polls until a condition holds. */
 final class Await {
     private static final long PAUSE_MILLIS = 100;
 
     private Await() {}
 
     /**
-     * Waits.
+     * Blocks until {@code missing} returns an empty string.
      *
-     * @param what starts the message of the failure
-     * @param missing what is still missing, in words; empty ends the waiting
-     * @throws ToolFailure with that exit code when the time is over
+     * @param what the start of the failure message
+     * @param missing describes the unmet condition; returns an empty string once it is met
+     * @throws ToolFailure with the given exit code, on timeout
      */
     static void until(String what, int exitCode, Duration patience, Supplier<String> missing) {
         long end = System.nanoTime() + patience.toNanos();

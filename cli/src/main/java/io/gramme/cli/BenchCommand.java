@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Reads and writes at a fixed rate and says how long they took. */
+/** A benchmark that reads and writes at a fixed rate and reports latencies. */
 @Command(
         name = "bench",
         description = {
-            "Reads and writes at a fixed rate through the Java SDK and shows latencies.",
-            "They count from when an operation was due, so what a stall delays is charged to it.",
-            "Uses a bucket of its own with siblings=lww; its keys expire after an hour."
+            "Reads and writes at a fixed rate through the Java SDK and reports latencies.",
+            "Latency is measured from each operation's scheduled start, so it includes delays caused by stalls.",
+            "Uses its own bucket with siblings=lww; the keys expire after an hour."
         })
 final class BenchCommand implements Callable<Integer> {
     private static final int MOST_VALUE = 1 << 20;
@@ -33,24 +33,24 @@ final class BenchCommand implements Callable<Integer> {
 
     private final Tool tool;
 
-    @Option(names = "--rate", paramLabel = "N", description = "Operations a second (default: 500).")
+    @Option(names = "--rate", paramLabel = "N", description = "Operations per second (default: 500).")
     double rate = 500;
 
     @Option(
             names = "--seconds",
             paramLabel = "N",
             converter = Amounts.Seconds.class,
-            description = "How long (default: 10).")
+            description = "Duration of the benchmark (default: 10).")
     double seconds = 10;
 
     @Option(
             names = "--reads",
             paramLabel = "PERCENT",
             converter = Amounts.Percent.class,
-            description = "Share of reads (default: 50).")
+            description = "Percentage of reads (default: 50).")
     int reads = 50;
 
-    @Option(names = "--keys", paramLabel = "N", description = "Different keys, drawn evenly (default: 1000).")
+    @Option(names = "--keys", paramLabel = "N", description = "Number of distinct keys, chosen uniformly (default: 1000).")
     int keys = 1000;
 
     @Option(
@@ -60,16 +60,16 @@ final class BenchCommand implements Callable<Integer> {
             description = "Size of a value (default: 1000).")
     int size = 1000;
 
-    @Option(names = "--outstanding", paramLabel = "N", description = "Operations under way at most (default: 512).")
+    @Option(names = "--outstanding", paramLabel = "N", description = "Maximum number of operations in flight (default: 512).")
     int outstanding = 512;
 
-    @Option(names = "--bucket", paramLabel = "BUCKET", description = "Where (default: gramme-bench).")
+    @Option(names = "--bucket", paramLabel = "BUCKET", description = "Bucket to use (default: gramme-bench).")
     String bucket = "gramme-bench";
 
-    @Option(names = "--seed", paramLabel = "N", description = "Which keys in which order (default: 1).")
+    @Option(names = "--seed", paramLabel = "N", description = "Random seed for the sequence of operations (default: 1).")
     long seed = 1;
 
-    @Option(names = "--hdr", paramLabel = "FILE", description = "Writes both histograms there, as .hgrm text.")
+    @Option(names = "--hdr", paramLabel = "FILE", description = "Writes both histograms to this file in .hgrm format.")
     @Nullable
     Path hdr;
 
@@ -81,7 +81,8 @@ final class BenchCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         boolean sane = rate > 0 && rate <= 1e6 && seconds > 0 && reads >= 0 && reads <= 100;
         if (!sane || keys < 1 || size < 0 || size > MOST_VALUE || outstanding < 1) {
-            throw new ToolFailure(ExitCodes.USAGE, "rate, seconds, keys and outstanding are above 0, reads 0 to 100");
+            throw new ToolFailure(ExitCodes.USAGE, "--rate must be above 0 and at most 1000000, --seconds, --keys and --outstanding above 0,"
+ + " --reads 0 to 100, and --size at most 1MiB");
         }
         prepare();
         GrammeClient.Builder builder = Sdk.builder(tool)
@@ -104,7 +105,7 @@ final class BenchCommand implements Callable<Integer> {
         }
     }
 
-    /** Blind writes in a bucket that keeps siblings would pile them up. */
+    /** Sets last writer wins, because blind writes would otherwise accumulate siblings. */
     private void prepare() {
         ObjectNode settings = Json.object().put("siblings", "lww").put("ttl", "1h");
         tool.http()
@@ -133,7 +134,7 @@ final class BenchCommand implements Callable<Integer> {
         tool.console().document(document, () -> table(Map.of("get", run.reads, "put", run.writes), took));
         if ((run.reads.count() + run.writes.count()) / took < 0.95 * rate) {
             tool.console()
-                    .warn("the cluster, or this machine, did not keep up with the rate: latencies hold the waiting");
+                    .warn("the cluster or this machine could not sustain the rate; latencies include queueing time");
         }
     }
 
@@ -170,7 +171,7 @@ final class BenchCommand implements Callable<Integer> {
                 out.println("# put, milliseconds");
                 run.writes.histogram().outputPercentileDistribution(out, 1000.0);
             }
-            tool.console().note("histograms are in " + hdr);
+            tool.console().note("histograms written to " + hdr);
         }
     }
 }

@@ -9,8 +9,8 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.SynchronizedHistogram;
 
 /**
- * Latencies of one kind of operation. They are counted from the moment an operation was due, not from when it was sent, so
- * a store that stalls is charged for everything that had to wait (no coordinated omission). Any thread may record.
+ * Records the latencies of one kind of operation. To avoid coordinated omission, latency is measured from an
+ * operation's scheduled start, not from the time it was sent. Thread-safe.
  */
 final class BenchMeter {
     private static final long HIGHEST_MICROS = TimeUnit.MINUTES.toMicros(10);
@@ -20,12 +20,12 @@ final class BenchMeter {
     private final Histogram micros = new SynchronizedHistogram(HIGHEST_MICROS, DIGITS);
     private final Map<String, Long> failures = new TreeMap<>();
 
-    /** An operation ended well. */
+    /** Records a successful operation. */
     void onDone(long dueNanos, long endNanos) {
         micros.recordValue(Math.min(HIGHEST_MICROS, Math.max(0, TimeUnit.NANOSECONDS.toMicros(endNanos - dueNanos))));
     }
 
-    /** An operation failed: counted by kind, and not among the latencies. */
+    /** Counts a failed operation by kind. Failures are excluded from the latencies. */
     synchronized void onFailed(String kind) {
         failures.merge(kind, 1L, Long::sum);
     }
@@ -38,7 +38,7 @@ final class BenchMeter {
         return new LinkedHashMap<>(failures);
     }
 
-    /** Milliseconds that so many of a hundred did not pass. */
+    /** The latency at the given percentile, in milliseconds. */
     double millis(double percentile) {
         return micros.getTotalCount() == 0 ? 0 : micros.getValueAtPercentile(percentile) / 1000.0;
     }
@@ -68,7 +68,7 @@ final class BenchMeter {
                         : Double.toString(percentile));
     }
 
-    /** For tools that draw it. */
+    /** The histogram, for export to plotting tools. */
     Histogram histogram() {
         return micros;
     }

@@ -10,8 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Sends a schedule through the SDK. The calling thread keeps time; answers are recorded on the client's loops. At most
- * {@code outstanding} operations are under way: one that is due while there is no room waits for it, and the wait counts.
+ * Executes a benchmark schedule through the SDK. The calling thread paces the operations; responses are recorded on the
+ * client's event loops. At most {@code outstanding} operations are in flight. Further operations wait, and the wait
+ * counts towards their latency.
  */
 final class BenchRun {
     private static final long LAST_ANSWERS_SECONDS = 30;
@@ -43,9 +44,9 @@ final class BenchRun {
     }
 
     /**
-     * Runs it.
+     * Runs the schedule.
      *
-     * @return seconds it took, until the last answer
+     * @return the elapsed seconds, up to the last response
      */
     double run(double seconds, ProgressBar bar) throws InterruptedException {
         long start = System.nanoTime();

@@ -1,8 +1,8 @@
 package io.gramme.cli;
 
 /**
- * When operations are due, and which: operation i at i/rate seconds, a read or a write, on one of the keys; the same for the
- * same seed. Keys are drawn evenly. Pure.
+ * A deterministic benchmark schedule. Operation i starts at i/rate seconds and reads or writes a uniformly chosen key.
+ * The same seed gives the same schedule. Immutable.
  */
 final class BenchSchedule {
     private final double rate;
@@ -11,11 +11,11 @@ final class BenchSchedule {
     private final long seed;
 
     /**
-     * Makes a schedule.
+     * Creates a schedule.
      *
-     * @param rate operations a second, above 0
-     * @param readsOfHundred 0..100
-     * @param keys how many different ones, from 1
+     * @param rate operations per second, above 0
+     * @param readsOfHundred the percentage of reads, 0 to 100
+     * @param keys the number of distinct keys, at least 1
      */
     BenchSchedule(double rate, int readsOfHundred, int keys, long seed) {
         this.rate = rate;
@@ -24,7 +24,7 @@ final class BenchSchedule {
         this.seed = seed;
     }
 
-    /** Nanoseconds from the start. */
+    /** The scheduled start of operation i, in nanoseconds after the start of the run. */
     long dueNanos(long i) {
         return (long) (i / rate * 1e9);
     }
@@ -37,7 +37,7 @@ final class BenchSchedule {
         return (int) Long.remainderUnsigned(mixed(2 * i + 1), keys);
     }
 
-    /** SplitMix64's output function: every i gives an independent-looking number. */
+    /** SplitMix64's output function, which maps each i to a pseudorandom number. */
     private long mixed(long i) {
         long z = seed + i * 0x9E3779B97F4A7C15L;
         z = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;

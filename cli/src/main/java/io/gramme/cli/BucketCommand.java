@@ -13,20 +13,20 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Settings of buckets; buckets themselves need no creation. */
-@Command(name = "bucket", description = "Settings of buckets; buckets themselves need no creation.")
+/** Manages bucket settings. Buckets do not have to be created. */
+@Command(name = "bucket", description = "Manages bucket settings. Buckets do not have to be created.")
 final class BucketCommand {
     private static final String ALL = "/v1/buckets";
     private static final String PENDING_NODES = "Gramme-Pending-Nodes";
     private static final int CREATED = 201;
 
-    /** What a setting that nobody set is shown as. */
+    /** The placeholder shown for an unset setting. */
     private static final String DEFAULT = "-";
 
     private static final String SETTINGS =
             "NAME=VALUE: r, w, pr, pw, sloppy, siblings (keep or lww), ttl, requireContext, maxValueBytes,"
-                    + " availability (of its requests, as in 99.95), latency (of 99 in 100 answers, as in 50ms);"
-                    + " an empty VALUE takes a setting back.";
+                    + " availability (percentage of requests, such as 99.95), latency (99th percentile, such as 50ms)."
+                    + " An empty VALUE resets a setting.";
 
     private final Tool tool;
 
@@ -38,7 +38,7 @@ final class BucketCommand {
         return new CommandLine(this);
     }
 
-    @Command(name = "list", description = "The buckets that have settings.")
+    @Command(name = "list", description = "Lists the buckets that have settings.")
     int list() {
         JsonNode document = answer(Ask.get(ALL)).json();
         tool.console().document(document, () -> {
@@ -72,18 +72,18 @@ final class BucketCommand {
             return table.text();
         });
         if (document.path("buckets").isEmpty()) {
-            tool.console().note("no bucket has settings; all go by the cluster's defaults");
+            tool.console().note("no bucket has settings; all use the cluster's defaults");
         }
         return ExitCodes.OK;
     }
 
-    @Command(name = "show", description = "The settings of one bucket.")
+    @Command(name = "show", description = "Shows the settings of a bucket.")
     int show(@Parameters(paramLabel = "BUCKET", description = "The bucket.") String bucket) {
         show(answer(Ask.get(path(bucket))).json());
         return ExitCodes.OK;
     }
 
-    @Command(name = "create", description = "Gives a bucket settings; exit code 4 when it has some already.")
+    @Command(name = "create", description = "Creates settings for a bucket. Exits with 4 if it already has settings.")
     int create(
             @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
             @Parameters(index = "1..*", paramLabel = "NAME=VALUE", description = SETTINGS) @Nullable
@@ -93,7 +93,7 @@ final class BucketCommand {
             if (name(known).equals(bucket)) {
                 throw new ToolFailure(
                         ExitCodes.CONFLICT,
-                        "bucket " + bucket + " has settings already",
+                        "bucket " + bucket + " already has settings",
                         "gramme bucket set " + bucket + " NAME=VALUE changes them");
             }
         }
@@ -104,7 +104,7 @@ final class BucketCommand {
         return ExitCodes.OK;
     }
 
-    @Command(name = "set", description = "Changes settings of a bucket; those not named stay.")
+    @Command(name = "set", description = "Changes the given settings of a bucket and keeps the others.")
     int set(
             @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
             @Parameters(index = "1..*", arity = "1..*", paramLabel = "NAME=VALUE", description = SETTINGS)
@@ -115,7 +115,7 @@ final class BucketCommand {
         return ExitCodes.OK;
     }
 
-    @Command(name = "delete", description = "Resets a bucket's settings, all but siblings; touches no key.")
+    @Command(name = "delete", description = "Resets all settings of a bucket except siblings. Does not delete any keys.")
     int delete(@Parameters(paramLabel = "BUCKET", description = "The bucket.") String bucket) {
         Answer answer = answer(new Ask("DELETE", path(bucket), Map.of(), null));
         tool.console().done("the settings of " + bucket + " are reset; its keys are untouched");
@@ -127,13 +127,13 @@ final class BucketCommand {
         return tool.http().send(tool.bases(), ask).orFail();
     }
 
-    /** Names the nodes that go by the old settings yet. */
+    /** Warns about the nodes that still use the old settings. */
     private void warnOfPending(Answer answer) {
         String pending = answer.header(PENDING_NODES);
         if (pending != null) {
             tool.console()
-                    .warn("not in force yet on " + pending + ": out of reach; a node that is down gets it when it"
-                            + " starts, one that is cut off goes by the old settings until it is back");
+                    .warn("not yet applied on " + pending + " (unreachable); a stopped node applies the change when it"
+                            + " starts, and a disconnected node uses the old settings until it reconnects");
         }
     }
 
@@ -150,7 +150,7 @@ final class BucketCommand {
             return table.text();
         });
         if (tool.console().isTable()) {
-            tool.console().note("- is the cluster's default");
+            tool.console().note("- means the cluster's default");
         }
     }
 
@@ -168,15 +168,15 @@ final class BucketCommand {
     }
 
     /**
-     * {@code r=1 siblings=lww} as a document: numbers and flags unquoted; nothing after the sign, or what {@link #show} writes
-     * for a default, as {@code null}.
+     * Converts settings such as {@code r=1 siblings=lww} to JSON. Numbers and booleans are unquoted. An empty value, or
+     * the placeholder that {@link #show} prints for a default, becomes {@code null}.
      */
     static ObjectNode document(@Nullable List<String> settings) {
         ObjectNode document = Json.object();
         for (String setting : settings == null ? List.<String>of() : settings) {
             int sign = setting.indexOf('=');
             if (sign <= 0) {
-                throw new ToolFailure(ExitCodes.USAGE, "'" + setting + "' is no setting: write NAME=VALUE, as in r=1");
+                throw new ToolFailure(ExitCodes.USAGE, "'" + setting + "' is not a setting; use NAME=VALUE, such as r=1");
             }
             String name = setting.substring(0, sign);
             String value = setting.substring(sign + 1);
@@ -185,7 +185,10 @@ final class BucketCommand {
         return document;
     }
 
-    /** As every node takes it, older ones too. What is none of its kind goes as it is: the node says what is allowed. */
+    /**
+     * Normalizes a value so that older nodes accept it too. An unparsable value is sent unchanged, and the node reports
+     * the allowed values.
+     */
     private static JsonNode typed(String name, String value) {
         JsonNodeFactory json = JsonNodeFactory.instance;
         try {

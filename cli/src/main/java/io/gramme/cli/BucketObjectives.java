@@ -13,7 +13,7 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** How all nodes together kept the objectives of buckets, and what is left of the error budgets. */
+/** Aggregates the buckets' service level objectives over all nodes and computes the remaining error budgets. */
 final class BucketObjectives {
     private static final List<String> NAMES = List.of("bucket", "bucketBase64", "others", "objective");
     private static final List<String> SUMS = List.of("requests", "missed", "hourRequests", "hourMissed");
@@ -24,7 +24,7 @@ final class BucketObjectives {
 
     private BucketObjectives() {}
 
-    /** @param nodes one document as each gives it */
+    /** @param nodes one report per node */
     static ObjectNode merged(Collection<JsonNode> nodes, int limit) {
         Map<String, ObjectNode> rows = new TreeMap<>();
         nodes.forEach(node -> node.path("objectives").forEach(row -> add(rows, row)));
@@ -60,7 +60,7 @@ final class BucketObjectives {
                 sum.put(field, sum.path(field).asLong() + row.path(field).asLong()));
     }
 
-    /** How much of what was allowed was missed. */
+    /** The ratio of missed requests to allowed misses. */
     private static double pace(JsonNode row, String requests, String missed) {
         double bad = row.path(missed).asDouble();
         return bad == 0
@@ -72,10 +72,10 @@ final class BucketObjectives {
         return Math.round(number * 1e3) / 1e3;
     }
 
-    /** @param nodes what each said of itself: one that has started lately knows little */
+    /** @param nodes the reports of the nodes; a recently started node covers only a short period */
     static String text(JsonNode all, Collection<JsonNode> nodes) {
         if (all.path("objectives").isEmpty()) {
-            return "no client has asked for anything since the nodes started\n";
+            return "no client requests since the nodes started\n";
         }
         TextTable table = new TextTable("BUCKET", "OBJECTIVE", "KEPT", "BUDGET LEFT", "BURN RATE", "REQUESTS");
         for (JsonNode row : all.path("objectives")) {
@@ -93,7 +93,7 @@ final class BucketObjectives {
         return table.text() + since(nodes);
     }
 
-    /** What a node had counted before it started is missing; whoever looks for a spent budget is to know. */
+    /** Notes the period covered. Counters reset on restart, which can hide a spent budget. */
     private static String since(Collection<JsonNode> nodes) {
         LongSummaryStatistics seconds =
                 nodes.stream().mapToLong(node -> node.path("seconds").asLong()).summaryStatistics();
@@ -116,6 +116,6 @@ final class BucketObjectives {
                 (int) Math.round(100_000 * (1 - row.path("allowed").asDouble())));
         return row.has("withinMillis")
                 ? share + " within " + Units.time(row.path("withinMillis").asLong())
-                : share + " answered";
+                : share + " available";
     }
 }

@@ -23,11 +23,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 
-/** Certificates for clusters that have no authority of their own. */
-@Command(name = "cert", description = "Certificates for nodes and clients, signed by an authority that this makes too.")
+/** Issues certificates for clusters that have no certificate authority (CA) of their own. */
+@Command(name = "cert", description = "Creates a certificate authority (CA) and issues node and client certificates.")
 final class CertCommand {
-    private static final String FORCE = "Replaces files that are there.";
-    private static final String TO = "Where the files are written (default: here).";
+    private static final String FORCE = "Overwrites existing files.";
+    private static final String TO = "Output directory (default: the current directory).";
     private static final String LOCALHOST = "localhost";
 
     private final Tool tool;
@@ -36,14 +36,14 @@ final class CertCommand {
             names = "--dir",
             paramLabel = "DIR",
             scope = ScopeType.INHERIT,
-            description = "Where the authority is, ca.crt and ca.key (default: ~/.gramme/node, as gramme init has it).")
+            description = "Directory of the CA's ca.crt and ca.key (default: ~/.gramme/node, as used by gramme init).")
     Path directory = OwnNode.usualFolder();
 
     @Option(
             names = "--days",
             paramLabel = "N",
             scope = ScopeType.INHERIT,
-            description = "How long it is valid (default: 3650 for an authority, 365 for others; renewed: as before).")
+            description = "Validity in days (default: 3650 for a CA, 365 for others, unchanged for a renewal).")
     @Nullable
     Integer days;
 
@@ -55,9 +55,9 @@ final class CertCommand {
         return new CommandLine(this);
     }
 
-    @Command(name = "authority", description = "Makes an authority: ca.crt for everybody, ca.key for nobody else.")
+    @Command(name = "authority", description = "Creates a certificate authority. Distribute ca.crt; keep ca.key secret.")
     int authority(
-            @Option(names = "--name", paramLabel = "NAME", description = "What it is called (default: Gramme).")
+            @Option(names = "--name", paramLabel = "NAME", description = "Name of the CA (default: Gramme).")
                     @Nullable
                     String name,
             @Option(names = "--force", description = FORCE) boolean force)
@@ -68,16 +68,16 @@ final class CertCommand {
         Authority made = Authority.make(name == null ? "Gramme" : name, daysOr(Kind.AUTHORITY.days()), Instant.now());
         AuthorityFiles.write(directory, made.own());
         tool.console().done(directory.resolve(AuthorityFiles.CERTIFICATE) + " and its key, ca.key, are made");
-        tool.console().next("gramme cert node HOST for each node; clients are given ca.crt (--ca)");
+        tool.console().next("gramme cert node HOST for each node; give ca.crt to clients (--ca)");
         return ExitCodes.OK;
     }
 
-    @Command(name = "node", description = "Makes HOST.crt and HOST.key for a node.")
+    @Command(name = "node", description = "Creates HOST.crt and HOST.key for a node.")
     int node(
             @Parameters(
                             arity = "1..*",
                             paramLabel = "HOST",
-                            description = "All names and addresses by which clients reach the node.")
+                            description = "All host names and addresses that clients use to reach the node.")
                     List<String> hosts,
             @Option(names = "--to", paramLabel = "DIR", description = TO) @Nullable Path folder,
             @Option(names = "--force", description = FORCE) boolean force)
@@ -88,14 +88,14 @@ final class CertCommand {
         return ExitCodes.OK;
     }
 
-    @Command(name = "client", description = "Makes NAME.crt and NAME.key for a client of nodes that ask for one.")
+    @Command(name = "client", description = "Creates NAME.crt and NAME.key for a client of nodes that require mutual TLS.")
     int client(
-            @Parameters(paramLabel = "NAME", description = "Who it is: a person or a program.") String name,
+            @Parameters(paramLabel = "NAME", description = "Name of the person or program.") String name,
             @Option(names = "--to", paramLabel = "DIR", description = TO) @Nullable Path folder,
             @Option(names = "--force", description = FORCE) boolean force)
             throws IOException {
         if (!name.matches("[\\p{L}\\p{N}_][\\p{L}\\p{N} ._@-]{0,63}")) {
-            throw new ToolFailure(ExitCodes.USAGE, "a client's name has up to 64 letters, digits, spaces and . _ - @");
+            throw new ToolFailure(ExitCodes.USAGE, "invalid client name; use up to 64 letters, digits, spaces and . _ - @");
         }
         Path files = issue(Kind.CLIENT, List.of(name), folder, force);
         tool.console().next("gramme cluster status --cert " + files + ".crt --key " + files + ".key");
@@ -103,10 +103,10 @@ final class CertCommand {
     }
 
     /**
-     * Makes a certificate.
+     * Issues a certificate and writes it with its key.
      *
-     * @param folder for its files, {@code null} for the one that this runs in
-     * @return the files' name without its end
+     * @param folder the output directory, or {@code null} for the current directory
+     * @return the path of the two files, without extension
      */
     private Path issue(Kind kind, List<String> names, @Nullable Path folder, boolean force) throws IOException {
         String name = names.get(0).replace('*', '_').replace(' ', '_');
@@ -120,7 +120,7 @@ final class CertCommand {
     }
 
     private void write(Issued issued, Path certificate, Path key) throws IOException {
-        // The key first: whoever waits for a new certificate finds both.
+        // Write the key first, so that a process that watches the certificate finds both files.
         PrivateFiles.write(key, Pem.text(issued.key()));
         PrivateFiles.publish(certificate, Pem.text(issued.certificate()));
         tool.console().done(certificate + " and " + key + " are made, valid until " + end(issued.certificate()));
@@ -128,13 +128,13 @@ final class CertCommand {
 
     @Command(
             name = "renew",
-            description = "Replaces a certificate by the same one with a new time of validity. The key stays.")
+            description = "Renews a certificate with a new validity period and the same key.")
     int renew(
-            @Parameters(paramLabel = "FILE", description = "The certificate; ca.crt for the authority's own.")
+            @Parameters(paramLabel = "FILE", description = "The certificate to renew; ca.crt renews the CA's own.")
                     Path file,
             @Option(
                             names = "--new-key",
-                            description = "Makes a new key too, in the file of that name that ends in .key.")
+                            description = "Also generates a new key, in the .key file of the same name.")
                     boolean newKey)
             throws IOException {
         X509Certificate old = PemFile.read(file).certificates().get(0);
@@ -148,8 +148,8 @@ final class CertCommand {
         } else if (Kind.of(old) == Kind.AUTHORITY) {
             throw new ToolFailure(
                     ExitCodes.USAGE,
-                    "an authority with a new key is another one: what it has signed would not be trusted any more",
-                    "gramme cert authority --dir DIR makes another, to be trusted beside this one while nodes change");
+                    "cannot renew a CA with a new key: the certificates that it has signed would no longer be trusted",
+                    "create a second CA with gramme cert authority --dir DIR, and trust both while the nodes migrate");
         } else {
             String name = String.valueOf(file.getFileName()).replaceFirst("\\.[^.]*$", "");
             write(authority.renewWithNewKey(old, daysOr(before)), file, file.resolveSibling(name + ".key"));
@@ -157,7 +157,7 @@ final class CertCommand {
         return ExitCodes.OK;
     }
 
-    @Command(name = "show", description = "Says what the certificates in a file are for, and how long.")
+    @Command(name = "show", description = "Shows the purpose and validity of the certificates in a file.")
     int show(@Parameters(paramLabel = "FILE", description = "A PEM file.") Path file) throws IOException {
         ObjectNode document = Json.object();
         ArrayNode all = document.putArray("certificates");
@@ -175,8 +175,8 @@ final class CertCommand {
         if (!Files.exists(directory.resolve(AuthorityFiles.KEY))) {
             throw new ToolFailure(
                     ExitCodes.NOT_FOUND,
-                    "there is no authority in " + directory,
-                    "on the machine where gramme init was run it is there; else gramme cert authority makes one");
+                    "no certificate authority found in " + directory,
+                    "run this on the machine where gramme init was run, or create a CA with gramme cert authority");
         }
         return new Authority(AuthorityFiles.read(directory), Instant.now());
     }
@@ -184,12 +184,12 @@ final class CertCommand {
     private int daysOr(int usual) {
         int wanted = days == null ? usual : days;
         if (wanted < 1 || wanted > 36_500) {
-            throw new ToolFailure(ExitCodes.USAGE, "--days takes 1 to 36500");
+            throw new ToolFailure(ExitCodes.USAGE, "--days must be between 1 and 36500");
         }
         return wanted;
     }
 
-    /** A name may stand for all hosts of a domain. Clients look for what they typed, so localhost is no address here. */
+    /** Accepts wildcard names. Keeps localhost as a name, because clients verify the name that they connect to. */
     private static String host(String text) {
         if (text.strip().equalsIgnoreCase(LOCALHOST)) {
             return LOCALHOST;
@@ -199,7 +199,7 @@ final class CertCommand {
 
     private static void free(Path file, boolean force) {
         if (Files.exists(file) && !force) {
-            throw new ToolFailure(ExitCodes.CONFLICT, file + " is there already", "--force replaces it");
+            throw new ToolFailure(ExitCodes.CONFLICT, file + " already exists", "use --force to overwrite it");
         }
     }
 

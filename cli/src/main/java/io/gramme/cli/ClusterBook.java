@@ -17,15 +17,14 @@ import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the machine on which a cluster was begun remembers of it, so that it can take in further machines: which there are, and
- * the authority that signs their certificates, whose key leaves this folder never.
+ * The inventory that {@code gramme init} keeps on the first machine in order to add further machines. It holds the list
+ * of machines and the CA that signs their certificates. The CA's key never leaves this directory.
  */
 final class ClusterBook {
     static final String FILE = "machines.properties";
     private static final int SECRET_BYTES = 32;
     private static final int LETTERS = 26;
 
-    /** A machine of the cluster. */
     record Machine(String host, String zone) {}
 
     private final NodeSetup.Cluster cluster;
@@ -39,9 +38,9 @@ final class ClusterBook {
     }
 
     /**
-     * A new cluster, with a secret and a token of its own.
+     * Creates the inventory of a new cluster, with a random secret and access token.
      *
-     * @param authority of its certificates
+     * @param authority the CA that signs the cluster's certificates
      */
     static ClusterBook begin(String name, int basePort, List<Machine> machines, Authority authority) {
         SecureRandom random = new SecureRandom();
@@ -56,7 +55,7 @@ final class ClusterBook {
                 machines);
     }
 
-    /** The book in a node's folder, if the cluster was begun there. */
+    /** Loads the inventory from a node's directory; empty unless the cluster was initialized there. */
     static Optional<ClusterBook> in(Path folder) throws IOException {
         Properties kept = Home.read(folder.resolve(FILE)).orElse(null);
         if (kept == null) {
@@ -78,15 +77,15 @@ final class ClusterBook {
         return Optional.of(new ClusterBook(cluster, new Authority(own, Instant.now()), machines));
     }
 
-    /** What a join code can carry of a file: 64 hexadecimal digits, as they were first made. */
+    /** Reads a secret in the only form that fits a join code: 64 hexadecimal digits, as originally generated. */
     private static byte[] word(Path file) {
         String text = Target.read(file.toString());
         if (!text.matches("[0-9a-fA-F]{" + 2 * SECRET_BYTES + "}")) {
             throw new ToolFailure(
                     ExitCodes.ERROR,
-                    file + " does not hold " + 2 * SECRET_BYTES
-                            + " hexadecimal digits, which is all that a join code can carry",
-                    "set the new machine up by hand, or replace the secret by one of this form");
+                    file + " does not contain " + 2 * SECRET_BYTES
+                            + " hexadecimal digits, the only format that a join code supports",
+                    "set up the new machine manually, or replace the secret with one in this format");
         }
         return HexFormat.of().parseHex(text);
     }
@@ -102,19 +101,19 @@ final class ClusterBook {
                     "n" + (i + 1),
                     machines.get(i).host() + " " + machines.get(i).zone());
         }
-        Home.write(folder.resolve(FILE), kept, "The machines of this cluster: gramme init --add HOST makes one more");
+        Home.write(folder.resolve(FILE), kept, "The machines of this cluster; add one with gramme init --add HOST");
     }
 
     List<Machine> machines() {
         return List.copyOf(machines);
     }
 
-    /** Zone of the machine of that number unless somebody says otherwise: a, b, c... */
+    /** The default zone of the machine with the given number: a, b, c and so on. */
     static String zone(int number) {
         return number < LETTERS ? Character.toString('a' + number) : "z" + number;
     }
 
-    /** Notes a machine, unless it is known in that zone, and returns its number, from 0. */
+    /** Adds a machine, or updates the zone of a known one, and returns its zero-based number. */
     int add(String host, @Nullable String zone) {
         for (int i = 0; i < machines.size(); i++) {
             if (machines.get(i).host().equals(host)) {
@@ -129,19 +128,19 @@ final class ClusterBook {
     }
 
     /**
-     * What one of the machines needs, with a new certificate.
+     * Builds the setup of one machine, with a newly issued certificate.
      *
-     * @param number from 0
+     * @param number the machine's zero-based number
      */
     NodeSetup setup(int number) {
         Machine machine = machines.get(number);
-        // As long as the authority: nobody renews what lies on other machines.
+        // Valid for as long as the CA, because nothing renews certificates on the other machines.
         Issued issued = authority.issue(Kind.NODE, names(machine.host()), Kind.AUTHORITY.days());
         return new NodeSetup(
                 cluster, "n" + (number + 1), machine.zone(), machine.host(), der(issued), Keys.number(issued.key()));
     }
 
-    /** Whoever works on the machine itself may call it localhost. */
+    /** Includes localhost, for clients on the machine itself. */
     private static List<String> names(String host) {
         return host.equals("127.0.0.1") ? List.of(host, "localhost") : List.of(host, "localhost", "127.0.0.1");
     }
@@ -150,7 +149,7 @@ final class ClusterBook {
         try {
             return issued.certificate().getEncoded();
         } catch (CertificateEncodingException impossible) {
-            throw new IllegalStateException("a certificate that was just made", impossible);
+            throw new IllegalStateException("cannot encode a newly issued certificate", impossible);
         }
     }
 }

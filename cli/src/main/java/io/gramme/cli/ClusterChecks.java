@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What can be told of a running cluster from outside. */
+/** The checks that {@code gramme doctor} runs against a cluster through the admin API. */
 final class ClusterChecks {
     private static final double SKEW_WARN_SECONDS = 0.5;
     private static final double SKEW_FAIL_SECONDS = 10;
@@ -82,7 +82,7 @@ final class ClusterChecks {
         return all;
     }
 
-    /** What a node finds wrong, each with what helps after a line break, as far as its release tells that. */
+    /** The problems that a node reports. If its release provides a remedy, it follows after a line break. */
     private static List<String> reasons(JsonNode view) {
         List<String> all = new ArrayList<>();
         if (view.has("troubles")) {
@@ -106,7 +106,7 @@ final class ClusterChecks {
                 : Finding.ok("quorum", "every partition has all its owners");
     }
 
-    /** @param reasons what nodes find wrong, each with the nodes that do; after a line break what helps */
+    /** @param reasons each problem (with its remedy after a line break), mapped to the nodes that report it */
     static List<Finding> health(Map<String, List<String>> reasons) {
         List<Finding> found = new ArrayList<>();
         reasons.forEach((reason, nodes) -> {
@@ -117,7 +117,7 @@ final class ClusterChecks {
         return found.isEmpty() ? List.of(Finding.ok("health", "no node finds anything wrong with another")) : found;
     }
 
-    /** @param names what nodes' files call the cluster, each with the nodes that do */
+    /** @param names each configured cluster name, mapped to the nodes that use it */
     static Finding names(Map<String, List<String>> names) {
         return names.size() <= 1
                 ? Finding.ok("cluster name", names.isEmpty() ? "not told" : String.join("", names.keySet()))
@@ -137,13 +137,13 @@ final class ClusterChecks {
                 : Finding.warn("versions", "nodes differ: " + versions, "finish the upgrade");
     }
 
-    /** Nothing where a node of the first release answers: it knows no levels. */
+    /** Empty if the node runs the first release, which has no feature levels. */
     private List<Finding> level() {
         Answer answer = peek.http().send(peek.admin(), Ask.get(UpgradeCommand.UPGRADE));
         return answer.isGood() ? List.of(level(answer.json())) : List.of();
     }
 
-    /** @param standing the level in force, what it may rise to, and who holds it back */
+    /** @param standing the current level, the highest possible level and the members that block a raise */
     static Finding level(JsonNode standing) {
         int level = standing.path("level").asInt();
         List<String> holders = new ArrayList<>();

@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** What the nodes say of their cluster. */
-@Command(name = "cluster", description = "Status, members and ring of a cluster; waiting for it.")
+/** Shows the state of the cluster and groups the cluster-wide operations. */
+@Command(name = "cluster", description = "Shows the status, members and ring of a cluster; runs cluster-wide operations.")
 final class ClusterCommand {
     private final Tool tool;
 
@@ -29,7 +29,7 @@ final class ClusterCommand {
                 .addSubcommand(new RecoverCommand(tool));
     }
 
-    @Command(name = "status", description = "Health, quorum and nodes; exit code 10 when a partition lacks a quorum.")
+    @Command(name = "status", description = "Shows health, quorum and nodes. Exits with 10 if a partition lacks a quorum.")
     int status() {
         ClusterPeek peek = ClusterPeek.of(tool);
         ObjectNode cluster = (ObjectNode) peek.cluster();
@@ -54,13 +54,13 @@ final class ClusterCommand {
                 + cluster.path("epoch").asText() + level(cluster) + "  N="
                 + cluster.path("n").asText() + " R="
                 + cluster.path("r").asText() + " W=" + cluster.path("w").asText() + "  " + health + "\npartitions: "
-                + partitions.path("ok").asText() + " whole, "
+                + partitions.path("ok").asText() + " healthy, "
                 + partitions.path("degraded").asText() + " degraded, "
                 + partitions.path("withoutQuorum").asText() + " without quorum"
-                + (node.isEmpty() ? "" : "; as " + node + " sees it") + "\n";
+                + (node.isEmpty() ? "" : "; reported by " + node) + "\n";
     }
 
-    /** Nodes of the first release do not tell. */
+    /** Nodes of the first release do not report a feature level. */
     private static String level(JsonNode cluster) {
         return cluster.has("level") ? "  level " + cluster.path("level").asText() : "";
     }
@@ -71,7 +71,7 @@ final class ClusterCommand {
             if (answer.isGood()
                     && answer.json().path("possible").asInt()
                             > cluster.path("level").asInt()) {
-                tool.console().next("gramme cluster upgrade, when no node is to go back to the older release");
+                tool.console().next("gramme cluster upgrade, once you no longer need to roll back to the older release");
             }
         }
     }
@@ -88,20 +88,20 @@ final class ClusterCommand {
         }
         for (JsonNode member : cluster.path("members")) {
             String state = member.path("state").asText();
-            // Nodes of the first release give no reasons.
+            // Nodes of the first release do not report reasons.
             if (state.equals("suspect") || (state.equals("dead") && !cluster.has("reasons"))) {
                 tool.console()
                         .warn(member.path("name").asText() + " is " + state
-                                + ": writes meant for it are kept as hints until it is back");
+                                + ": its writes are stored as hints until it returns");
             } else if (says(member, "draining")) {
                 String name = member.path("name").asText();
-                tool.console().next("gramme node undrain " + name + ", if " + name + " is to serve clients again");
+                tool.console().next("gramme node undrain " + name + ", if " + name + " should serve clients again");
             }
         }
         adviseSeats(cluster);
     }
 
-    /** What a node says that helps; for one of a cluster that this machine's tool has made, the command that starts it. */
+    /** The remedy that the node suggests or, for a node of the local cluster, the command that starts it. */
     private static String next(JsonNode cluster, JsonNode trouble) {
         String name = trouble.path("member").asText();
         List<LocalNode> own = List.of("dead", "stopped", "unknown")
@@ -118,7 +118,7 @@ final class ClusterCommand {
         return trouble.path("next").asText();
     }
 
-    /** What can be done for nodes without a seat; one under another's name with a mark may be that one's replacement. */
+    /** Suggests a plan for each node that has not joined. A node named NAME~suffix may be a replacement for NAME. */
     private void adviseSeats(JsonNode cluster) {
         for (JsonNode waiting : cluster.path("withoutSeat")) {
             String name = waiting.path("name").asText();
@@ -128,11 +128,11 @@ final class ClusterCommand {
                             mark < 0
                                     ? "gramme plan join " + name
                                     : "gramme plan replace " + name.substring(0, mark) + " " + name
-                                            + ", if it takes that one's place");
+                                            + ", if it is a replacement for that node");
         }
     }
 
-    /** @param cluster with members, and the nodes without a seat after them */
+    /** @param cluster a document that lists the ring members and the nodes that have not joined */
     static String membersTable(JsonNode cluster) {
         JsonNode members = cluster.path("members");
         TextTable table = new TextTable("NODE", "STATE", "DATA", "ADMIN", "ZONE", "WEIGHT", "PARTITIONS", "HINTS");
@@ -151,7 +151,7 @@ final class ClusterCommand {
         for (JsonNode waiting : byName(cluster.path("withoutSeat"))) {
             table.row(
                     waiting.path("name").asText(),
-                    "no seat",
+                    "not joined",
                     waiting.path("data").asText(),
                     waiting.path("admin").asText(),
                     waiting.path("zone").asText(),
@@ -171,19 +171,19 @@ final class ClusterCommand {
         return false;
     }
 
-    /** Whether it lives, and what it says of itself. */
+    /** The member's liveness, followed by the conditions that it reports. */
     private static String state(JsonNode member) {
         StringBuilder state = new StringBuilder(member.path("state").asText());
         member.path("conditions").forEach(condition -> state.append(", ").append(condition.asText()));
         return state.toString();
     }
 
-    /** The order of people; indexes come from the founding. */
+    /** Sorts by name for display, because the order of node indexes is decided at bootstrap. */
     static List<JsonNode> byName(JsonNode members) {
         return byName(members, "name");
     }
 
-    /** The same of documents whose node's name is in a field that is called otherwise. */
+    /** Sorts documents by the node name in the given field. */
     static List<JsonNode> byName(JsonNode documents, String field) {
         List<JsonNode> sorted = new ArrayList<>();
         documents.forEach(sorted::add);
@@ -191,7 +191,7 @@ final class ClusterCommand {
         return sorted;
     }
 
-    @Command(name = "health", description = "One word; exit code 10 when a partition lacks a quorum.")
+    @Command(name = "health", description = "Prints the cluster's health as one word. Exits with 10 if a partition lacks a quorum.")
     int health() {
         ClusterPeek peek = ClusterPeek.of(tool);
         Answer answer = peek.http().send(peek.admin(), Ask.get("/health/cluster"));
@@ -203,7 +203,7 @@ final class ClusterCommand {
         return answer.isGood() ? ExitCodes.OK : ExitCodes.UNHEALTHY;
     }
 
-    @Command(name = "members", description = "The nodes: names, addresses, states.")
+    @Command(name = "members", description = "Lists the nodes with their addresses and states.")
     int members() {
         ClusterPeek peek = ClusterPeek.of(tool);
         JsonNode document = peek.http()
@@ -215,7 +215,7 @@ final class ClusterCommand {
         return ExitCodes.OK;
     }
 
-    @Command(name = "ring", description = "The ring: who owns how many partitions; -o json shows every row.")
+    @Command(name = "ring", description = "Shows how many partitions each node owns; -o json includes every replica set.")
     int ring() {
         JsonNode ring =
                 tool.http().send(tool.bases(), Ask.get("/v1/ring")).orFail().json();

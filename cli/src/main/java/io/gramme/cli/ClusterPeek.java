@@ -19,15 +19,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way to the admin side of a node. One admin address that can be reached from here is enough for all nodes: what is
- * meant for another one is passed on by the cluster. An address alone proves nothing, since every machine may call its own
- * node {@code 127.0.0.1:7071}; so the node that is meant is named in each request, and the answers say who gave them.
+ * A client for one node's admin API. One reachable admin address is enough, because nodes forward requests that are
+ * meant for another node. An address alone does not identify a node: every machine may advertise
+ * {@code 127.0.0.1:7071}. Each request therefore names its target node, and each response names its sender.
  *
- * @param admin the node's admin side, with the node's id where another one passes requests on
- * @param doors admin addresses of the cluster, in the order to try them
+ * @param admin the node's admin address, or another node's address plus the id of the node to forward to
+ * @param doors the cluster's admin addresses, in the order to try them
  */
 record ClusterPeek(NodeHttp http, URI admin, List<URI> doors) {
-    /** Says which node gave an answer; releases that pass nothing on do not have it. */
+    /** The header that names the responding node. Releases without admin forwarding do not send it. */
     static final String ANSWERED_BY = "Gramme-Node";
 
     private static final int AT_ONCE = 8;
@@ -35,7 +35,7 @@ record ClusterPeek(NodeHttp http, URI admin, List<URI> doors) {
     private static final String OLDER_RELEASE = "older-release";
     private static final String UNREACHABLE = "node-unreachable";
 
-    /** The cluster answers clients, but no admin address of it can be reached from here. */
+    /** Thrown if the cluster serves clients but none of its admin addresses is reachable from this machine. */
     static final class NoDoor extends ToolFailure {
         @Serial
         private static final long serialVersionUID = 1;
@@ -44,7 +44,7 @@ record ClusterPeek(NodeHttp http, URI admin, List<URI> doors) {
             super(
                     ExitCodes.UNAVAILABLE,
                     "no admin address of the cluster can be reached from here: " + addresses,
-                    "run the tool on a node's machine, or name an address that can be reached with --admin");
+                    "run the CLI on a node's machine, or pass a reachable address with --admin");
         }
     }
 
@@ -52,7 +52,7 @@ record ClusterPeek(NodeHttp http, URI admin, List<URI> doors) {
         return of(tool, null);
     }
 
-    /** The admin side of the node of that name, or of the one that answers. */
+    /** Connects to the admin API of the named node, or of the first node that responds. */
     static ClusterPeek of(Tool tool, @Nullable String node) {
         return of(tool, tool.http(), node);
     }
@@ -72,7 +72,7 @@ record ClusterPeek(NodeHttp http, URI admin, List<URI> doors) {
         return peek.to(seated == null ? peek.to(answering).named(String.valueOf(node)) : seated);
     }
 
-    /** The same node, asked with another patience. */
+    /** Returns a client for the same node that uses another HTTP client, typically with a different timeout. */
     ClusterPeek with(NodeHttp other) {
         return new ClusterPeek(other, admin, doors);
     }
@@ -91,7 +91,7 @@ record ClusterPeek(NodeHttp http, URI admin, List<URI> doors) {
             chosen = chosen == null && alive ? member : chosen;
         }
         if (chosen == null) {
-            throw new ToolFailure(ExitCodes.UNAVAILABLE, "the ring names no live node");
+            throw new ToolFailure(ExitCodes.UNAVAILABLE, "the ring has no live node");
         }
         return chosen;
     }
@@ -116,7 +116,7 @@ record ClusterPeek(NodeHttp http, URI admin, List<URI> doors) {
         return null;
     }
 
-    /** Also one without a seat. */
+    /** Finds a node by name, including nodes that have not joined the ring. */
     private JsonNode named(String name) {
         JsonNode known = http.send(admin, Ask.get("/v1/admin/members")).orFail().json();
         List<String> names = new ArrayList<>();
@@ -128,15 +128,15 @@ record ClusterPeek(NodeHttp http, URI admin, List<URI> doors) {
             known.path(seats).forEach(member -> names.add(member.path("name").asText()));
         }
         Collections.sort(names);
-        throw new ToolFailure(ExitCodes.USAGE, "there is no node " + name + "; there are " + String.join(", ", names));
+        throw new ToolFailure(ExitCodes.USAGE, "there is no node " + name + "; known nodes: " + String.join(", ", names));
     }
 
     /**
-     * The admin side of a member: through the first address that can be reached, or at its own where the cluster does not
-     * pass requests on to it.
+     * Connects to a member's admin API through the first reachable address, or directly if the cluster does not forward
+     * requests to that member.
      *
-     * @param member as a node's documents tell of it: id, name, admin
-     * @throws ToolFailure when neither leads to that very node
+     * @param member the member's id, name and admin address, as listed by a node
+     * @throws ToolFailure if neither route reaches that member
      */
     ClusterPeek to(JsonNode member) {
         String id = member.path("id").asText();
@@ -147,8 +147,8 @@ record ClusterPeek(NodeHttp http, URI admin, List<URI> doors) {
             if (problem.equals("no-such-member")) {
                 throw new ToolFailure(
                         ExitCodes.UNAVAILABLE,
-                        answer.from() + " is the admin address of another cluster here",
-                        "run the tool on a node's machine, or name its admin address with --admin");
+                        answer.from() + " is the admin address of a different cluster on this machine",
+                        "run the CLI on a node's machine, or pass its admin address with --admin");
             }
             return new ClusterPeek(http, URI.create(answer.from() + "?" + NodeHttp.NODE + id), doors);
         }
@@ -163,10 +163,10 @@ record ClusterPeek(NodeHttp http, URI admin, List<URI> doors) {
         }
         throw new ToolFailure(
                 ExitCodes.UNAVAILABLE,
-                name + " cannot be asked from here: a node runs an older release, which passes no requests on, and "
-                        + (there.isEmpty() ? "nothing answers" : there + " answers") + " at its admin address "
+                name + " is not reachable from here: a node runs an older release that does not forward requests, and "
+                        + (there.isEmpty() ? "nothing responds" : there + " responds") + " at its admin address "
                         + own.getAuthority(),
-                "run the tool on the machine of " + name);
+                "run the CLI on the machine of " + name);
     }
 
     private Answer reached(Ask ask) {
@@ -179,7 +179,7 @@ record ClusterPeek(NodeHttp http, URI admin, List<URI> doors) {
         }
     }
 
-    /** Which node answers at an admin address, or nothing. */
+    /** The name of the node that responds at an admin address, or an empty string. */
     private String nameAt(URI address) {
         try {
             Answer answer = http.send(address, Ask.get("/v1/admin/cluster"));
@@ -189,23 +189,23 @@ record ClusterPeek(NodeHttp http, URI admin, List<URI> doors) {
         }
     }
 
-    /** The cluster as that node sees it. */
+    /** This node's view of the cluster. */
     JsonNode cluster() {
         return http.send(admin, Ask.get("/v1/admin/cluster")).orFail().json();
     }
 
-    /** A document that begins with the name of the node that gave an answer, as far as it says so. */
+    /** Starts a document with the name of the responding node. */
     static ObjectNode signed(Answer answer) {
         return Json.object().put("node", answerer(answer));
     }
 
-    /** Which node gave an answer: its name, or its address where it does not say that. */
+    /** The name of the responding node, or its address if the response has no name. */
     static String answerer(Answer answer) {
         String name = answer.header(ANSWERED_BY);
         return name == null ? answer.from().getAuthority() : name;
     }
 
-    /** What a node that is not ready waits for, in words. */
+    /** Describes the conditions that keep a node from being ready. */
     static String waitingFor(Answer ready) {
         StringJoiner all = new StringJoiner(", ");
         JsonNode document = ready.json();
@@ -214,11 +214,11 @@ record ClusterPeek(NodeHttp http, URI admin, List<URI> doors) {
     }
 
     /**
-     * Adds to each member the hints that it keeps for others, or -1 when it cannot be reached or does not answer soon. All are
-     * asked at once: a node that was just cut off believes for some seconds that the others are there, and what it knows
-     * itself is not to wait for them.
+     * Adds each member's number of pending hints to its entry, or -1 if the member is unreachable or slow. Queries run
+     * concurrently with a short timeout: a node that was just partitioned still considers its peers alive for a few
+     * seconds, and its own status must not wait for them.
      *
-     * @return whether all that were asked have answered
+     * @return whether every queried member responded
      */
     boolean addHints(JsonNode members) {
         ExecutorService askers = Executors.newFixedThreadPool(AT_ONCE, task -> {
@@ -243,7 +243,7 @@ record ClusterPeek(NodeHttp http, URI admin, List<URI> doors) {
         return counts.values().stream().allMatch(count -> count.join() >= 0);
     }
 
-    /** Hints that a member keeps for others, or -1 when it does not answer. */
+    /** The number of hints pending on a member, or -1 if it does not respond. */
     private long hintsOf(JsonNode member) {
         try {
             return hintsAt(http, to(member).admin());
@@ -252,7 +252,7 @@ record ClusterPeek(NodeHttp http, URI admin, List<URI> doors) {
         }
     }
 
-    /** Hints that one node keeps for others, or -1 when it does not answer. */
+    /** The number of hints pending on the node at an admin address, or -1 if it does not respond. */
     static long hintsAt(NodeHttp http, URI admin) {
         try {
             Answer answer = http.send(admin, Ask.get("/v1/admin/hints"));

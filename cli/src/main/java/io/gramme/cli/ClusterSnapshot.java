@@ -11,8 +11,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One snapshot of all members: each takes its part under the same name, all at once, and then every part is told what became
- * of all of them. Only a part of each member, taken under one ring, makes it complete.
+ * Takes a cluster-wide snapshot. All members take their parts concurrently under one name, and each part then receives
+ * a manifest with the outcome of all parts. The snapshot is complete only if every member has a part and all parts were
+ * taken under the same ring version.
  */
 final class ClusterSnapshot {
     static final String ROUTE = "/v1/admin/snapshot";
@@ -21,7 +22,7 @@ final class ClusterSnapshot {
     private final String name;
     private final List<Part> parts = new ArrayList<>();
 
-    /** A member's part, as far as it has come. */
+    /** The progress of one member's part. */
     private static final class Part {
         final String node;
 
@@ -46,9 +47,9 @@ final class ClusterSnapshot {
     }
 
     /**
-     * Takes it.
+     * Takes the snapshot.
      *
-     * @throws ToolFailure when no member has a part in it
+     * @throws ToolFailure if no member took a part
      */
     static ClusterSnapshot take(Tool tool, String name) {
         ClusterSnapshot snapshot = new ClusterSnapshot(tool, name);
@@ -107,7 +108,7 @@ final class ClusterSnapshot {
         });
     }
 
-    /** A partition that moved between two parts may be in none of them. */
+    /** Rejects parts taken under different ring versions: a partition that moved may be in none of them. */
     private void compare() {
         List<Part> taken = parts.stream().filter(part -> part.problem.isEmpty()).toList();
         if (taken.stream().map(part -> part.epoch).distinct().count() > 1) {
@@ -121,7 +122,7 @@ final class ClusterSnapshot {
         if (there.isEmpty()) {
             throw new ToolFailure(ExitCodes.ERROR, parts.get(0).problem);
         }
-        // A task's id is of one process and one piece of work.
+        // A task id identifies one task of one process.
         JsonNode first = there.get(0).task;
         ObjectNode manifest = Json.object()
                 .put(
@@ -146,7 +147,7 @@ final class ClusterSnapshot {
         return parts.stream().allMatch(part -> part.problem.isEmpty());
     }
 
-    /** Whose part is missing, and why. */
+    /** Lists the members whose parts are missing, with the reasons. */
     String missing() {
         return parts.stream()
                 .filter(part -> !part.problem.isEmpty())
@@ -176,7 +177,7 @@ final class ClusterSnapshot {
         return table.text();
     }
 
-    /** Where a task's part lies. */
+    /** The location of the part that a task wrote. */
     static String place(JsonNode task) {
         String detail = task.path("detail").asText();
         return detail.isEmpty() ? task.path("subject").asText("-") : detail;

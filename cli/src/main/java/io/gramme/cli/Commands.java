@@ -5,11 +5,11 @@ import java.util.Set;
 import picocli.CommandLine;
 
 /**
- * The top of the command tree: a name and a line for each. Reading a command's annotations takes milliseconds, so a start
- * makes only the command it was asked for; help, mistakes, the shell and the completion make all.
+ * The table of top-level commands. Reading a command's annotations takes milliseconds, so the CLI builds only the
+ * requested command at startup. Help, usage errors, the shell and completion build the whole tree.
  */
 final class Commands {
-    /** In the order of the help. */
+    /** The command names, in the order in which help lists them. */
     static final List<String> NAMES = List.of(
             "demo",
             "local",
@@ -46,7 +46,7 @@ final class Commands {
             "completion",
             "archive-training");
 
-    /** Options of the tool that are followed by a value. */
+    /** The global options that take a value. */
     private static final Set<String> VALUED = Set.of(
             "-e",
             "--endpoints",
@@ -63,7 +63,7 @@ final class Commands {
 
     private Commands() {}
 
-    /** Makes one command, with everything below it. */
+    /** Builds one command with its subcommands. */
     private static CommandLine make(String name, Tool tool) {
         return switch (name) {
             case "demo" -> new CommandLine(new DemoCommand(tool));
@@ -104,12 +104,12 @@ final class Commands {
         };
     }
 
-    /** The whole tree. */
+    /** Builds the whole command tree. */
     static CommandLine all(Tool tool) {
         return tree(tool, NAMES);
     }
 
-    /** As much of the tree as these arguments need: one command, or all when the words name none. */
+    /** Builds the command that the arguments name, or the whole tree if they name none. */
     static CommandLine forArguments(Tool tool, String... arguments) {
         String wanted = firstWord(arguments);
         return tree(tool, NAMES.contains(wanted) ? List.of(wanted) : NAMES);

@@ -4,7 +4,7 @@ import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Prints a completion script made from the command tree. */
+/** Prints a shell completion script generated from the command tree. */
 @Command(
         name = "completion",
         description = {
@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
             "bash: source <(gramme completion bash)   zsh: source <(gramme completion zsh)"
         })
 final class CompletionCommand implements Runnable {
-    /** Which shell. */
+    /** The supported shells. */
     enum Shell {
         bash,
         zsh
@@ -33,7 +33,7 @@ final class CompletionCommand implements Runnable {
     @Override
     public void run() {
         String script = AutoComplete.bash("gramme", Commands.all(tool));
-        // zsh runs scripts of bash once told to; bash must not see those lines.
+        // The preamble lets zsh run bash completion scripts; bash must not see it.
         tool.console().line((shell == Shell.zsh ? ZSH : "") + script.strip());
     }
 }

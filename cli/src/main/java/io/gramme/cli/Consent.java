@@ -7,17 +7,17 @@ import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
 import java.util.Locale;
 
-/** Asks whoever sits at the terminal before something is done that others feel. */
+/** Prompts the operator for confirmation before a disruptive action. */
 final class Consent {
     private Consent() {}
 
     /**
-     * Returns when it may be done.
+     * Returns normally if the action is confirmed.
      *
-     * @param what is going to happen
-     * @param question such as {@code raise it now?}
-     * @param wish the same as an infinitive, for those who cannot be asked
-     * @throws ToolFailure when it may not, or nobody is there to ask and {@code --yes} was not given
+     * @param what the warning that describes the action
+     * @param question the prompt, such as {@code raise it now?}
+     * @param wish the action as an infinitive, for the error message
+     * @throws ToolFailure if the operator declines, or if there is no terminal and {@code --yes} was not given
      */
     static void get(Tool tool, String what, String question, String wish) {
         if (tool.yes) {
@@ -25,7 +25,7 @@ final class Consent {
         }
         tool.console().warn(what);
         if (!Boolean.getBoolean("gramme.inTerminal") || !isYes(tool, question)) {
-            throw new ToolFailure(ExitCodes.USAGE, "nothing was changed; " + wish + ", say so with --yes", null);
+            throw new ToolFailure(ExitCodes.USAGE, "nothing was changed; " + wish + ", confirm with --yes", null);
         }
     }
 

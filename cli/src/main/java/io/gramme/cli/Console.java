@@ -10,9 +10,9 @@ import java.util.function.Supplier;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.Yaml;
 
-/** Where a command's words go: data to stdout in the wanted format, everything else to stderr. */
+/** Writes a command's output: data to stdout in the selected format, and everything else to stderr. */
 final class Console {
-    /** How data is written. */
+    /** The output formats. */
     enum Format {
         table,
         json,
@@ -42,7 +42,7 @@ final class Console {
         return options.format == Format.table;
     }
 
-    /** Writes a document, or for people the text made from it. */
+    /** Writes a document in the selected format; {@code text} supplies the table format. */
     void document(JsonNode json, Supplier<String> text) {
         switch (options.format) {
             case table -> out.print(text.get());
@@ -59,7 +59,7 @@ final class Console {
         return new Yaml(style).dump(Json.plain(json));
     }
 
-    /** Writes one of many documents, as it happens: a line each, except in YAML. */
+    /** Writes one document of a stream: a line of JSON, or a YAML document. */
     void event(JsonNode json) {
         if (options.format == Format.yaml) {
             out.print("---\n" + yaml(json));
@@ -69,7 +69,7 @@ final class Console {
         out.flush();
     }
 
-    /** An array's items; the items of an object's only array; else the document itself. */
+    /** The NDJSON lines: the items of an array or of an object's only array, or else the document itself. */
     private static Iterator<JsonNode> rows(JsonNode json) {
         if (json.isArray()) {
             return json.elements();
@@ -83,7 +83,7 @@ final class Console {
         return arrays.size() == 1 ? arrays.get(0).elements() : List.of(json).iterator();
     }
 
-    /** Bytes as they are; on a terminal the line is ended. */
+    /** Writes bytes unchanged. On a terminal, adds a final newline if it is missing. */
     void raw(byte[] bytes) {
         out.write(bytes, 0, bytes.length);
         boolean ended = bytes.length > 0 && bytes[bytes.length - 1] == '\n';
@@ -93,13 +93,13 @@ final class Console {
         out.flush();
     }
 
-    /** A line of data. */
+    /** Writes a line of data to stdout. */
     void line(String text) {
         out.println(text);
         out.flush();
     }
 
-    /** What a command without other data has done: a note for people, a document for programs. */
+    /** Reports the success of a command that has no data: as a note in table format, otherwise as a document. */
     void done(String text) {
         if (isTable()) {
             note(text);
@@ -108,26 +108,26 @@ final class Console {
         }
     }
 
-    /** What was done, for people. */
+    /** Writes an informational message, unless {@code --quiet} is set. */
     void note(String text) {
         if (!options.quiet) {
             err.println(text);
         }
     }
 
-    /** What cannot be left out, as it is. */
+    /** Writes a message to stderr unchanged, even with {@code --quiet}. */
     void error(String text) {
         err.println(text);
     }
 
-    /** More than one usually wants. */
+    /** Writes a message only with {@code --verbose}. */
     void detail(String text) {
         if (options.verbose) {
             err.println(text);
         }
     }
 
-    /** What to look at or do next. */
+    /** Suggests the next step. */
     void next(String text) {
         note(dim("next: " + text));
     }
@@ -136,7 +136,7 @@ final class Console {
         err.println(coloured(isErrColoured(), "33", "! ") + text);
     }
 
-    /** Says what went wrong; nothing when it was that nobody reads any more, and said so by going. */
+    /** Reports a failure. Prints nothing if the reader of stdout closed the pipe. */
     void fail(ToolFailure failure) {
         if (failure.exitCode() == ExitCodes.NO_READER) {
             return;
@@ -147,7 +147,7 @@ final class Console {
         }
     }
 
-    /** Where progress goes: stderr, when it is a terminal and nobody asked for silence. */
+    /** The stream for progress bars: stderr if it is a terminal and {@code --quiet} is not set. */
     Optional<PrintStream> progress() {
         return options.quiet || !Boolean.getBoolean("gramme.errTerminal") ? Optional.empty() : Optional.of(err);
     }

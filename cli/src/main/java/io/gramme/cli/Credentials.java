@@ -6,12 +6,12 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the tool shows a node, and by whose word it believes one.
+ * The credentials that the CLI presents to nodes, and the CAs that it trusts.
  *
- * @param token bearer token, or {@code null}
- * @param ca file of the authorities that sign nodes' certificates, {@code null} for those that Java knows
- * @param cert file of the certificate to show, or {@code null}
- * @param key file of its private key, {@code null} when it is in the same file
+ * @param token the access token, or {@code null}
+ * @param ca the file of trusted CA certificates, or {@code null} for Java's default trust store
+ * @param cert the client certificate file, or {@code null}
+ * @param key the private key file, or {@code null} if the key is in the certificate file
  */
 record Credentials(
         @Nullable String token,
@@ -24,12 +24,12 @@ record Credentials(
         return new Credentials(token, null, null, null);
     }
 
-    /** Whether somebody has said something that matters for TLS alone. */
+    /** Whether any TLS-specific option is set. */
     boolean areForTls() {
         return ca != null || cert != null;
     }
 
-    /** Reads the files; asked for by the first {@code https} address. */
+    /** Loads the files. Called when the first {@code https} address is used. */
     ClientTls tls() {
         try {
             ClientTls tls = ca == null ? ClientTls.USUAL : ClientTls.USUAL.trusting(ca);

@@ -19,10 +19,11 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * What each node tells of itself, gathered from all at once. Only what operators may see goes in: no route that is asked here
- * shows values, nodes hide the secrets of their settings, and the keys of slow requests become numbers here.
+ * Diagnostics collected concurrently from all nodes. The bundle contains only data that operators may see: none of the
+ * queried routes returns values, nodes redact secret settings, and this class replaces the keys of slow requests with
+ * numbers.
  *
- * @param parts by node, also of those that did not answer
+ * @param parts one part per node, including nodes that did not respond
  */
 record DebugBundle(List<Part> parts) {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
@@ -31,7 +32,7 @@ record DebugBundle(List<Part> parts) {
     private static final String LOG = "/v1/admin/log";
     private static final String SLOW = "/v1/admin/slow?limit=1000";
 
-    /** Files by the paths that they come from. */
+    /** Maps each admin path to its file name in the bundle. */
     private static final Map<String, String> FILES = new LinkedHashMap<>();
 
     static {
@@ -55,37 +56,37 @@ record DebugBundle(List<Part> parts) {
     }
 
     private static final String README = """
-            What the nodes of a Gramme cluster told of themselves, a folder for each.
+            Diagnostics of a Gramme cluster, with one directory per node.
 
-            version.json    release and Java
-            ready.json      whether it serves, and what it waits for
-            cluster.json    members and health as it sees them, with reasons and what helps
-            ring.json       who owns which partition
-            config.json     settings in force and where each comes from; secrets are hidden
-            events.json     what it has seen happen to the cluster
-            audit.json      who changed what within the last 7 days
-            hints.json      what it keeps for others
-            repairs.json    how far the comparison with other owners is
-            transfers.json  partitions that move
-            tasks.json      work that was asked for
-            slow.json       its slowest requests and fsyncs of the last hour; a key is a number, the same one for the same key
-            buckets.json    the buckets that its clients asked for most
-            objectives.json how it kept the objectives of buckets
-            metrics.txt     metrics, in Prometheus' format
-            log.txt         its newest log lines, none below info
-            threads.txt     what its threads were doing
+            version.json    Gramme and Java versions
+            ready.json      readiness, and any unmet conditions
+            cluster.json    the node's view of members and health, with problems and remedies
+            ring.json       the owners of each partition
+            config.json     effective settings and their sources; secrets are redacted
+            events.json     cluster events that the node observed
+            audit.json      the audit log of the last 7 days
+            hints.json      pending hints
+            repairs.json    anti-entropy progress
+            transfers.json  partition transfers
+            tasks.json      admin tasks
+            slow.json       slowest requests and fsyncs of the last hour; each distinct key is replaced with a number
+            buckets.json    the most requested buckets
+            objectives.json compliance with the buckets' objectives
+            metrics.txt     metrics, in Prometheus format
+            log.txt         recent log lines of level info and above
+            threads.txt     a thread dump
 
             """;
 
     /**
-     * What came from one node.
+     * The files collected from one node.
      *
-     * @param files content by name
-     * @param missing why something is not there; empty when all is
+     * @param files the contents, by file name
+     * @param missing the missing files and the reasons; empty if the part is complete
      */
     record Part(String node, Map<String, byte[]> files, String missing) {}
 
-    /** @throws ToolFailure when no node answers, or the token is none of an administrator */
+    /** @throws ToolFailure if no node responds, or the access token lacks admin permission */
     static DebugBundle gather(Tool tool) {
         NodeHttp http = tool.http(PATIENCE);
         ClusterPeek peek = ClusterPeek.of(tool, http, null);
@@ -112,7 +113,7 @@ record DebugBundle(List<Part> parts) {
             URI admin = peek.to(member).admin();
             for (Map.Entry<String, String> file : FILES.entrySet()) {
                 Answer answer = peek.http().send(admin, Ask.get(file.getKey()));
-                // A node that is not ready, or lacks a quorum, says so with a status of its own.
+                // Health routes return an error status if the node is not ready or lacks a quorum; keep the body.
                 if (answer.isGood() || file.getKey().startsWith("/health/")) {
                     files.put(file.getValue(), content(file.getKey(), answer, keys));
                 } else if (answer.status() >= 500 && files.isEmpty()) {
@@ -139,8 +140,8 @@ record DebugBundle(List<Part> parts) {
     }
 
     /**
-     * A key may be somebody's name, and a hash of it can be guessed; a number still shows that a key is slow again and again, at
-     * one node or at several.
+     * Replaces keys with numbers. A key may be personal data, and a hash could be reversed by guessing. A number still
+     * shows that the same key is slow repeatedly, on one node or on several.
      */
     static JsonNode withoutKeys(JsonNode slow, Map<String, Integer> keys) {
         for (JsonNode request : slow.path("requests")) {
@@ -182,7 +183,7 @@ record DebugBundle(List<Part> parts) {
         return text.toString();
     }
 
-    /** Writes a new file that only its owner may read. */
+    /** Writes the bundle to a new file that only its owner can read. */
     void write(Path file) throws IOException {
         PrivateFiles.create(file);
         StringBuilder readme = new StringBuilder(README);

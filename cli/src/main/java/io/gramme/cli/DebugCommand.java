@@ -13,8 +13,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** What helps others to help. */
-@Command(name = "debug", description = "What to send along when you ask for help.")
+/** Collects diagnostics for support requests. */
+@Command(name = "debug", description = "Collects diagnostics to attach to a support request.")
 final class DebugCommand {
     private static final DateTimeFormatter NAME =
             DateTimeFormatter.ofPattern("'gramme-debug-'uuuuMMdd-HHmmss'.zip'", Locale.ROOT);
@@ -32,20 +32,21 @@ final class DebugCommand {
     @Command(
             name = "bundle",
             description = {
-                "Writes what all nodes tell of themselves into one archive: settings without secrets, newest log lines,",
-                "metrics, ring, health, slow requests, events, audit, threads. It has no key, value, token or secret."
+                "Writes the diagnostics of all nodes to one archive, without keys, values, tokens or secrets.",
+                "Includes settings, recent logs, metrics, ring, health, slow requests, events, audit log"
+ + " and threads."
             })
     int bundle(
             @Parameters(
                             arity = "0..1",
                             paramLabel = "FILE",
-                            description = "A new zip file (default: gramme-debug-TIME.zip, here).")
+                            description = "The zip file to create (default: gramme-debug-TIME.zip in the current directory).")
                     @Nullable
                     Path given)
             throws IOException {
         Path file = given == null ? Path.of(NAME.format(LocalDateTime.now(ZoneOffset.UTC))) : given;
         if (Files.exists(file)) {
-            throw new ToolFailure(ExitCodes.USAGE, file + " exists already", "name a new file");
+            throw new ToolFailure(ExitCodes.USAGE, file + " already exists", "choose a different file name");
         }
         DebugBundle bundle = DebugBundle.gather(tool);
         bundle.write(file);
@@ -64,10 +65,10 @@ final class DebugCommand {
         }
         tool.console().document(document, table::text);
         tool.console()
-                .note(file + " is written, " + (Files.size(file) + 1023) / 1024
-                        + " KiB; README.txt in it says what is there");
+                .note(file + " written, " + (Files.size(file) + 1023) / 1024
+                        + " KiB; its README.txt describes the contents");
         tool.console()
-                .next("look through it before you send it: it names nodes, addresses, buckets and tokens' owners");
+                .next("review it before you send it: it names nodes, addresses, buckets and token owners");
         return bundle.parts().stream().allMatch(part -> part.files().isEmpty()) ? ExitCodes.UNAVAILABLE : ExitCodes.OK;
     }
 }

@@ -6,15 +6,15 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Deletes what a context, or a read, shows of one key. */
-@Command(name = "delete", description = "Deletes a key: what --context covers, or with --force what a read shows.")
+/** Deletes the versions of a key that a context covers, or that a read returns. */
+@Command(name = "delete", description = "Deletes the versions of a key that --context covers or, with --force, that a read returns.")
 final class DeleteCommand implements Runnable {
     private final Tool tool;
 
     @Parameters(paramLabel = "B/K", description = "Bucket and key.")
     String key = "";
 
-    @Option(names = "--force", description = "The node reads first and deletes exactly what it sees.")
+    @Option(names = "--force", description = "Makes the node read the key first and delete exactly the versions that it finds.")
     boolean force;
 
     @Mixin

@@ -9,12 +9,12 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Three nodes in a temporary folder and a guided tour that checks what it shows. */
+/** Starts three nodes in a temporary directory and runs a self-checking guided tour. */
 @Command(
         name = "demo",
         description = {
-            "Starts three nodes in a temporary folder and plays a guided tour that checks every step.",
-            "Then a shell, unless --no-shell. Exit code 1 when a step fails."
+            "Starts three nodes in a temporary directory and runs a guided tour that verifies every step.",
+            "Then opens a shell, unless --no-shell is given. Exits with 1 if a step fails."
         })
 final class DemoCommand implements Callable<Integer> {
     private static final int NODES = 3;
@@ -22,7 +22,7 @@ final class DemoCommand implements Callable<Integer> {
 
     private final Tool tool;
 
-    @Option(names = "--no-shell", description = "Plays the tour and ends.")
+    @Option(names = "--no-shell", description = "Exits after the tour.")
     boolean noShell;
 
     DemoCommand(Tool tool) {
@@ -59,12 +59,12 @@ final class DemoCommand implements Callable<Integer> {
             console.error("--- last lines of " + node.log());
             node.folder().lastLines(LOG_LINES).forEach(console::error);
         }
-        console.next("everything is kept in " + cluster.directory());
+        console.next("the data and logs are kept in " + cluster.directory());
     }
 
-    /** Commands of the tool, one a line, against the demo's nodes. */
+    /** Opens an interactive shell against the demo's nodes. */
     private void shell(LocalCluster cluster) throws IOException {
-        tool.console().line("\nThe cluster is yours: put, get, delete, locate, cluster status, local kill 2 ... exit");
+        tool.console().line("\nTry the cluster yourself: put, get, delete, locate, cluster status, local kill 2 ... exit");
         String endpoints = String.join(
                 ",",
                 cluster.nodes().stream().map(node -> node.data().toString()).toList());

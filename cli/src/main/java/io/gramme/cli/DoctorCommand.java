@@ -10,20 +10,20 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Looks at this machine and, if one answers, at the cluster. */
+/** Checks this machine and, if it is reachable, the cluster. */
 @Command(
         name = "doctor",
         description = {
-            "Looks at this machine (open files, disk, fsync, ports) and at the cluster, if one answers:",
-            "quorum, versions, clocks, hints. Exit code 10 when something is broken."
+            "Checks this machine (open files, disk, fsync, ports) and the cluster, if it is reachable.",
+            "The cluster checks cover quorum, versions, clocks and hints. Exits with 10 if a check fails."
         })
 final class DoctorCommand implements Callable<Integer> {
     private final Tool tool;
 
-    @Option(names = "--dir", paramLabel = "DIR", description = "Where data would lie (default: ~/.gramme).")
+    @Option(names = "--dir", paramLabel = "DIR", description = "Directory whose disk is checked (default: ~/.gramme).")
     Path directory = Home.directory();
 
-    @Option(names = "--machine-only", description = "Asks no node.")
+    @Option(names = "--machine-only", description = "Skips the cluster checks.")
     boolean machineOnly;
 
     DoctorCommand(Tool tool) {

@@ -8,13 +8,13 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Takes one node out of the way of clients, or back. */
+/** Stops or resumes the coordination of client requests on one node. */
 @Command(name = "drain")
 final class DrainCommand implements Callable<Integer> {
     private final Tool tool;
     private final String what;
 
-    @Parameters(arity = "0..1", paramLabel = "NODE", description = "The node's name (default: the one that answers).")
+    @Parameters(arity = "0..1", paramLabel = "NODE", description = "The node's name (default: the node that responds).")
     @Nullable
     String node;
 
@@ -23,17 +23,18 @@ final class DrainCommand implements Callable<Integer> {
         this.what = what;
     }
 
-    /** {@code node drain}: waits until the node keeps nothing for others. */
+    /** {@code node drain}, which also waits until the node has handed off the data that it holds for others. */
     static CommandLine drain(Tool tool) {
         return line(
                 tool,
                 "drain",
-                "Turns clients of a node away; it goes on as a replica, and hands over what it keeps for others.");
+                "Stops a node from serving clients and hands off the data it holds for others. It remains"
+ + " a replica.");
     }
 
     /** {@code node undrain}. */
     static CommandLine undrain(Tool tool) {
-        return line(tool, "undrain", "Lets a drained node take clients again.");
+        return line(tool, "undrain", "Lets a drained node serve clients again.");
     }
 
     private static CommandLine line(Tool tool, String what, String description) {

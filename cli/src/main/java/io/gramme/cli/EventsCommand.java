@@ -7,21 +7,21 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** What happened to a node's view of the cluster. */
-@Command(name = "events", description = "What a node has seen happen to the cluster, oldest first.")
+/** Prints the cluster events that one node has observed. */
+@Command(name = "events", description = "Shows the cluster events that a node has observed, oldest first.")
 final class EventsCommand implements Callable<Integer> {
     private final Tool tool;
 
-    @Option(names = "--node", paramLabel = "NODE", description = "Whose view (default: the node that answers).")
+    @Option(names = "--node", paramLabel = "NODE", description = "The node to query (default: the node that responds).")
     @Nullable
     String node;
 
     @Option(
             names = {"-f", "--follow"},
-            description = "Goes on until interrupted.")
+            description = "Prints new events until interrupted.")
     boolean follow;
 
-    @Option(names = "--alarms", description = "Only what a person has to look at.")
+    @Option(names = "--alarms", description = "Shows only the events that need an operator's attention.")
     boolean alarms;
 
     EventsCommand(Tool tool) {

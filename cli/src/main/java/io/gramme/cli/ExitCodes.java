@@ -1,29 +1,29 @@
 package io.gramme.cli;
 
-/** What the tool's exit code says. */
+/** The CLI's exit codes. */
 final class ExitCodes {
     static final int OK = 0;
     static final int ERROR = 1;
     static final int USAGE = 2;
     static final int NOT_FOUND = 3;
-    /** Several siblings, a conflict, or a precondition that does not hold. */
+    /** The key has several siblings, or there was a conflict or a failed precondition. */
     static final int CONFLICT = 4;
-    /** No node answers, or too few replicas. */
+    /** No node responded, or too few replicas did. */
     static final int UNAVAILABLE = 5;
-    /** Too late: whether a write happened is unknown. */
+    /** The request timed out; a write may or may not have been applied. */
     static final int TIMEOUT = 6;
 
     static final int AUTH = 7;
     static final int UNHEALTHY = 10;
-    /** Whoever read stdout has gone: what a shell says of a program that the signal for it has ended. */
+    /** The reader closed stdout. This is the code that a shell reports for SIGPIPE. */
     static final int NO_READER = 141;
 
-    /** Not an exit code: the status of what is not there. */
+    /** The HTTP status Not Found; not an exit code. */
     static final int HTTP_NOT_FOUND = 404;
 
     private ExitCodes() {}
 
-    /** The code for an HTTP status. */
+    /** Maps an HTTP status to an exit code. */
     static int ofStatus(int status) {
         return switch (status) {
             case 401, 403 -> AUTH;

@@ -5,12 +5,12 @@ import io.gramme.cli.NodeHttp.Ask;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** What each replica holds of a key. */
+/** Shows the state of a key on each replica. */
 @Command(
         name = "explain",
         description = {
-            "Shows replica by replica what is kept of a key: versions, siblings, hints, the last repair.",
-            "-o json has the whole account, with version vectors."
+            "Shows the state of a key on each replica: versions, siblings, hints and the last repair.",
+            "-o json prints the full report, including version vectors."
         })
 final class ExplainCommand implements Runnable {
     private final Tool tool;
@@ -84,9 +84,9 @@ final class ExplainCommand implements Runnable {
 
     private static String said(String agreement) {
         return switch (agreement) {
-            case "same" -> "the same";
+            case "same" -> "the same versions";
             case "different" -> "different versions";
-            default -> "what not all of them said";
+            default -> "unknown versions (not all responded)";
         };
     }
 }

@@ -21,12 +21,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Writes a bucket as lines of JSON, a key each with all its siblings. */
+/** Exports a bucket as NDJSON, with one line per key that holds all its siblings. */
 @Command(
         name = "export",
         description = {
-            "Writes a bucket as NDJSON: a line for each key, with all its siblings.",
-            "To a FILE it can be resumed: run the same command again. Keys written meanwhile may be in it or not."
+            "Exports a bucket as NDJSON, with one line per key that holds all its siblings.",
+            "To resume an export to a FILE, run the same command again. Concurrent writes may or may"
+ + " not be included."
         })
 final class ExportCommand implements Callable<Integer> {
     private final Tool tool;
@@ -34,11 +35,11 @@ final class ExportCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.")
     String bucket = "";
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "FILE", description = "Where to (default, and -: stdout).")
+    @Parameters(index = "1", arity = "0..1", paramLabel = "FILE", description = "Output file; - means stdout (default: stdout).")
     @Nullable
     Path file;
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only keys that begin so.")
+    @Option(names = "--prefix", paramLabel = "TEXT", description = "Exports only keys with this prefix.")
     @Nullable
     String prefix;
 
@@ -59,7 +60,7 @@ final class ExportCommand implements Callable<Integer> {
         Progress progress = progress(file);
         Properties kept = kept(progress, file);
         if (kept == null && Files.exists(file) && !tool.yes) {
-            throw new ToolFailure(ExitCodes.ERROR, file + " exists", "-y overwrites it");
+            throw new ToolFailure(ExitCodes.ERROR, file + " already exists", "use -y to overwrite it");
         }
         Begun begun = new Begun(progress, kept);
         begun.cut(file);
@@ -70,7 +71,7 @@ final class ExportCommand implements Callable<Integer> {
         }
     }
 
-    /** What an earlier run has left; nothing where the file is not the one that it wrote. */
+    /** The checkpoint of an earlier run, or {@code null} if there is none or the file no longer matches it. */
     private static @Nullable Properties kept(Progress progress, Path file) throws IOException {
         Properties kept = Files.exists(file) ? progress.kept() : null;
         if (kept == null) {
@@ -80,7 +81,7 @@ final class ExportCommand implements Callable<Integer> {
         return Progress.end(file, length).equals(kept.getProperty("end")) ? kept : null;
     }
 
-    /** The file goes on with the same keys of the same cluster only. */
+    /** An export resumes only for the same file, cluster, bucket and prefix. */
     private Progress progress(Path to) {
         JsonNode ring =
                 tool.http().send(tool.bases(), Ask.get("/v1/ring")).orFail().json();
@@ -95,7 +96,7 @@ final class ExportCommand implements Callable<Integer> {
 
     private record Done(long keys, boolean full) {}
 
-    /** What an earlier run has left: the file up to a length, and where the rest begins. */
+    /** The resume state of an export: the valid length of the file and the cursor to continue from. */
     private record Begun(Progress progress, @Nullable Properties kept) {
         long keys() {
             return kept == null ? 0 : Long.parseLong(kept.getProperty("keys", "0"));
@@ -128,7 +129,7 @@ final class ExportCommand implements Callable<Integer> {
             throws IOException {
         long keys = begun == null ? 0 : begun.keys();
         if (keys > 0) {
-            tool.console().note("going on after " + keys + " keys");
+            tool.console().note("resuming after " + keys + " keys");
         }
         boolean full = begun == null || begun.full();
         String cursor = from;
@@ -157,12 +158,12 @@ final class ExportCommand implements Callable<Integer> {
     private int finished(Done done) {
         tool.console().note(done.keys() + " keys of " + bucket + " written");
         if (!done.full()) {
-            tool.console().warn("some partitions did not answer: keys may be missing");
+            tool.console().warn("some partitions did not respond; keys may be missing");
         }
         return done.full() ? ExitCodes.OK : ExitCodes.UNAVAILABLE;
     }
 
-    /** A key's line: the siblings document without what belongs to this cluster; {@code null} when it is gone. */
+    /** The key's siblings document without cluster-specific fields, or {@code null} if the key no longer exists. */
     private @Nullable ObjectNode line(JsonNode listed) {
         ObjectNode document = listed.has("siblings") ? ((ObjectNode) listed).deepCopy() : fetched(listed);
         if (document == null || document.path("siblings").isEmpty()) {
@@ -181,7 +182,7 @@ final class ExportCommand implements Callable<Integer> {
         return answer.status() == ExitCodes.HTTP_NOT_FOUND ? null : (ObjectNode) Json.stored(answer.orFail());
     }
 
-    /** A key's bytes, from a line or a listing. */
+    /** Extracts the key's bytes from an export line or a list entry. */
     static byte[] bytes(JsonNode key) {
         if (key.isTextual()) {
             return key.asText().getBytes(StandardCharsets.UTF_8);

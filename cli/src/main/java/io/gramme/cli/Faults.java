@@ -12,8 +12,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
- * What becomes of failures, and of words that make no command: always what to do next. A class, since the class archive takes
- * no lambda of picocli's types.
+ * Reports command failures and usage errors, with a suggested next step. This is a class because the class data archive
+ * cannot store lambdas of picocli's types.
  */
 final class Faults implements CommandLine.IParameterExceptionHandler, CommandLine.IExecutionExceptionHandler {
     private final Tool tool;
@@ -52,7 +52,7 @@ final class Faults implements CommandLine.IParameterExceptionHandler, CommandLin
         return ExitCodes.USAGE;
     }
 
-    /** The first word that has no place; empty when something else is wrong. */
+    /** The first unmatched argument, or an empty string for other kinds of error. */
     private static String unmatched(ParameterException wrong) {
         return wrong instanceof UnmatchedArgumentException unmatched
                 ? unmatched.getUnmatched().get(0)
@@ -62,7 +62,7 @@ final class Faults implements CommandLine.IParameterExceptionHandler, CommandLin
     private static void sayUnknownOption(String word, CommandLine command, PrintWriter err) {
         String typed = word.split("=", 2)[0];
         String name = command.getCommandSpec().qualifiedName();
-        err.println("gramme: there is no option '" + typed + "' of " + name);
+        err.println("gramme: unknown option '" + typed + "' for " + name);
         List<String> meant = new ArrayList<>();
         for (PositionalParamSpec parameter : command.getCommandSpec().positionalParameters()) {
             if (parameter.paramLabel().endsWith("=VALUE")) {
@@ -77,11 +77,11 @@ final class Faults implements CommandLine.IParameterExceptionHandler, CommandLin
         }
         err.println(meant.isEmpty() ? "next: " + name + " --help" : "did you mean: " + String.join(", ", meant));
         if (meant.isEmpty() && !command.getCommandSpec().positionalParameters().isEmpty()) {
-            err.println("to take it as it is, write -- before it: " + name + " ... -- " + word);
+            err.println("to pass it as an argument, put -- before it: " + name + " ... -- " + word);
         }
     }
 
-    /** The name of a group alone: what is in it is what was wanted, without the options that all commands have. */
+    /** Lists the subcommands of a group that was invoked without one. Omits the global options. */
     private static void sayMissingCommand(CommandLine parent, PrintWriter err) {
         String name = parent.getCommandSpec().qualifiedName();
         err.println("gramme: a command is missing after '" + name + "':");
@@ -107,7 +107,7 @@ final class Faults implements CommandLine.IParameterExceptionHandler, CommandLin
                 .filter(one -> !one.getValue().getCommandSpec().usageMessage().hidden())
                 .map(Map.Entry::getKey)
                 .toList();
-        err.println("gramme: there is no command '" + before + " " + word + "'");
+        err.println("gramme: unknown command '" + before + " " + word + "'");
         List<String> meant = Meant.by(word, names);
         err.println(
                 meant.isEmpty()

@@ -4,14 +4,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Locale;
 
 /**
- * One thing that was looked at.
+ * The result of one {@code gramme doctor} check.
  *
- * @param check what, in a word or two
- * @param detail what was found, with figures
- * @param advice what to do about it, empty when all is well
+ * @param check the check's short name
+ * @param detail the observation, with figures
+ * @param advice the remedy; empty if the check passed
  */
 record Finding(String check, Verdict verdict, String detail, String advice) {
-    /** How it is. */
+    /** The severity of a finding. */
     enum Verdict {
         OK,
         WARN,

@@ -10,12 +10,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Reads one key: the raw value, or all siblings with exit code 4. */
+/** Reads a key and prints its raw value, or all its siblings with exit code 4. */
 @Command(
         name = "get",
         description = {
             "Reads a key and writes the value to stdout.",
-            "Concurrent writes are shown side by side; then the exit code is 4."
+            "If the key has siblings (concurrent writes), shows all of them and exits with 4."
         })
 final class GetCommand implements Callable<Integer> {
     static final String SIBLINGS = "application/vnd.gramme.siblings+json";
@@ -26,11 +26,11 @@ final class GetCommand implements Callable<Integer> {
     @Parameters(paramLabel = "B/K", description = "Bucket and key.")
     String key = "";
 
-    @Option(names = "--r", paramLabel = "N", description = "Copies to wait for.")
+    @Option(names = "--r", paramLabel = "N", description = "Number of replica responses to wait for.")
     @Nullable
     Integer r;
 
-    @Option(names = "--pr", paramLabel = "N", description = "Owners among them.")
+    @Option(names = "--pr", paramLabel = "N", description = "Number of those responses that must come from owners.")
     @Nullable
     Integer pr;
 
@@ -67,7 +67,7 @@ final class GetCommand implements Callable<Integer> {
         if (document.path("siblings").size() < 2) {
             return ExitCodes.OK;
         }
-        tool.console().warn(document.path("siblings").size() + " siblings: concurrent writes, none of which is lost");
+        tool.console().warn(document.path("siblings").size() + " siblings: these writes were concurrent, and all were kept");
         tool.console().next("gramme resolve " + name + " --pick TAG, or --union, --newest, --editor");
         return ExitCodes.CONFLICT;
     }
@@ -85,7 +85,7 @@ final class GetCommand implements Callable<Integer> {
         return table.text();
     }
 
-    /** A sibling's value on one line. */
+    /** Formats a sibling's value as one line. */
     static String value(JsonNode sibling) {
         if (sibling.has("value")) {
             return Json.compact(sibling.get("value"));

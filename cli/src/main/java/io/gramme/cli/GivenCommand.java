@@ -14,30 +14,30 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A command of the user's for one node after the other: text for the shell, with places for what differs. */
+/** A user-supplied shell command that is run for each node, with placeholders for the node's details. */
 record GivenCommand(String text) {
     static final String PLACES = "{host}, {node}, {id}, {data}, {admin}";
 
-    /** Neither a variable of the shell, {@code ${x}}, nor a list of its own, {@code {a,b}}. */
+    /** Matches a placeholder, but not a shell variable ({@code ${x}}) or a brace expansion ({@code {a,b}}). */
     private static final Pattern PLACE = Pattern.compile("(?<!\\$)\\{([A-Za-z]+)}");
 
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_.:@%+,/\\[\\]~-]+");
 
-    /** @throws ToolFailure when it is empty, or has a place that nothing fills */
+    /** @throws ToolFailure if the command is empty or has an unknown placeholder */
     GivenCommand {
         if (text.isBlank()) {
-            throw new ToolFailure(ExitCodes.USAGE, "--command is empty: give what restarts a node");
+            throw new ToolFailure(ExitCodes.USAGE, "--command is empty; pass a command that restarts a node");
         }
         Matcher places = PLACE.matcher(text);
         while (places.find()) {
             if (!PLACES.contains(places.group())) {
                 throw new ToolFailure(
-                        ExitCodes.USAGE, "--command: nothing stands for " + places.group() + "; there are " + PLACES);
+                        ExitCodes.USAGE, "--command: unknown placeholder " + places.group() + "; available placeholders: " + PLACES);
             }
         }
     }
 
-    /** The command for a member, as its entry in the cluster's document has it. */
+    /** Fills in the placeholders from the member's entry in the cluster document. */
     String of(JsonNode member) {
         String data = member.path("data").asText();
         Map<String, String> values = new LinkedHashMap<>();
@@ -55,10 +55,10 @@ record GivenCommand(String text) {
     }
 
     /**
-     * Runs a command to its end. It reads nothing.
+     * Runs a command to completion, with an empty stdin.
      *
-     * @param hears gets each line that it says
-     * @return its exit code; -1 when it was ended since it took longer than {@code patience}
+     * @param hears receives each line of output
+     * @return the exit code, or -1 if the command was terminated for exceeding {@code patience}
      */
     static int run(String command, Duration patience, Consumer<String> hears) {
         try {
@@ -70,13 +70,12 @@ record GivenCommand(String text) {
             reader.setDaemon(true);
             reader.start();
             if (!process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {
-                // The shell's end alone would leave an ssh that hangs, and restarts the node when nobody expects it any
-                // more.
+                // Killing only the shell could leave a hung ssh that restarts the node unexpectedly later.
                 process.descendants().forEach(ProcessHandle::destroy);
                 process.destroy();
                 return -1;
             }
-            // What it left running in the background may hold its output open for ever.
+            // A background process of the command may keep the output open indefinitely.
             reader.join(TimeUnit.SECONDS.toMillis(1));
             return process.exitValue();
         } catch (IOException fault) {
@@ -94,7 +93,7 @@ record GivenCommand(String text) {
                 hears.accept(line);
             }
         } catch (IOException gone) {
-            // It was ended.
+            // The process was terminated.
         }
     }
 }

@@ -3,7 +3,7 @@ package io.gramme.cli;
 import java.util.Arrays;
 import picocli.CommandLine;
 
-/** Starts the tool. */
+/** The entry point of the CLI. */
 public final class Gramme {
     private Gramme() {}
 
@@ -23,7 +23,7 @@ public final class Gramme {
         }
     }
 
-    /** {@code gramme help get} as {@code gramme get --help}. */
+    /** Rewrites {@code gramme help get} as {@code gramme get --help}. */
     static String[] meant(String... words) {
         if (words.length == 0 || !words[0].equals("help")) {
             return words;
@@ -33,18 +33,18 @@ public final class Gramme {
         return asked;
     }
 
-    /** The whole tree, ready to run. */
+    /** Builds and configures the whole command tree. */
     static CommandLine commandLine(Tool tool) {
         return ready(Commands.all(tool), tool);
     }
 
-    /** Adds what every tree has. */
+    /** Adds the help footer, parser settings and error handlers to a command tree. */
     static CommandLine ready(CommandLine line, Tool tool) {
         line.getCommandSpec()
                 .usageMessage()
-                .footer("", "Also: gramme server runs one node, gramme config check|print shows its configuration.");
+                .footer("", "See also: gramme server runs one node; gramme config check|print shows its configuration.");
         line.setCaseInsensitiveEnumValuesAllowed(true);
-        // A key, a value or a name that begins with @ is no file of arguments.
+        // Keys, values and names may begin with @, so do not expand argument files.
         line.setExpandAtFiles(false);
         Faults faults = new Faults(tool);
         line.setParameterExceptionHandler(faults);

@@ -9,8 +9,8 @@ import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** What nodes keep for others that could not be reached. */
-@Command(name = "hints", description = "Writes that nodes keep for others until those are back.")
+/** Shows the hints that nodes store for unreachable owners. */
+@Command(name = "hints", description = "Inspects hints: writes that nodes store for unreachable owners.")
 final class HintsCommand {
     private final Tool tool;
 
@@ -24,8 +24,8 @@ final class HintsCommand {
 
     @Command(
             name = "list",
-            description = "Hints of every live node: for whom, how many, how old, and when they will be delivered, as"
-                    + " measured over a second.")
+            description = "Lists the hints on every live node: target, count, age and estimated delivery time,"
+                    + " based on a short sample.")
     int list() {
         ClusterPeek peek = ClusterPeek.of(tool);
         JsonNode members = peek.cluster().path("members");
@@ -64,7 +64,7 @@ final class HintsCommand {
         return all;
     }
 
-    /** What a node keeps: nothing is not the same as no answer. */
+    /** Fetches a node's hints. Warns on failure, so that it is not mistaken for an empty list. */
     private JsonNode kept(ClusterPeek peek, JsonNode member) {
         try {
             return peek.http()
@@ -73,7 +73,7 @@ final class HintsCommand {
                     .json()
                     .path("targets");
         } catch (ToolFailure silent) {
-            tool.console().warn(member.path("name").asText() + " does not say what it keeps: " + silent.getMessage());
+            tool.console().warn(member.path("name").asText() + " did not report its hints: " + silent.getMessage());
             return Json.object();
         }
     }
@@ -94,7 +94,7 @@ final class HintsCommand {
 
     private static String table(ArrayNode hints) {
         if (hints.isEmpty()) {
-            return "no live node keeps hints\n";
+            return "no live node has pending hints\n";
         }
         TextTable table = new TextTable("KEEPER", "FOR", "PENDING", "BYTES", "OLDEST", "ETA");
         for (JsonNode hint : hints) {

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
-/** Where the tool keeps what is the user's: {@code GRAMME_DIR}, else {@code ~/.gramme}. */
+/** The user's CLI directory: {@code GRAMME_DIR}, or {@code ~/.gramme} by default. */
 final class Home {
     private Home() {}
 
@@ -23,12 +23,12 @@ final class Home {
         return given == null || given.isBlank() ? Path.of(System.getProperty("user.home"), ".gramme") : Path.of(given);
     }
 
-    /** The local cluster's folder, unless {@code --dir} names another. */
+    /** The default directory of the local cluster; {@code --dir} overrides it. */
     static Path local() {
         return directory().resolve("local");
     }
 
-    /** A file of properties; empty when there is no such file. */
+    /** Reads a properties file; empty if the file does not exist. */
     static Optional<Properties> read(Path file) {
         try {
             Properties kept = new Properties();
@@ -39,11 +39,11 @@ final class Home {
         } catch (IOException broken) {
             throw new ToolFailure(ExitCodes.ERROR, FileFaults.words(file.toString(), broken));
         } catch (IllegalArgumentException broken) {
-            throw new ToolFailure(ExitCodes.ERROR, file + " is no file of properties: " + broken.getMessage());
+            throw new ToolFailure(ExitCodes.ERROR, file + " is not a valid properties file: " + broken.getMessage());
         }
     }
 
-    /** UTF-8, as people save it now; properties used to be Latin-1, and what this tool writes is ASCII. */
+    /** Decodes as UTF-8, falling back to Latin-1, the traditional encoding of properties files. */
     private static String text(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         try {
@@ -53,7 +53,7 @@ final class Home {
         }
     }
 
-    /** Writes a file of properties, its folder too; whole or not at all, since whoever writes it may be killed. */
+    /** Writes a properties file atomically, in case the process is killed. Creates its directory if needed. */
     static void write(Path file, Properties kept, String comment) {
         try {
             Path folder = file.getParent();
@@ -70,7 +70,7 @@ final class Home {
         }
     }
 
-    /** The first that is there and not blank. */
+    /** The first argument that is neither {@code null} nor blank. */
     static @Nullable String first(@Nullable String... texts) {
         for (String text : texts) {
             if (text != null && !text.isBlank()) {

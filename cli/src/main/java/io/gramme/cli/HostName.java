@@ -5,7 +5,7 @@ import java.net.IDN;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** A machine as people name it: a host name or an address, without scheme and port. */
+/** Parses a host name or IP address, given without scheme and port. */
 final class HostName {
     private static final Pattern NAME = Pattern.compile("[a-z0-9_][a-z0-9_.-]{0,252}");
     private static final Pattern IPV4 = Pattern.compile("((25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])(\\.(?!$)|$)){4}");
@@ -13,7 +13,7 @@ final class HostName {
 
     private HostName() {}
 
-    /** The name in its one form: small letters, an IPv6 address without brackets. */
+    /** Returns the canonical form: lower case, and without brackets for an IPv6 address. */
     static String read(String text) {
         String host = text.strip().toLowerCase(Locale.ROOT);
         if (host.startsWith("[") && host.endsWith("]")) {
@@ -22,25 +22,25 @@ final class HostName {
         if (host.contains("://") || host.matches("[^:]+:[0-9]+")) {
             throw new ToolFailure(
                     ExitCodes.USAGE,
-                    "'" + text + "' is more than a host: write its name or address alone, without scheme and port",
-                    "--base-port PORT chooses the ports, the same on all machines");
+                    "'" + text + "' is not a plain host; give the name or address without scheme and port",
+                    "use --base-port PORT to choose the ports, which are the same on all machines");
         }
         host = host.equals("localhost") ? "127.0.0.1" : ascii(host);
         if (host.equals("0.0.0.0") || host.matches("[0:]+")) {
             throw new ToolFailure(
                     ExitCodes.USAGE,
-                    host + " stands for all addresses of a machine: name one that the others can reach");
+                    host + " is the wildcard address; give an address that the other machines can reach");
         }
         boolean fits = host.indexOf(':') >= 0
                 ? IPV6.matcher(host).matches()
                 : (NameBook.isAddress(host) ? IPV4 : NAME).matcher(host).matches();
         if (!fits) {
-            throw new ToolFailure(ExitCodes.USAGE, "'" + text + "' is no host name and no address");
+            throw new ToolFailure(ExitCodes.USAGE, "'" + text + "' is not a valid host name or address");
         }
         return host;
     }
 
-    /** Letters beyond ASCII as the name service has them. */
+    /** Converts an internationalized name to its ASCII form for DNS. */
     private static String ascii(String host) {
         try {
             return IDN.toASCII(host);
@@ -49,7 +49,7 @@ final class HostName {
         }
     }
 
-    /** With a port, an IPv6 address in brackets. */
+    /** Formats host and port, with brackets around an IPv6 address. */
     static String at(String host, int port) {
         return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
     }

@@ -17,13 +17,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Writes the lines of an export. */
+/** Imports the keys of an export file. */
 @Command(
         name = "import",
         description = {
-            "Writes the keys of an NDJSON file as gramme export makes them; siblings stay siblings.",
-            "What is stored already stays beside it, unless --skip-existing; a value that a key holds is not written again.",
-            "Can be resumed: run it again."
+            "Imports keys from an NDJSON file in the format of gramme export, preserving siblings.",
+            "Existing values are kept as siblings, unless --skip-existing is given. Duplicate values"
+ + " are skipped.",
+            "To resume an import, run the same command again."
         })
 final class ImportCommand implements Callable<Integer> {
     private final Tool tool;
@@ -31,17 +32,17 @@ final class ImportCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "FILE", description = "The file; - reads stdin.")
     Path file = Path.of("");
 
-    @Option(names = "--bucket", paramLabel = "BUCKET", description = "Into this bucket (default: as the lines say).")
+    @Option(names = "--bucket", paramLabel = "BUCKET", description = "Target bucket (default: the bucket named in each line).")
     @Nullable
     String bucket;
 
-    @Option(names = "--skip-existing", description = "Leaves keys alone that have a value already (best effort).")
+    @Option(names = "--skip-existing", description = "Skips keys that already have a value (best effort).")
     boolean skipExisting;
 
-    @Option(names = "--outstanding", paramLabel = "N", description = "Writes under way at most (default: 64).")
+    @Option(names = "--outstanding", paramLabel = "N", description = "Maximum number of writes in flight (default: 64).")
     int outstanding = 64;
 
-    @Option(names = "--w", paramLabel = "N", description = "Durable copies to wait for.")
+    @Option(names = "--w", paramLabel = "N", description = "Number of durable replicas to wait for.")
     @Nullable
     Integer w;
 
@@ -56,21 +57,21 @@ final class ImportCommand implements Callable<Integer> {
             throw new NoSuchFileException(file.toString());
         }
         if (!piped && Files.isDirectory(file)) {
-            throw new ToolFailure(ExitCodes.ERROR, file + " is a folder");
+            throw new ToolFailure(ExitCodes.ERROR, file + " is a directory");
         }
         JsonNode ring =
                 tool.http().send(tool.bases(), Ask.get("/v1/ring")).orFail().json();
         if (piped) {
             return imported(System.in, 0, null, ring);
         }
-        // A pipe that has a name can be read once only.
+        // A named pipe can be read only once, so it cannot be resumed.
         Progress progress = Files.isRegularFile(file) ? progress(ring) : null;
         try (InputStream in = Files.newInputStream(file)) {
             return imported(in, progress == null ? 0 : Files.size(file), progress, ring);
         }
     }
 
-    /** A corrected file is another one, and another cluster has nothing of it yet. */
+    /** An import resumes only for the same file content, cluster and options. */
     private Progress progress(JsonNode ring) throws IOException {
         return new Progress(
                 tool.console(),
@@ -88,7 +89,7 @@ final class ImportCommand implements Callable<Integer> {
         long from = Long.parseLong(begun.getProperty("bytes", "0"));
         long before = Long.parseLong(begun.getProperty("lines", "0"));
         if (before > 0) {
-            tool.console().note("going on after line " + before);
+            tool.console().note("resuming after line " + before);
         }
         ImportRun.Settings settings = new ImportRun.Settings(name, bucket, skipExisting, Math.max(1, outstanding), w);
         GrammeClient.Builder builder = Sdk.builder(tool).maxInFlightPerNode(settings.outstanding());

@@ -18,10 +18,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A line of an export, or one that people wrote: a key with its siblings, or with a value beside it. What is not understood
- * is refused: an empty or changed value would look like a good one.
+ * One line of an import, exported or handwritten: a key with its siblings or with a single value. Invalid lines are
+ * rejected, because an empty or altered value would look like a correct one once stored.
  *
- * @param path bucket and key, escaped
+ * @param path the bucket and key, URL-escaped
  */
 record ImportLine(String path, List<ImportValue> values) {
     private static final Set<String> OF_KEY =
@@ -41,23 +41,23 @@ record ImportLine(String path, List<ImportValue> values) {
             "size"));
 
     /**
-     * Reads a line.
+     * Parses a line.
      *
-     * @param bucket instead of the line's, or {@code null}
-     * @param unknown told the names of fields that mean nothing here
-     * @throws IllegalArgumentException for one that is not understood; the message says why
+     * @param bucket overrides the line's bucket, unless {@code null}
+     * @param unknown receives the names of ignored fields
+     * @throws IllegalArgumentException if the line is invalid; the message gives the reason
      */
     static ImportLine read(String line, @Nullable String bucket, Consumer<String> unknown) {
         JsonNode document = document(line);
         if (!document.isObject()) {
-            throw new IllegalArgumentException("it is no JSON object; a line is {\"bucket\":…,\"key\":…,\"text\":…}");
+            throw new IllegalArgumentException("not a JSON object; expected {\"bucket\":…,\"key\":…,\"text\":…}");
         }
         List<ImportValue> values = new ArrayList<>();
         if (document.has("siblings")) {
             known(document, OF_KEY, unknown);
             JsonNode siblings = document.path("siblings");
             if (!siblings.isArray() || siblings.isEmpty()) {
-                throw new IllegalArgumentException("siblings is no list of values");
+                throw new IllegalArgumentException("siblings must be a non-empty array of values");
             }
             for (JsonNode sibling : siblings) {
                 known(sibling, OF_VALUE, unknown);
@@ -77,13 +77,13 @@ record ImportLine(String path, List<ImportValue> values) {
         try {
             return StoredJson.read(line);
         } catch (JsonProcessingException notJson) {
-            throw new IllegalArgumentException("it is no JSON: " + notJson.getOriginalMessage(), notJson);
+            throw new IllegalArgumentException("invalid JSON: " + notJson.getOriginalMessage(), notJson);
         } catch (IOException notOne) {
             throw new IllegalArgumentException(notOne.getMessage(), notOne);
         }
     }
 
-    /** A field that is nearly a known one is a slip of the pen; any other is somebody's own. */
+    /** Rejects a field that resembles a known one as a typo; reports any other unknown field as ignored. */
     private static void known(JsonNode object, Set<String> names, Consumer<String> unknown) {
         Map<String, String> lower = new TreeMap<>();
         names.forEach(name -> lower.put(name.toLowerCase(Locale.ROOT), name));
@@ -96,7 +96,7 @@ record ImportLine(String path, List<ImportValue> values) {
                     ? List.of("contenttype")
                     : Meant.by(typed, lower.keySet());
             if (!near.isEmpty() && !ImportValue.OTHER_NAMES.contains(typed)) {
-                throw new IllegalArgumentException(field + " is no field of a line; meant: " + lower.get(near.get(0)));
+                throw new IllegalArgumentException(field + " is not a known field; did you mean: " + lower.get(near.get(0)));
             }
             unknown.accept(field);
         });
@@ -109,9 +109,9 @@ record ImportLine(String path, List<ImportValue> values) {
             bytes = base64(document, field + "Base64");
         } else if (plain.isMissingNode()) {
             throw new IllegalArgumentException(
-                    "it has no " + field + (field.equals("bucket") ? "; --bucket names one for all lines" : ""));
+                    "missing field " + field + (field.equals("bucket") ? "; use --bucket to set it for all lines" : ""));
         } else {
-            // Programs that make lines of tables write a key of digits as a number, which is those digits.
+            // Table exporters often write a numeric key as a JSON number; use its digits.
             String text = plain.isIntegralNumber() ? plain.asText() : string(document, field);
             bytes = text.getBytes(StandardCharsets.UTF_8);
         }
@@ -124,7 +124,7 @@ record ImportLine(String path, List<ImportValue> values) {
     static String string(JsonNode object, String field) {
         JsonNode value = object.path(field);
         if (!value.isTextual()) {
-            throw new IllegalArgumentException(field + (value.isNull() ? " is null" : " is no string"));
+            throw new IllegalArgumentException(field + (value.isNull() ? " is null" : " is not a string"));
         }
         return value.asText();
     }
@@ -133,14 +133,14 @@ record ImportLine(String path, List<ImportValue> values) {
         try {
             return Base64.getDecoder().decode(string(object, field));
         } catch (IllegalArgumentException fault) {
-            throw new IllegalArgumentException(field + " is no base64: " + fault.getMessage(), fault);
+            throw new IllegalArgumentException(field + " is not valid base64: " + fault.getMessage(), fault);
         }
     }
 
-    /** Metadata as headers carry it; names in lower case, as nodes keep them. */
+    /** Parses metadata and checks that HTTP headers can carry it. Names are lower-cased, as on the nodes. */
     static Map<String, String> metadata(JsonNode metadata) {
         if (!metadata.isObject()) {
-            throw new IllegalArgumentException("metadata is no object of names and texts");
+            throw new IllegalArgumentException("metadata must be an object with string values");
         }
         Map<String, String> all = new LinkedHashMap<>();
         for (Map.Entry<String, JsonNode> one : metadata.properties()) {
@@ -149,7 +149,7 @@ record ImportLine(String path, List<ImportValue> values) {
             boolean carried = name.matches("[!#$%&'*+.^_`|~0-9A-Za-z-]+")
                     && value.chars().allMatch(c -> c == '\t' || (c >= ' ' && c != 0x7f && c <= 0xff));
             if (!carried) {
-                throw new IllegalArgumentException("metadata " + name + " has characters that no header can carry");
+                throw new IllegalArgumentException("metadata " + name + " has characters that are not allowed in an HTTP header");
             }
             all.put(name.toLowerCase(Locale.ROOT), value);
         }

@@ -11,19 +11,19 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the lines of a text as writes, {@code outstanding} at a time. The calling thread reads; answers come on the client's
- * loops. The first line that cannot be read or written ends the run, and the run can go on later from where everything is
- * stored.
+ * Imports the lines of an input, with up to {@code outstanding} lines in flight. The calling thread reads the input;
+ * responses arrive on the client's event loops. The first line that cannot be parsed or written ends the import, which
+ * can later resume after the last contiguous stored line.
  */
 final class ImportRun {
     private static final long KEEP_EVERY_LINES = 500;
 
     /**
-     * What is wanted.
+     * The options of an import.
      *
-     * @param run names this run and those that go on with it; its writes' request ids are made from it
-     * @param bucket instead of the lines', or {@code null}
-     * @param outstanding lines under way at most
+     * @param run identifies the import across resumptions; request ids are derived from it
+     * @param bucket overrides the lines' buckets, unless {@code null}
+     * @param outstanding the maximum number of lines in flight
      */
     record Settings(
             String run,
@@ -32,11 +32,13 @@ final class ImportRun {
             int outstanding,
             @Nullable Integer w) {}
 
-    /** Told now and then how far everything is stored. */
+    /** Receives periodic checkpoints. */
     interface Keeper {
         /**
-         * @param bytes offset after the last line of which nothing is left to do
-         * @param lines how many lines that are
+         * Saves a checkpoint.
+         *
+         * @param bytes the offset up to which all lines are complete
+         * @param lines the number of lines before that offset
          */
         void keep(long bytes, long lines);
     }
@@ -56,11 +58,11 @@ final class ImportRun {
     }
 
     /**
-     * Runs it.
+     * Runs the import.
      *
-     * @param in stands where this run begins
-     * @param total bytes in all, 0 when nobody knows
-     * @return lines with something on them
+     * @param in positioned at the first line to import
+     * @param total the size of the input in bytes, or 0 if unknown
+     * @return the number of non-blank lines
      */
     long run(LineInput in, long total, ProgressBar bar, Keeper keeper) throws IOException {
         Acknowledged acknowledged = new Acknowledged(in.offset(), in.number());
@@ -84,11 +86,11 @@ final class ImportRun {
                 line = next(in);
             }
             if (!room.tryAcquire(settings.outstanding(), ImportWrites.WHOLE.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new ToolFailure(ExitCodes.TIMEOUT, "the last writes were not answered");
+                throw new ToolFailure(ExitCodes.TIMEOUT, "timed out waiting for the responses to the last writes");
             }
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();
-            throw new ToolFailure(ExitCodes.ERROR, "interrupted", "run it again: it goes on where it was");
+            throw new ToolFailure(ExitCodes.ERROR, "interrupted", "run the same command again to resume");
         } finally {
             keeper.keep(acknowledged.offset(), acknowledged.number());
         }
@@ -99,7 +101,7 @@ final class ImportRun {
         return lines;
     }
 
-    /** What cannot be read ends the run, but not the writes under way. */
+    /** Reads the next line. An unreadable line ends the import but lets the writes in flight finish. */
     private @Nullable String next(LineInput in) throws IOException {
         try {
             return in.next();
@@ -137,7 +139,7 @@ final class ImportRun {
 
     private void leftOut(String field) {
         if (unknown.add(field)) {
-            console.warn("the field " + field + " means nothing to an import and is left out");
+            console.warn("ignoring the unknown field " + field);
         }
     }
 }

@@ -18,12 +18,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value to write.
+ * A value to import.
  *
- * @param contentType {@code null} for none
- * @param metadata names in lower case
- * @param expires when its life ends, {@code null} for never or where {@code ttl} says it
- * @param ttl a lifetime as people write it, for lines that are no export's
+ * @param contentType {@code null} if the value has none
+ * @param metadata with names in lower case
+ * @param expires the expiry time; {@code null} if the value never expires or {@code ttl} is given
+ * @param ttl the TTL as text, for handwritten lines
  */
 record ImportValue(
         byte[] bytes,
@@ -31,10 +31,10 @@ record ImportValue(
         Map<String, String> metadata,
         @Nullable Instant expires,
         @Nullable String ttl) {
-    /** What people call a value that is none to the import. */
+    /** Field names that are commonly mistaken for the value field. */
     static final Set<String> OTHER_NAMES = Set.of("data", "body", "content", "payload", "val");
 
-    /** What a text is unless its line says otherwise, as in {@code gramme put}. */
+    /** The default content type of text, as in {@code gramme put}. */
     private static final String TEXT = "text/plain; charset=utf-8";
 
     private static final DateTimeFormatter TIME = new DateTimeFormatterBuilder()
@@ -47,7 +47,7 @@ record ImportValue(
             .optionalEnd()
             .toFormatter(Locale.ROOT);
 
-    /** @throws IllegalArgumentException for what is no value */
+    /** @throws IllegalArgumentException if the JSON does not describe a valid value */
     static ImportValue of(JsonNode sibling) {
         long given = Stream.of("value", "text", "base64").filter(sibling::has).count();
         if (given != 1) {
@@ -58,14 +58,14 @@ record ImportValue(
                     .orElse("");
             throw new IllegalArgumentException(
                     given == 0
-                            ? "there is no value: a line takes value, text or base64" + called
-                            : "there is more than one of value, text and base64");
+                            ? "missing value: a line needs value, text or base64" + called
+                            : "only one of value, text and base64 is allowed");
         }
         boolean typed = sibling.has("contentType");
         String usual = sibling.has("value") ? "application/json" : sibling.has("text") ? TEXT : null;
         String type = typed ? ImportLine.string(sibling, "contentType") : usual;
         if (sibling.has("ttl") && sibling.has("expires")) {
-            throw new IllegalArgumentException("it has both ttl and expires");
+            throw new IllegalArgumentException("only one of ttl and expires is allowed");
         }
         return new ImportValue(
                 bytes(sibling, typed),
@@ -84,14 +84,14 @@ record ImportValue(
         }
         String inline = String.valueOf(StoredJson.inline(sibling));
         if (inline.equals("null") && !typed) {
-            throw new IllegalArgumentException("value is null; JSON's null is meant with a contentType only");
+            throw new IllegalArgumentException("value is null; to store a JSON null, also set contentType");
         }
         if (!sibling.has("valueBase64")) {
             return inline.getBytes(StandardCharsets.UTF_8);
         }
         byte[] exact = ImportLine.base64(sibling, "valueBase64");
         if (!same(inline, new String(exact, StandardCharsets.UTF_8))) {
-            throw new IllegalArgumentException("value and valueBase64 differ; leave out the one that is not meant");
+            throw new IllegalArgumentException("value and valueBase64 differ; remove the incorrect one");
         }
         return exact;
     }
@@ -108,14 +108,14 @@ record ImportValue(
         try {
             return OffsetDateTime.parse(text.strip().replace(' ', 'T'), TIME).toInstant();
         } catch (DateTimeException noTime) {
-            throw new IllegalArgumentException("expires is no time such as 2026-01-31T12:00:00Z", noTime);
+            throw new IllegalArgumentException("expires is not a timestamp such as 2026-01-31T12:00:00Z", noTime);
         }
     }
 
     /**
-     * Whether a node's sibling is this value: its bytes, type and metadata.
+     * Whether a stored sibling has the same bytes, content type and metadata as this value.
      *
-     * @param spaced JSON that says the same in other bytes will do
+     * @param spaced whether equivalent JSON with different formatting also matches
      */
     boolean isHeldBy(JsonNode sibling, boolean spaced) {
         String type = sibling.path("contentType").asText("");
@@ -127,7 +127,7 @@ record ImportValue(
         boolean same = inline == null
                 ? Arrays.equals(bytes, StoredJson.bytes(sibling))
                 : same(inline, new String(bytes, StandardCharsets.UTF_8));
-        // Release 0.1 stored a line's text without a type.
+        // Release 0.1 imported text without a content type.
         boolean sameType =
                 type.equals(contentType == null ? "" : contentType) || (type.isEmpty() && TEXT.equals(contentType));
         return same && sameType && metadata.equals(stored);

@@ -23,10 +23,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings keys to what lines say of them. The first value of a key is written if nothing is there; else the key is read, and
- * of the line's values only those are written that it does not hold, so that a line that comes twice, in one file, in two
- * runs or after a break, leaves what it leaves once. A write that fails in a way that may pass is sent again under the same
- * request id.
+ * Writes import lines idempotently. A key's first value is written only if the key is absent. Otherwise the key is
+ * read, and only the missing values are written. A line that is imported twice, in one file or after a resumption,
+ * therefore has no further effect. Transient failures are retried with the same request id.
  */
 final class ImportWrites {
     private static final int TRIES = 6;
@@ -35,10 +34,10 @@ final class ImportWrites {
     private static final int NEEDS_CONTEXT = 428;
     private static final int SEVERAL = 300;
 
-    /** For one answer. */
+    /** The timeout of one request. */
     static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    /** The longest that all tries of one write take. */
+    /** The maximum duration of one write, including retries. */
     static final Duration WHOLE = PATIENCE.multipliedBy(2L * TRIES);
 
     private final GrammeClient client;
@@ -71,10 +70,10 @@ final class ImportWrites {
         return alive.isEmpty() ? tool.bases() : alive;
     }
 
-    /** A value on its way. */
+    /** A value with its request id. */
     private record Sent(ImportValue value, String id) {}
 
-    /** Brings one key to what its line says; fails with a {@link ToolFailure}. */
+    /** Imports one line. The future fails with a {@link ToolFailure}. */
     CompletableFuture<Void> write(ImportLine line, String text) {
         Instant now = Instant.now();
         List<Sent> live = new ArrayList<>();
@@ -105,7 +104,7 @@ final class ImportWrites {
         });
     }
 
-    /** The values that a key does not hold yet. */
+    /** Reads the key and returns the values that it does not have yet. */
     private CompletableFuture<List<Sent>> missing(ImportLine line, List<Sent> wanted) {
         Map<String, String> headers = new LinkedHashMap<>(common);
         headers.put("Accept", GetCommand.SIBLINGS);
@@ -115,7 +114,7 @@ final class ImportWrites {
             if (answer.status() <= SEVERAL) {
                 siblings(answer).forEach(held::add);
             }
-            // Equal bytes first. An import of earlier versions spaced JSON anew: that is no second value either.
+            // Match exact bytes first, then equivalent JSON, because earlier releases reformatted JSON on import.
             List<Sent> missing = without(held, wanted, false);
             missing = without(held, missing, true);
             skipped.addAndGet(wanted.size() - missing.size());
@@ -123,7 +122,7 @@ final class ImportWrites {
         });
     }
 
-    /** Takes what is wanted and held out of both. */
+    /** Returns the wanted values that are not stored, and removes the matches from {@code held}. */
     private static List<Sent> without(List<JsonNode> held, List<Sent> wanted, boolean spaced) {
         List<Sent> missing = new ArrayList<>();
         for (Sent one : wanted) {
@@ -145,11 +144,11 @@ final class ImportWrites {
             return StoredJson.read(answer.body()).path("siblings");
         } catch (IOException notJson) {
             throw new CompletionException(
-                    new ToolFailure(ExitCodes.ERROR, "a node answered with something that is no JSON"));
+                    new ToolFailure(ExitCodes.ERROR, "a node returned a response that is not JSON"));
         }
     }
 
-    /** One after the other: a node that is asked for too much is asked for less. */
+    /** Writes the values sequentially, so that an overloaded node receives fewer requests. */
     private CompletableFuture<Void> rest(ImportLine line, List<Sent> values) {
         CompletableFuture<Void> before = CompletableFuture.completedFuture(null);
         for (Sent one : values) {
@@ -206,8 +205,8 @@ final class ImportWrites {
         if (answer.status() == NEEDS_CONTEXT) {
             return CompletableFuture.failedFuture(new ToolFailure(
                     ExitCodes.CONFLICT,
-                    "the key has another value, and its bucket takes no second one without a context",
-                    "gramme bucket set BUCKET requireContext=false, while you import; or --skip-existing"));
+                    "the key already has a different value, and its bucket requires a context to add another",
+                    "run gramme bucket set BUCKET requireContext=false for the import, or use --skip-existing"));
         }
         boolean expected = answer.status() <= SEVERAL
                 || answer.status() == PRECONDITION

@@ -15,13 +15,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Begins a cluster of several machines on the first of them. */
+/** Sets up a multi-machine cluster, starting with the current machine. */
 @Command(
         name = "init",
         description = {
-            "Begins a cluster of several machines on the first of them.",
-            "Writes everything that a node needs into one folder, starts the node, and prints one command for each",
-            "further machine. TLS is on, and nobody gets in without the token that is made."
+            "Sets up a multi-machine cluster; run it on the first machine.",
+            "Writes the node's files to one directory, starts the node, and prints a join command for each",
+            "other machine. TLS is enabled, and every request requires the generated access token."
         })
 final class InitCommand implements Callable<Integer> {
     private final Tool tool;
@@ -29,8 +29,8 @@ final class InitCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..*",
             paramLabel = "HOST[=ZONE]",
-            description = "Names or addresses by which the machines reach each other, this one first"
-                    + " (default: this machine alone). Zones are a, b, c... unless named.")
+            description = "Host names or addresses that the machines use to reach each other, this machine first"
+                    + " (default: only this machine). Zones default to a, b, c and so on.")
     List<String> hosts = new ArrayList<>();
 
     @Option(names = "--name", paramLabel = "NAME", description = "Name of the cluster (default: gramme).")
@@ -39,13 +39,13 @@ final class InitCommand implements Callable<Integer> {
     @Option(
             names = "--base-port",
             paramLabel = "PORT",
-            description = "Data port on all machines; admin is the next one, peers the one after (default: 7070).")
+            description = "Data port on all machines; the admin and peer ports are the next two (default: 7070).")
     int basePort = LocalPorts.DEFAULT_BASE;
 
     @Option(
             names = "--add",
             paramLabel = "HOST[=ZONE]",
-            description = "Prints the command for one machine more, or once more for one that is known.")
+            description = "Prints the join command for an additional machine, or prints it again for a known one.")
     @Nullable
     String added;
 
@@ -67,11 +67,11 @@ final class InitCommand implements Callable<Integer> {
             here.tell(known);
             tool.console().document(OwnNodeSetup.document(known), () -> "");
             tool.console()
-                    .next("gramme init --add HOST prints the command for a machine, gramme init --force begins anew");
+                    .next("gramme init --add HOST prints a join command; gramme init --force starts over");
             return ExitCodes.OK;
         }
         if (!name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
-            throw new ToolFailure(ExitCodes.USAGE, "a cluster's name has up to 64 letters, digits, '.', '_' and '-'");
+            throw new ToolFailure(ExitCodes.USAGE, "invalid cluster name; use up to 64 letters, digits, '.', '_' and '-'");
         }
         List<Machine> machines = machines();
         check(machines);
@@ -89,8 +89,9 @@ final class InitCommand implements Callable<Integer> {
         if (machines.size() == 1) {
             tool.console()
                     .next(
-                            "gramme put demo/hello world; gramme init --add HOST for a second machine: until then there is"
-                                    + " one copy of everything");
+                            "gramme put demo/hello world; gramme init --add HOST adds a second machine; until then,"
+ + " there is only"
+                                    + " one copy of the data");
         }
         return ExitCodes.OK;
     }
@@ -107,7 +108,7 @@ final class InitCommand implements Callable<Integer> {
 
     private static String zone(String text) {
         if (!text.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
-            throw new ToolFailure(ExitCodes.USAGE, "'" + text + "' is no zone: letters, digits, '.', '_' and '-'");
+            throw new ToolFailure(ExitCodes.USAGE, "'" + text + "' is not a valid zone; use letters, digits, '.', '_' and '-'");
         }
         return text;
     }
@@ -118,7 +119,7 @@ final class InitCommand implements Callable<Integer> {
             throw new ToolFailure(
                     ExitCodes.USAGE,
                     "this machine has several addresses: " + String.join(", ", addresses),
-                    "name the one by which others reach it: gramme init " + addresses.get(0));
+                    "pass the address that other machines use to reach it: gramme init " + addresses.get(0));
         }
         return addresses.isEmpty() ? "127.0.0.1" : addresses.get(0);
     }
@@ -129,8 +130,8 @@ final class InitCommand implements Callable<Integer> {
             if (!distinct.add(machine.host())) {
                 throw new ToolFailure(
                         ExitCodes.USAGE,
-                        machine.host() + " is named twice: a node for each machine",
-                        "gramme local up runs several nodes on one machine, to try things on");
+                        machine.host() + " is listed twice; each machine runs one node",
+                        "to test several nodes on one machine, use gramme local up");
             }
         }
         boolean alone = distinct.stream().allMatch(ThisMachine::isLoopback);
@@ -138,7 +139,7 @@ final class InitCommand implements Callable<Integer> {
             if (ThisMachine.isLoopback(host) && !alone) {
                 throw new ToolFailure(
                         ExitCodes.USAGE,
-                        host + " leads each machine to itself: write the address by which the others reach it",
+                        host + " is a loopback address; use an address that the other machines can reach",
                         "this machine has " + String.join(", ", ThisMachine.addresses()));
             }
         }
@@ -148,7 +149,7 @@ final class InitCommand implements Callable<Integer> {
             throw new ToolFailure(
                     ExitCodes.USAGE,
                     first + " is not this machine, which has " + String.join(", ", ThisMachine.addresses()),
-                    own == null ? "name this machine first" : "run it on " + first + ", or name " + own + " first");
+                    own == null ? "list this machine first" : "run it on " + first + ", or list " + own + " first");
         }
     }
 
@@ -157,8 +158,8 @@ final class InitCommand implements Callable<Integer> {
                 .orElseThrow(
                         () -> new ToolFailure(
                                 ExitCodes.NOT_FOUND,
-                                "no cluster was begun in " + place.directory,
-                                "run it on the machine on which gramme init was run, or begin one: gramme init HOST HOST HOST"));
+                                "no cluster was initialized in " + place.directory,
+                                "run this on the machine where gramme init was run, or create a cluster: gramme init HOST HOST HOST"));
         int sign = host.indexOf('=');
         String zone = sign < 0 ? null : zone(host.substring(sign + 1));
         int number = book.add(HostName.read(sign < 0 ? host : host.substring(0, sign)), zone);
@@ -167,7 +168,7 @@ final class InitCommand implements Callable<Integer> {
         return ExitCodes.OK;
     }
 
-    /** Prints what is to be run on the others. */
+    /** Prints the join commands for the other machines. */
     private void invite(ClusterBook book, List<Integer> numbers) {
         ObjectNode document = OwnNodeSetup.document(OwnNode.in(place.directory).orElseThrow());
         ArrayNode joins = document.putArray("machines");
@@ -189,8 +190,8 @@ final class InitCommand implements Callable<Integer> {
         }
         if (!numbers.isEmpty()) {
             tool.console()
-                    .note("\nRun this on each of the other machines. A code is a secret: it opens the cluster."
-                            + " gramme join - reads it from stdin.\n");
+                    .note("\nRun this on each of the other machines. Keep the codes secret: they grant access to the cluster."
+                            + " gramme join - reads a code from stdin.\n");
         }
         tool.console().document(document, text::toString);
     }

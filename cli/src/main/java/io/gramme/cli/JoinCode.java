@@ -19,8 +19,9 @@ import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 
 /**
- * A {@link NodeSetup} as one word that can be pasted: base64url of a version, a length, the deflated fields and a checksum.
- * The version's zeros make it begin with a letter, so that no command takes it for an option.
+ * Encodes a {@link NodeSetup} as one word for pasting: the base64url encoding of a version, a length, the deflated
+ * fields and a checksum. The version's leading zero bits make the code start with a letter, so it is never parsed as an
+ * option.
  */
 final class JoinCode {
     private static final int VERSION = 1;
@@ -30,7 +31,7 @@ final class JoinCode {
     private static final int SECRET_BYTES = 32;
     private static final int MOST_FOUNDERS = 64;
 
-    /** The whole command, as somebody may have copied it. */
+    /** Matches a complete join command, in case the user pasted more than the code. */
     private static final Pattern COMMAND = Pattern.compile("(?:\\S*gramme\\s+)?join\\s+(.*)", Pattern.DOTALL);
 
     private JoinCode() {}
@@ -44,38 +45,38 @@ final class JoinCode {
     }
 
     /**
-     * Reads a code as it was pasted.
+     * Decodes a pasted code.
      *
-     * @throws ToolFailure when it is not whole, word for word
+     * @throws ToolFailure if the code is truncated or altered
      */
     static NodeSetup read(String pasted) {
         Matcher command = COMMAND.matcher(pasted.strip());
-        // A terminal may have broken it into lines.
+        // A terminal may have wrapped the code over several lines.
         String text = (command.matches() ? command.group(1) : pasted).replaceAll("\\s+", "");
         byte[] code;
         try {
-            // One character alone in the last group is no byte: a code that was cut off there is told as such below.
+            // A single trailing character is not valid base64. Drop it, so that truncation is reported below.
             code = Base64.getUrlDecoder().decode(text.length() % 4 == 1 ? text.substring(0, text.length() - 1) : text);
         } catch (IllegalArgumentException foreign) {
-            throw wrong("this is no join code: it has characters that are in none");
+            throw wrong("invalid join code: it contains illegal characters");
         }
         if (code.length < HEAD + CHECKSUM) {
-            throw wrong("this is no join code, or little of it: " + text.length() + " characters");
+            throw wrong("invalid or truncated join code: only " + text.length() + " characters");
         }
         int whole = HEAD + (ByteBuffer.wrap(code).getShort(1) & 0xffff) + CHECKSUM;
         if (code.length < whole) {
-            throw wrong("the join code is cut off: " + text.length() + " of " + length(whole) + " characters are here");
+            throw wrong("the join code is truncated: " + text.length() + " of " + length(whole) + " characters are present");
         }
         int sum = ByteBuffer.wrap(code).getInt(code.length - CHECKSUM);
         boolean same =
                 Base64.getUrlEncoder().withoutPadding().encodeToString(code).equals(text);
         if (code.length > whole || sum != checksum(code, code.length - CHECKSUM) || !same) {
-            throw wrong("the join code is damaged: a character has changed, or something stands behind it");
+            throw wrong("the join code is damaged: a character was changed or appended");
         }
         if (code[0] != VERSION) {
             throw new ToolFailure(
                     ExitCodes.USAGE,
-                    "the join code was made by another release",
+                    "the join code was created by a different release",
                     "install the same release on all machines");
         }
         try {
@@ -89,7 +90,7 @@ final class JoinCode {
         return new ToolFailure(ExitCodes.USAGE, what, "copy the whole line that gramme init printed for this machine");
     }
 
-    /** Characters for so many bytes. */
+    /** The number of base64 characters for the given number of bytes. */
     private static int length(int bytes) {
         return (bytes * 4 + 2) / 3;
     }
@@ -169,7 +170,7 @@ final class JoinCode {
         boolean isWhole = inflater.finished();
         inflater.end();
         if (!isWhole) {
-            throw new DataFormatException("it does not end");
+            throw new DataFormatException("the compressed data is incomplete or too long");
         }
         return Arrays.copyOf(out, length);
     }

@@ -8,12 +8,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Makes this machine a node of a cluster that was begun elsewhere. */
+/** Sets up this machine as a node of a cluster that was initialized on another machine. */
 @Command(
         name = "join",
         description = {
-            "Makes this machine a node of a cluster that gramme init has begun elsewhere.",
-            "Writes the same kind of folder, starts the node, and waits until it serves."
+            "Sets up this machine as a node of a cluster that gramme init created on another machine.",
+            "Writes the node's files to one directory, starts the node, and waits until it is ready."
         })
 final class JoinCommand implements Callable<Integer> {
     private final Tool tool;
@@ -21,7 +21,8 @@ final class JoinCommand implements Callable<Integer> {
     @Parameters(
             arity = "1..*",
             paramLabel = "CODE",
-            description = "The code for this machine, a secret; - reads it from stdin, so that no history keeps it.")
+            description = "The secret join code for this machine; - reads it from stdin, which keeps it out of the"
+ + " shell history.")
     List<String> code = List.of();
 
     @Mixin
@@ -43,9 +44,9 @@ final class JoinCommand implements Callable<Integer> {
         if (!ThisMachine.is(setup.host())) {
             throw new ToolFailure(
                     ExitCodes.USAGE,
-                    "this code is for " + setup.host() + ", and this machine has "
+                    "this code is for " + setup.host() + ", but this machine has "
                             + String.join(", ", ThisMachine.addresses()),
-                    "each machine has a code of its own; gramme init --add HOST makes one on the first machine");
+                    "each machine needs its own code; create one on the first machine with gramme init --add HOST");
         }
         here.makeRoom(setup.host(), setup.cluster().basePort(), known);
         here.write(setup);
@@ -57,12 +58,12 @@ final class JoinCommand implements Callable<Integer> {
                     .next(
                             setup.isFounder()
                                     ? "gramme cluster status"
-                                    : "gramme plan join " + setup.name() + " gives it its part of the data");
+                                    : "gramme plan join " + setup.name() + " assigns partitions to it");
         }
         return ExitCodes.OK;
     }
 
-    /** The same command again is no mistake; another one is. */
+    /** Handles an existing node: repeating its join succeeds, and a code for another node is a conflict. */
     private int stays(OwnNodeSetup here, OwnNode known, NodeSetup setup) {
         here.tell(known);
         if (known.cluster().equals(setup.cluster().name()) && known.name().equals(setup.name())) {
@@ -73,6 +74,6 @@ final class JoinCommand implements Callable<Integer> {
                 ExitCodes.CONFLICT,
                 "nothing was changed: the code is for " + setup.name() + " of "
                         + setup.cluster().name(),
-                "--force begins anew and keeps the folder under another name, --dir DIR takes another folder");
+                "use --force to start over (the old directory is renamed), or --dir DIR for a different directory");
     }
 }

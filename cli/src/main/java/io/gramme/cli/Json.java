@@ -11,9 +11,9 @@ import io.gramme.client.transport.StoredJson;
 import java.io.IOException;
 import java.util.Map;
 
-/** JSON in and out. A class of its own, so that a command that shows a raw value never loads the library. */
+/** JSON parsing and formatting. A separate class, so that printing a raw value never loads the JSON library. */
 public final class Json {
-    /** Numbers keep their digits: what a tool shows may be somebody's value. */
+    /** Preserves the exact digits of numbers, because a document may be a user's value. */
     private static final ObjectMapper MAPPER = new ObjectMapper()
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
@@ -28,22 +28,20 @@ public final class Json {
         return MAPPER.createArrayNode();
     }
 
-    /** The same document as maps, lists, texts and numbers. */
+    /** Converts maps, lists, strings and numbers to a JSON tree. */
     static JsonNode of(Object plain) {
         return MAPPER.valueToTree(plain);
     }
 
-    /** Reads a document. */
     static JsonNode read(byte[] bytes) throws IOException {
         return MAPPER.readTree(bytes);
     }
 
-    /** Reads a document. */
     static JsonNode read(String text) throws IOException {
         return MAPPER.readTree(text);
     }
 
-    /** A node's document with values, which stay as they were stored: {@link StoredJson} reads them. */
+    /** Parses a response that contains stored values, which {@link StoredJson} preserves exactly. */
     static JsonNode stored(Answer answer) {
         try {
             return StoredJson.read(answer.body());
@@ -52,34 +50,34 @@ public final class Json {
         }
     }
 
-    /** A document as one line. */
+    /** Formats a document on one line. */
     static String compact(JsonNode json) {
         try {
             return MAPPER.writeValueAsString(json);
         } catch (JsonProcessingException impossible) {
-            throw new IllegalStateException("a tree is always JSON", impossible);
+            throw new IllegalStateException("cannot serialize a JSON tree", impossible);
         }
     }
 
-    /** A document as indented lines. */
+    /** Formats a document with indentation. */
     static String pretty(JsonNode json) {
         try {
             return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(json);
         } catch (JsonProcessingException impossible) {
-            throw new IllegalStateException("a tree is always JSON", impossible);
+            throw new IllegalStateException("cannot serialize a JSON tree", impossible);
         }
     }
 
-    /** A document as maps, lists and plain values, stored ones too. */
+    /** Converts a document, including stored values, to maps, lists and scalars. */
     static Object plain(JsonNode json) {
         try {
             return MAPPER.readValue(compact(json), Object.class);
         } catch (JsonProcessingException impossible) {
-            throw new IllegalStateException("a tree is always JSON", impossible);
+            throw new IllegalStateException("cannot convert a JSON tree", impossible);
         }
     }
 
-    /** Any document as indented lines of {@code name: value}, for what has no fixed columns. */
+    /** Formats a document as indented {@code name: value} lines, for data that has no fixed columns. */
     static String outline(JsonNode json) {
         return outline(json, "");
     }

@@ -1,14 +1,15 @@
 package io.gramme.cli;
 
 /**
- * A bucket and a key as people write them: {@code cart/alice}. Everything after the first slash is the key, slashes too.
+ * A bucket and key in command-line form, such as {@code cart/alice}. Everything after the first slash is the key,
+ * including further slashes.
  */
 record KeyName(String bucket, String key) {
-    /** @throws ToolFailure ({@code USAGE}) when a part is missing */
+    /** @throws ToolFailure ({@code USAGE}) if the bucket or the key is missing */
     static KeyName of(String text) {
         int slash = text.indexOf('/');
         if (slash <= 0 || slash == text.length() - 1) {
-            throw new ToolFailure(ExitCodes.USAGE, "'" + text + "' is no key: write BUCKET/KEY, as in cart/alice");
+            throw new ToolFailure(ExitCodes.USAGE, "'" + text + "' is not a valid key; use BUCKET/KEY, such as cart/alice");
         }
         return new KeyName(text.substring(0, slash), text.substring(slash + 1));
     }
@@ -23,12 +24,12 @@ record KeyName(String bucket, String key) {
         return bucket + "/" + key;
     }
 
-    /** A path segment or query value: every byte but letters, digits, {@code -}, {@code _} and {@code ~} as %XX. */
+    /** Percent-encodes every byte except letters, digits, {@code -}, {@code _} and {@code ~}. */
     static String escaped(String text) {
         return escaped(Typed.bytes(text));
     }
 
-    /** The same for bytes that need be no text. */
+    /** Percent-encodes arbitrary bytes. */
     static String escaped(byte[] bytes) {
         StringBuilder out = new StringBuilder();
         for (byte b : bytes) {

@@ -11,8 +11,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lines of a text in any encoding that {@link SavedText} knows, with any line ends, and the offset after each, which decoded
- * readers do not know.
+ * Reads lines in any encoding that {@link SavedText} supports, with any line ending. Unlike a {@code Reader}, it tracks
+ * the byte offset after each line.
  */
 final class LineInput implements Closeable {
     private static final int BUFFER = 1 << 16;
@@ -24,11 +24,11 @@ final class LineInput implements Closeable {
     private long number;
 
     /**
-     * Begins after what was read before.
+     * Opens the input at a resume position.
      *
-     * @param in at the start of the text
-     * @param from offset of the first line to give
-     * @param before lines before it
+     * @param in positioned at the start of the text
+     * @param from the offset of the first line to return
+     * @param before the number of lines before that offset
      */
     LineInput(InputStream in, long from, long before) throws IOException {
         this.in = new BufferedInputStream(in, BUFFER);
@@ -41,9 +41,9 @@ final class LineInput implements Closeable {
     }
 
     /**
-     * The next line without its end, or {@code null} after the last.
+     * Returns the next line without its terminator, or {@code null} at the end of the input.
      *
-     * @throws ToolFailure for one whose bytes are no text
+     * @throws ToolFailure if the line is not valid in the detected encoding
      */
     @Nullable
     String next() throws IOException {
@@ -66,11 +66,11 @@ final class LineInput implements Closeable {
             throw new ToolFailure(
                     ExitCodes.ERROR,
                     String.valueOf(noText.getMessage()),
-                    "iconv -f WINDOWS-1252 -t UTF-8 FILE does it for many files of Windows");
+                    "for many Windows files, this converts them: iconv -f WINDOWS-1252 -t UTF-8 FILE");
         }
     }
 
-    /** What may be half a character: a byte, or in UTF-16 two. */
+    /** Reads one code unit: one byte in UTF-8, two in UTF-16. */
     private int unit() throws IOException {
         int first = in.read();
         if (first < 0 || charset.equals(StandardCharsets.UTF_8)) {
@@ -104,12 +104,12 @@ final class LineInput implements Closeable {
         }
     }
 
-    /** The offset after the line that {@link #next} gave last. */
+    /** The byte offset after the line that {@link #next} returned last. */
     long offset() {
         return offset;
     }
 
-    /** Which line {@link #next} gave last, from 1. */
+    /** The one-based number of the line that {@link #next} returned last. */
     long number() {
         return number;
     }

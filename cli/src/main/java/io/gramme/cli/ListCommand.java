@@ -9,12 +9,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The keys of a bucket. Asks every partition: dear, and meant for people and tools, not for every request. */
+/** Lists the keys of a bucket. This is expensive, because it queries every partition. */
 @Command(
         name = "list",
         description = {
             "Lists the keys of a bucket, in ring order.",
-            "Asks every partition: meant for people and tools, not for every request of an application."
+            "Queries every partition, so use it for administration, not in an application's request path."
         })
 final class ListCommand implements Callable<Integer> {
     private static final int USUAL = 100;
@@ -23,21 +23,21 @@ final class ListCommand implements Callable<Integer> {
     @Parameters(paramLabel = "BUCKET", description = "The bucket.")
     String bucket = "";
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only keys that begin so.")
+    @Option(names = "--prefix", paramLabel = "TEXT", description = "Lists only keys with this prefix.")
     @Nullable
     String prefix;
 
-    @Option(names = "--limit", paramLabel = "N", description = "Keys at most (default: 100).")
+    @Option(names = "--limit", paramLabel = "N", description = "Maximum number of keys (default: 100).")
     int limit = USUAL;
 
-    @Option(names = "--all", description = "All keys, whatever their number.")
+    @Option(names = "--all", description = "Lists all keys, without a limit.")
     boolean all;
 
-    @Option(names = "--cursor", paramLabel = "CURSOR", description = "Goes on where another list ended.")
+    @Option(names = "--cursor", paramLabel = "CURSOR", description = "Continues an earlier list from its cursor.")
     @Nullable
     String cursor;
 
-    @Option(names = "--values", description = "The values too.")
+    @Option(names = "--values", description = "Includes the values.")
     boolean values;
 
     ListCommand(Tool tool) {
@@ -47,7 +47,7 @@ final class ListCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (limit < 1) {
-            throw new ToolFailure(ExitCodes.USAGE, "--limit takes 1 or more; --all has no end");
+            throw new ToolFailure(ExitCodes.USAGE, "--limit must be at least 1; use --all for no limit");
         }
         Listing listing = new Listing(tool, bucket, prefix, values);
         ObjectNode whole = Json.object().put("bucket", bucket);
@@ -63,10 +63,10 @@ final class ListCommand implements Callable<Integer> {
         whole.put("coverage", full ? "full" : "partial").put("cursor", next);
         tool.console().document(whole, () -> text(keys));
         if (!full) {
-            tool.console().warn("some partitions did not answer: keys may be missing");
+            tool.console().warn("some partitions did not respond; keys may be missing");
         }
         if (next != null) {
-            // A cursor is good for its prefix only.
+            // A cursor is valid only with the same prefix.
             String same = prefix == null ? "" : " --prefix " + prefix;
             tool.console().next("gramme list " + bucket + same + " --cursor " + next);
         } else if (keys.isEmpty() && full && cursor == null) {
@@ -76,7 +76,7 @@ final class ListCommand implements Callable<Integer> {
     }
 
     private void sayEmpty() {
-        tool.console().note("bucket " + bucket + " has no keys" + (prefix == null ? "" : " that begin so"));
+        tool.console().note("bucket " + bucket + " has no keys" + (prefix == null ? "" : " with this prefix"));
         int slash = bucket.indexOf('/');
         if (slash > 0 && prefix == null) {
             String begin = bucket.substring(slash + 1);

@@ -5,12 +5,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.NodeHttp.Ask;
 import org.jspecify.annotations.Nullable;
 
-/** Pages of a bucket's keys, in ring order. */
+/** Fetches a bucket's keys page by page, in ring order. */
 final class Listing {
-    /** The most that a node gives at once. */
+    /** The largest page that a node returns. */
     static final int PAGE = 1000;
 
-    /** With values, which may be large, and are held in memory page by page. */
+    /** The page size with values, which may be large and are held in memory. */
     private static final int PAGE_OF_VALUES = 100;
 
     private final Tool tool;
@@ -26,11 +26,11 @@ final class Listing {
     }
 
     /**
-     * A page.
+     * One page of keys.
      *
-     * @param document as the node gave it
-     * @param cursor where the next begins, or {@code null} after the last
-     * @param complete whether all partitions were asked
+     * @param document the node's response
+     * @param cursor the start of the next page, or {@code null} on the last page
+     * @param complete whether the coverage was full
      */
     record Page(ObjectNode document, @Nullable String cursor, boolean complete) {
         JsonNode keys() {
@@ -39,10 +39,10 @@ final class Listing {
     }
 
     /**
-     * Asks for one page.
+     * Fetches one page.
      *
-     * @param limit keys at most
-     * @param cursor from the page before, or {@code null} to begin
+     * @param limit the maximum number of keys
+     * @param cursor the previous page's cursor, or {@code null} for the first page
      */
     Page page(int limit, @Nullable String cursor) {
         QueryText query = new QueryText()
@@ -61,7 +61,7 @@ final class Listing {
         return new Page(document, next.isEmpty() ? null : next, full);
     }
 
-    /** A key as people read it. */
+    /** Formats a key for display. */
     static String name(JsonNode key) {
         if (key.isTextual()) {
             return key.asText();

@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A member that a command works on by itself: its name and its admin side. */
+/** The name and admin address of a live member that a command contacts individually. */
 record LiveMember(String name, URI admin) {
-    /** All live members, by name, with a warning for each that is not; or only the one that is wanted. */
+    /** Returns the wanted member, or else all live members sorted by name, with a warning for each other member. */
     static List<LiveMember> all(Tool tool, @Nullable String wanted) {
         ClusterPeek peek = ClusterPeek.of(tool, wanted);
         return documents(tool, peek, wanted).stream()
@@ -17,7 +17,7 @@ record LiveMember(String name, URI admin) {
                 .toList();
     }
 
-    /** The same members as the cluster tells of them; nothing has been asked of them yet. */
+    /** Returns the same members' entries in the cluster document, without contacting them. */
     static List<JsonNode> documents(Tool tool, ClusterPeek peek, @Nullable String wanted) {
         List<JsonNode> members = new ArrayList<>();
         for (JsonNode member : ClusterCommand.byName(peek.cluster().path("members"))) {
@@ -26,7 +26,7 @@ record LiveMember(String name, URI admin) {
             if (wanted == null ? alive : wanted.equals(name)) {
                 members.add(member);
             } else if (wanted == null) {
-                tool.console().warn(name + " is " + member.path("state").asText() + " and has no part in it");
+                tool.console().warn(name + " is " + member.path("state").asText() + " and is skipped");
             }
         }
         return members;

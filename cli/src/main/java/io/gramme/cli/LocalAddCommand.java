@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
-/** A further node of a local cluster: started and known, without a seat until a plan gives it one. */
-@Command(name = "add", description = "Starts a further node, called by the next number; a plan gives it partitions.")
+/** Starts an additional node in a local cluster. The node joins the ring only through a plan. */
+@Command(name = "add", description = "Starts an additional node with the next number. Use a plan to assign partitions to it.")
 final class LocalAddCommand implements Callable<Integer> {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -40,7 +40,7 @@ final class LocalAddCommand implements Callable<Integer> {
         return ExitCodes.OK;
     }
 
-    /** A node without a seat is there once it knows the ring. */
+    /** A node that has not joined the ring is ready once it has fetched the ring. */
     private static String waitingFor(NodeHttp http, LocalNode node) {
         try {
             return http.send(node.data(), NodeHttp.Ask.get("/v1/ring")).isGood() ? "" : "no ring yet";

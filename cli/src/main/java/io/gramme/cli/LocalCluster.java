@@ -19,14 +19,17 @@ import java.util.Properties;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** Nodes on this machine, each a real process, kept in one folder: {@code cluster.properties} and a folder per node. */
+/**
+ * A cluster of node processes on this machine. Its directory holds {@code cluster.properties} and one subdirectory per
+ * node.
+ */
 final class LocalCluster {
-    /** What a drained node waits for. */
+    /** The readiness condition that a drained node reports. */
     private static final String DRAINED = "gramme node undrain";
 
     private static final String FILE = "cluster.properties";
 
-    /** A small heap, and a collector without threads of its own: several nodes share this machine. */
+    /** A small heap and the serial collector, because several nodes share this machine. */
     private static final String JVM =
             "-Xms64m -Xmx512m -XX:MetaspaceSize=64m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError";
 
@@ -34,7 +37,7 @@ final class LocalCluster {
     private final int founders;
     private final List<LocalNode> nodes;
 
-    /** @param founders how many of the nodes made the cluster; those after them joined it */
+    /** @param founders the number of initial members; the remaining nodes were added later */
     private LocalCluster(Path directory, int count, int founders, int basePort) {
         this.directory = directory.toAbsolutePath().normalize();
         this.founders = founders;
@@ -45,12 +48,12 @@ final class LocalCluster {
         this.nodes = List.copyOf(made);
     }
 
-    /** What the file of a folder says, if there is one. */
+    /** Reads the cluster's properties file, if the directory has one. */
     static Optional<Properties> kept(Path directory) {
         return Home.read(directory.resolve(FILE));
     }
 
-    /** The cluster of that folder, if one was made there. */
+    /** Opens the cluster in a directory, if there is one. */
     static Optional<LocalCluster> open(Path directory) {
         return kept(directory).map(kept -> {
             try {
@@ -61,12 +64,12 @@ final class LocalCluster {
                         Integer.parseInt(kept.getProperty("founders", nodes)),
                         Integer.parseInt(kept.getProperty("basePort")));
             } catch (NumberFormatException broken) {
-                throw new ToolFailure(ExitCodes.ERROR, directory.resolve(FILE) + " says no numbers", null);
+                throw new ToolFailure(ExitCodes.ERROR, directory.resolve(FILE) + " has a missing or invalid number", null);
             }
         });
     }
 
-    /** Makes the folders and configurations; starts nothing. */
+    /** Creates the directories and configuration files, without starting any node. */
     static LocalCluster create(Path directory, int count, int basePort) throws IOException {
         LocalCluster cluster = new LocalCluster(directory, count, count, basePort);
         for (LocalNode node : cluster.nodes) {
@@ -80,7 +83,7 @@ final class LocalCluster {
         return cluster;
     }
 
-    /** The same cluster with a folder and a configuration for one node more, which joins it; starts nothing. */
+    /** Adds the directory and configuration file of one more node, without starting it. */
     static LocalCluster grow(Path directory, LocalCluster known) throws IOException {
         Properties kept = kept(directory).orElseGet(Properties::new);
         int count = known.nodes.size() + 1;
@@ -88,7 +91,7 @@ final class LocalCluster {
         String replicas = kept.getProperty("replicas", Integer.toString(Math.min(3, known.founders)));
         int taken = LocalPorts.taken(LocalPorts.ofNode(basePort, count), 1);
         if (taken != 0) {
-            throw new ToolFailure(ExitCodes.ERROR, "port " + taken + ", which the new node would take, is in use");
+            throw new ToolFailure(ExitCodes.ERROR, "port " + taken + ", which the new node needs, is in use");
         }
         LocalCluster grown = new LocalCluster(known.directory, count, known.founders, basePort);
         LocalNode added = grown.nodes.get(count - 1);
@@ -113,39 +116,39 @@ final class LocalCluster {
         return nodes.stream().filter(node -> node.process().isPresent()).toList();
     }
 
-    /** The node called {@code 2} or {@code n2}. */
+    /** Finds a node by number or name, such as {@code 2} or {@code n2}. */
     LocalNode node(String name) {
         String wanted = name.startsWith("n") ? name : "n" + name;
         return nodes.stream()
                 .filter(node -> node.name().equals(wanted))
                 .findFirst()
                 .orElseThrow(() -> new ToolFailure(
-                        ExitCodes.USAGE, "there is no node " + name + "; there are n1 to n" + nodes.size()));
+                        ExitCodes.USAGE, "there is no node " + name + "; the nodes are n1 to n" + nodes.size()));
     }
 
-    /** Starts a node's process, in a session of its own so that a Ctrl-C here is not meant for it. */
+    /** Starts a node's process in its own session, so that Ctrl-C in this terminal does not stop it. */
     void start(LocalNode node) throws IOException {
         int taken = LocalPorts.taken(node.dataPort(), 1);
         if (taken != 0) {
             throw new ToolFailure(
                     ExitCodes.ERROR,
-                    "port " + taken + ", which " + node.name() + " takes, is in use",
-                    "stop what listens there; is it the cluster that " + directory + " was copied from?");
+                    "port " + taken + ", which " + node.name() + " needs, is in use",
+                    "stop the process that listens there; it may be the cluster that " + directory + " was copied from");
         }
         LocalNodeFile.nameDataHere(node);
         node.folder().start(Map.of("GRAMME_NODE_OPTS", JVM));
     }
 
-    /** Ends a node's process and waits until it is gone; at once ({@code kill -9}), or after it wrote everything. */
+    /** Stops a node gracefully, or with {@code kill -9} if {@code atOnce}, and waits for the process to exit. */
     void stop(LocalNode node, boolean atOnce) throws IOException {
         node.folder().stop(node.name(), atOnce);
     }
 
     /**
-     * Waits until every running node is ready and every one of them knows the others as alive.
+     * Waits until all running nodes are ready and consider each other alive.
      *
-     * @param credentials for nodes that want some
-     * @throws ToolFailure when the time is over or a process ends; the message holds the end of its log
+     * @param credentials for nodes that require authentication
+     * @throws ToolFailure on timeout, or if a process exits, in which case the message includes the end of its log
      */
     void awaitReady(Duration patience, Credentials credentials) {
         NodeHttp http = new NodeHttp(Duration.ofSeconds(1), credentials);
@@ -155,7 +158,7 @@ final class LocalCluster {
                 "the nodes are not ready", ExitCodes.UNAVAILABLE, patience, () -> firstMissing(http, waiting, started));
     }
 
-    /** Nodes that lack nothing are not asked again. */
+    /** Returns the first unmet condition. Ready nodes are removed from the queue and not polled again. */
     private String firstMissing(NodeHttp http, Deque<LocalNode> waiting, List<LocalNode> started) {
         while (!waiting.isEmpty()) {
             LocalNode node = waiting.element();
@@ -175,9 +178,9 @@ final class LocalCluster {
         try {
             Answer ready = http.send(node.admin(), Ask.get("/health/ready"));
             String waitingFor = ready.isGood() ? "" : ClusterPeek.waitingFor(ready);
-            // Who drained it wants it to stay so.
+            // A drained node is intentionally not ready, so do not wait for it.
             if (!waitingFor.isEmpty() && !waitingFor.equals(DRAINED)) {
-                return node.name() + " waits for: " + waitingFor;
+                return node.name() + " is waiting for: " + waitingFor;
             }
             JsonNode known = http.send(node.admin(), Ask.get("/v1/admin/members"))
                     .orFail()
@@ -192,11 +195,11 @@ final class LocalCluster {
             if (refused.exitCode() == ExitCodes.AUTH) {
                 throw refused;
             }
-            return node.name() + " does not answer";
+            return node.name() + " does not respond";
         }
     }
 
-    /** Nodes without a seat are named while they live only. */
+    /** A node that has not joined the ring is listed only while it is alive. */
     private static boolean isAlive(JsonNode known, String name) {
         for (JsonNode member : known.path("members")) {
             if (member.path("name").asText().equals(name)) {
@@ -207,12 +210,12 @@ final class LocalCluster {
                 .anyMatch(waiting -> waiting.path("name").asText().equals(name));
     }
 
-    /** Kills what still runs, without waiting: for the way out. */
+    /** Kills all running nodes without waiting; used when the CLI exits. */
     void killAll() {
         nodes.forEach(node -> node.process().ifPresent(ProcessHandle::destroyForcibly));
     }
 
-    /** Deletes what the cluster has made, and the folder when nothing else is in it: {@code --dir} may name any. */
+    /** Deletes the cluster's files. Removes the directory only if it is then empty: {@code --dir} may name any. */
     void purge() throws IOException {
         for (LocalNode node : nodes) {
             deleteAll(node.directory());
@@ -221,7 +224,7 @@ final class LocalCluster {
         try {
             Files.deleteIfExists(directory);
         } catch (DirectoryNotEmptyException someoneElses) {
-            // It stays, with what it holds.
+            // The directory contains other files, so keep it.
         }
     }
 

@@ -15,8 +15,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 
-/** Clusters on this machine, of real processes. */
-@Command(name = "local", description = "A cluster on this machine: real processes, data kept in a folder.")
+/** Manages a cluster of node processes on this machine. */
+@Command(name = "local", description = "Manages a local cluster: node processes on this machine, with their data in one directory.")
 final class LocalCommand {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int MOST_NODES = 32;
@@ -28,7 +28,7 @@ final class LocalCommand {
             names = "--dir",
             paramLabel = "DIR",
             scope = ScopeType.INHERIT,
-            description = "Where everything is kept (default: ~/.gramme/local).")
+            description = "The cluster's directory (default: ~/.gramme/local).")
     Path directory = Home.local();
 
     LocalCommand(Tool tool) {
@@ -39,12 +39,12 @@ final class LocalCommand {
         return new CommandLine(this).addSubcommand(new LocalAddCommand(tool, this));
     }
 
-    @Command(name = "up", description = "Starts the nodes; returns when they are ready and know each other.")
+    @Command(name = "up", description = "Starts the nodes and waits until they are ready and have discovered each other.")
     int up(
             @Option(
                             names = {"-n", "--nodes"},
                             paramLabel = "N",
-                            description = "How many (default: 3, or as many as the folder has).")
+                            description = "Number of nodes (default: 3, or the size of the existing cluster).")
                     @Nullable
                     Integer wanted,
             @Option(
@@ -61,14 +61,14 @@ final class LocalCommand {
             throw new ToolFailure(
                     ExitCodes.USAGE,
                     directory + " holds a cluster of " + cluster.nodes().size() + " nodes",
-                    "gramme local down --purge, or --dir for another one");
+                    "delete it with gramme local down --purge, or use --dir for a second cluster");
         }
         int firstPort = cluster.nodes().get(0).dataPort();
         if (basePort != null && basePort != firstPort) {
             throw new ToolFailure(
                     ExitCodes.USAGE,
                     directory + " holds a cluster whose ports begin at " + firstPort,
-                    "gramme local down --purge, or --dir for another one");
+                    "delete it with gramme local down --purge, or use --dir for a second cluster");
         }
         for (LocalNode node : cluster.nodes()) {
             if (node.process().isEmpty()) {
@@ -90,7 +90,7 @@ final class LocalCommand {
 
     private LocalCluster create(int nodes, @Nullable Integer basePort) throws IOException {
         if (nodes < 1 || nodes > MOST_NODES) {
-            throw new ToolFailure(ExitCodes.USAGE, "-n takes 1 to " + MOST_NODES);
+            throw new ToolFailure(ExitCodes.USAGE, "-n must be between 1 and " + MOST_NODES);
         }
         Integer fixed = basePort == null ? basePortOfEnvironment() : basePort;
         int base = fixed == null ? LocalPorts.freeBase(nodes) : fixed;
@@ -100,7 +100,7 @@ final class LocalCommand {
                     ExitCodes.ERROR, "port " + taken + " is in use", "choose another block with --base-port");
         }
         if (base != LocalPorts.DEFAULT_BASE && fixed == null) {
-            tool.console().warn("port block " + LocalPorts.DEFAULT_BASE + " is in use, taking " + base);
+            tool.console().warn("port block " + LocalPorts.DEFAULT_BASE + " is in use; using " + base);
         }
         Files.createDirectories(directory);
         return LocalCluster.create(directory, nodes, base);
@@ -112,12 +112,12 @@ final class LocalCommand {
             return null;
         }
         if (!text.matches("[0-9]{4,5}")) {
-            throw new ToolFailure(ExitCodes.USAGE, "GRAMME_BASE_PORT is '" + text + "', which is no port");
+            throw new ToolFailure(ExitCodes.USAGE, "GRAMME_BASE_PORT is '" + text + "', which is not a valid port");
         }
         return Integer.valueOf(text);
     }
 
-    @Command(name = "status", description = "Which nodes run, and where.")
+    @Command(name = "status", description = "Shows the process and addresses of each node.")
     int status() {
         show(existing());
         return ExitCodes.OK;
@@ -143,7 +143,7 @@ final class LocalCommand {
         tool.console().document(json, table::text);
     }
 
-    @Command(name = "stop", description = "Stops a node, or all: it drains, writes everything, and goes.")
+    @Command(name = "stop", description = "Stops one node or all nodes gracefully, after draining and flushing.")
     int stop(@Parameters(paramLabel = "N", arity = "0..1", description = ONE_OR_ALL) @Nullable String node)
             throws IOException {
         LocalCluster cluster = existing();
@@ -172,7 +172,7 @@ final class LocalCommand {
         return ExitCodes.OK;
     }
 
-    @Command(name = "start", description = "Starts a node again, or all; returns when it is ready and known.")
+    @Command(name = "start", description = "Starts one or all stopped nodes and waits until they are ready and discovered.")
     int start(@Parameters(paramLabel = "N", arity = "0..1", description = ONE_OR_ALL) @Nullable String node)
             throws IOException {
         LocalCluster cluster = existing();
@@ -187,8 +187,8 @@ final class LocalCommand {
         return ExitCodes.OK;
     }
 
-    @Command(name = "down", description = "Stops all nodes; with --purge their data goes too.")
-    int down(@Option(names = "--purge", description = "Deletes what the nodes have kept.") boolean purge)
+    @Command(name = "down", description = "Stops all nodes; with --purge, also deletes their data.")
+    int down(@Option(names = "--purge", description = "Deletes the nodes' data.") boolean purge)
             throws IOException {
         LocalCluster cluster = existing();
         for (LocalNode node : cluster.nodes()) {

@@ -7,9 +7,9 @@ import java.util.Optional;
 /**
  * A node of a local cluster.
  *
- * @param number from 1
- * @param directory the node's own
- * @param dataPort its data port; admin is the next one, peers the one after
+ * @param number the node's one-based number
+ * @param directory the node's directory
+ * @param dataPort the data port; the admin and peer ports are the next two
  */
 record LocalNode(int number, Path directory, int dataPort) {
     String name() {
@@ -24,7 +24,7 @@ record LocalNode(int number, Path directory, int dataPort) {
         return URI.create("http://" + address(1));
     }
 
-    /** Address of one of its ports: 0 data, 1 admin, 2 peers. */
+    /** The address of one of the node's ports: 0 for data, 1 for admin, 2 for peers. */
     String address(int port) {
         return "127.0.0.1:" + (dataPort + port);
     }

@@ -11,19 +11,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The {@code gramme.yaml} of a node of a local cluster. It names the data directory by its whole path, so that the node finds
- * its data from whatever folder it is started; each start writes down anew where the folder lies by then.
+ * Writes the {@code gramme.yaml} of a local node. The data directory is an absolute path, so that the node can be
+ * started from any working directory. Each start updates the path in case the cluster's directory has moved.
  */
 final class LocalNodeFile {
-    /** The setting as it is written here, quoted or, as {@code data}, plain. */
+    /** Matches the setting as this class writes it: a quoted path, or plain {@code data}. */
     private static final Pattern DATA = Pattern.compile("dataDir: (\"(?:[^\"\\\\]|\\\\.)*\"|data(?=[,}\\s]))");
 
     private LocalNodeFile() {}
 
     /**
-     * Writes a new node's file.
+     * Writes the file of a new node.
      *
-     * @param seeds the nodes that it asks for the cluster
+     * @param seeds the nodes that it contacts to discover the cluster
      */
     static void create(LocalNode node, List<LocalNode> seeds, int replicas) throws IOException {
         List<String> addresses =
@@ -46,15 +46,15 @@ final class LocalNodeFile {
     }
 
     /**
-     * Names the data in the node's own folder, which may have been copied or moved: a copy must not run on the original's
-     * data. The path stays where somebody has put the data elsewhere by hand.
+     * Points the data directory at the node's current location, so that a copied cluster does not run on the original's
+     * data. A path that the user has changed to another location is kept.
      */
     static void nameDataHere(LocalNode node) throws IOException {
         String text;
         try {
             text = Files.readString(node.configuration());
         } catch (CharacterCodingException edited) {
-            // The node says what is wrong with it.
+            // The node reports the encoding error when it starts.
             return;
         }
         Matcher setting = DATA.matcher(text);
@@ -63,7 +63,7 @@ final class LocalNodeFile {
         }
         String renewed = setting.replaceFirst(Matcher.quoteReplacement("dataDir: " + quoted(here(node))));
         if (!renewed.equals(text)) {
-            // Whole or not at all: a node whose file is cut off would start with other settings.
+            // Replace atomically, because a truncated file would start the node with different settings.
             Path whole = node.directory().resolve("gramme.yaml.new");
             Files.writeString(whole, renewed);
             Files.move(
@@ -75,7 +75,7 @@ final class LocalNodeFile {
         return node.directory().resolve("data");
     }
 
-    /** Whether that is the node's place in this or another local cluster's folder, or in one that is gone. */
+    /** Whether the path is the node's standard data directory in this, another or a removed local cluster. */
     private static boolean isOfALocalCluster(String written, LocalNode node) {
         if (written.equals("data")) {
             return true;
@@ -93,7 +93,7 @@ final class LocalNodeFile {
         return LocalCluster.kept(cluster).isPresent() || (Files.notExists(path) && Files.exists(here(node)));
     }
 
-    /** JSON's texts are YAML's too. */
+    /** A JSON string is also a valid YAML string. */
     private static String quoted(Path path) {
         return Json.compact(new TextNode(path.toString()));
     }

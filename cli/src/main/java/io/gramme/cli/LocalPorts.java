@@ -1,6 +1,6 @@
 package io.gramme.cli;
 
-/** Ports of a local cluster: node i takes base + 100 x (i-1) and the two after it. */
+/** Assigns the ports of a local cluster: node i uses base + 100 * (i - 1) and the next two ports. */
 final class LocalPorts {
     static final int DEFAULT_BASE = 7070;
     private static final int BETWEEN_NODES = 100;
@@ -15,7 +15,7 @@ final class LocalPorts {
         return basePort + BETWEEN_NODES * (number - 1);
     }
 
-    /** The first port of such a cluster that something else listens at, or 0. */
+    /** The first of the cluster's ports that is already in use, or 0. */
     static int taken(int basePort, int nodes) {
         for (int i = 1; i <= nodes; i++) {
             int taken = ThisMachine.taken(HERE, ofNode(basePort, i), PER_NODE);
@@ -26,7 +26,7 @@ final class LocalPorts {
         return 0;
     }
 
-    /** The default base port, or the next block that is free. */
+    /** The default base port if its block is free, or else the next free block. */
     static int freeBase(int nodes) {
         for (int i = 0; i < TRIES; i++) {
             int base = DEFAULT_BASE + i * BETWEEN_CLUSTERS;
@@ -34,6 +34,6 @@ final class LocalPorts {
                 return base;
             }
         }
-        throw new ToolFailure(ExitCodes.ERROR, "no free block of ports was found; name one with --base-port");
+        throw new ToolFailure(ExitCodes.ERROR, "no free block of ports was found; choose one with --base-port");
     }
 }

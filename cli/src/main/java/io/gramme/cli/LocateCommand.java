@@ -5,8 +5,8 @@ import io.gramme.cli.NodeHttp.Ask;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Where a key lives. */
-@Command(name = "locate", description = "Shows a key's partition, its owners, and who stands in for them.")
+/** Shows the partition and preference list of a key. */
+@Command(name = "locate", description = "Shows a key's partition, owners and fallbacks.")
 final class LocateCommand implements Runnable {
     private final Tool tool;
 

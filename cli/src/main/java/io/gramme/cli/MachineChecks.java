@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What a node needs of the machine. The limits are judged by pure functions beside the measuring. */
+/** Checks that this machine is suitable for a node. Pure functions evaluate the measurements. */
 final class MachineChecks {
     private static final int FSYNCS = 40;
     private static final int BLOCK = 4096;
@@ -22,7 +22,7 @@ final class MachineChecks {
 
     private final Path directory;
 
-    /** @param directory where a node's data would lie */
+    /** @param directory the intended location of a node's data */
     MachineChecks(Path directory) {
         this.directory = directory;
     }
@@ -100,7 +100,7 @@ final class MachineChecks {
         return micros;
     }
 
-    /** @param micros sorted */
+    /** @param micros the fsync latencies, sorted in ascending order */
     static Finding fsync(Path place, long[] micros) {
         double median = micros[micros.length / 2] / 1000.0;
         double worst = micros[micros.length - 1] / 1000.0;

@@ -9,12 +9,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** Writes the manual. */
-@Command(name = "man", description = "Writes the man pages of all commands into a folder; the distribution has them.")
+/** Writes the man pages. */
+@Command(name = "man", description = "Writes the man pages of all commands to a directory. The distribution already includes them.")
 final class ManCommand implements Callable<Integer> {
     private final Tool tool;
 
-    @Option(names = "--to", required = true, paramLabel = "DIR", description = "The folder, such as share/man/man1.")
+    @Option(names = "--to", required = true, paramLabel = "DIR", description = "Output directory, such as share/man/man1.")
     Path directory = Path.of("");
 
     ManCommand(Tool tool) {

@@ -9,31 +9,31 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** The command tree as man pages (roff) and as one page of Markdown. Pure: a tree in, text out. */
+/** Renders the command tree as man pages (roff) and as one Markdown page. Performs no I/O. */
 final class Manual {
     private static final List<String[]> EXITS = List.of(
-            new String[] {"0", "done"},
-            new String[] {"1", "an error that is none of the following"},
-            new String[] {"2", "wrong use: options or arguments"},
+            new String[] {"0", "success"},
+            new String[] {"1", "any error not listed below"},
+            new String[] {"2", "usage error: invalid options or arguments"},
             new String[] {"3", "not found"},
-            new String[] {"4", "several siblings, a conflict, or a precondition that does not hold"},
-            new String[] {"5", "unavailable: no node answers, or too few replicas"},
-            new String[] {"6", "timeout: whether a write happened is unknown"},
-            new String[] {"7", "no or wrong token, or not allowed"},
-            new String[] {"10", "the cluster is unhealthy, or not as waited for"},
-            new String[] {"141", "whoever read stdout has gone, as head does when it has enough"});
+            new String[] {"4", "several siblings, a conflict, or a failed precondition"},
+            new String[] {"5", "unavailable: no node responded, or too few replicas did"},
+            new String[] {"6", "timeout: a write may or may not have been applied"},
+            new String[] {"7", "missing or invalid access token, or permission denied"},
+            new String[] {"10", "the cluster is unhealthy, or did not reach the awaited state"},
+            new String[] {"141", "the reader closed stdout, as head does"});
 
     private static final List<String[]> ENVIRONMENT = List.of(
             new String[] {"GRAMME_ENDPOINTS", "data addresses of nodes, comma separated"},
             new String[] {"GRAMME_PROFILE", "profile to use"},
-            new String[] {"GRAMME_TOKEN", "bearer token"},
-            new String[] {"GRAMME_DIR", "where profiles, history and the local cluster are kept (default: ~/.gramme)"},
+            new String[] {"GRAMME_TOKEN", "access token"},
+            new String[] {"GRAMME_DIR", "directory for profiles, shell history and the local cluster (default: ~/.gramme)"},
             new String[] {"GRAMME_BASE_PORT", "data port of the first node of a new local cluster"},
-            new String[] {"NO_COLOR", "no colours"});
+            new String[] {"NO_COLOR", "disables coloured output"});
 
     private Manual() {}
 
-    /** Every command that is shown, its parents first. */
+    /** All visible commands, with parents before their subcommands. */
     static List<CommandSpec> commands(CommandLine root) {
         List<CommandSpec> all = new ArrayList<>();
         collect(root, all);
@@ -56,7 +56,7 @@ final class Manual {
         return spec.qualifiedName("-") + ".1";
     }
 
-    /** A man page. */
+    /** Renders the man page of one command. */
     static String roff(CommandSpec spec) {
         StringBuilder out = new StringBuilder();
         String title = spec.qualifiedName("-");
@@ -100,14 +100,14 @@ final class Manual {
         return safe.startsWith(".") || safe.startsWith("'") ? "\\&" + safe : safe;
     }
 
-    /** The page for all commands. */
+    /** Renders the Markdown reference of all commands. */
     static String markdown(CommandLine root) {
         StringBuilder out = new StringBuilder("""
-                # The tool
+                # The CLI
 
-                This page is generated from the commands themselves (`Manual`); do not edit it by hand. The same text is in
-                `share/man/man1` of the distribution: `man -M share/man gramme`. What `-o json` prints is described in
-                [tool output](tool-output.md).
+                This page is generated from the command definitions (`Manual`); do not edit it by hand. The same text is in
+                `share/man/man1` of the distribution: `man -M share/man gramme`. The output of `-o json` is described in
+                [CLI output](tool-output.md).
 
                 ## Options of every command
 
@@ -196,7 +196,7 @@ final class Manual {
                 .toList();
     }
 
-    /** Whether the root brought it: such options are said once. */
+    /** Whether the option is global. Global options are documented only once. */
     private static boolean isCommon(OptionSpec option) {
         return option.inherited() || List.of("--help", "--version").contains(option.longestName());
     }

@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What a word was meant to be: the names nearest to it, by letters added, left out, wrong or in the wrong order (optimal
- * string alignment). picocli's own measure counts pairs of letters, which finds little in names of three or four.
+ * Suggests corrections for a mistyped name, by edit distance (optimal string alignment). picocli's own measure compares
+ * letter pairs, which works poorly for names of three or four letters.
  */
 final class Meant {
     private static final int MOST = 3;
 
     private Meant() {}
 
-    /** Names that may have been meant, nearest first; none when all are far. */
+    /** The likely intended names, closest first; empty if none is close. */
     static List<String> by(String word, Collection<String> names) {
         String typed = word.toLowerCase(Locale.ROOT);
         int near = Math.max(1, typed.length() / 3);

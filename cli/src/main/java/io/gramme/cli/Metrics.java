@@ -9,16 +9,16 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Metrics in the Prometheus text format, read back for people: a histogram's buckets become quantiles. */
+/** Parses metrics in the Prometheus text format for display. Histograms are summarized as quantiles. */
 final class Metrics {
     private static final Pattern SAMPLE = Pattern.compile("([a-zA-Z_:][a-zA-Z0-9_:]*)(?:\\{(.*)})? (\\S+)");
     private static final Pattern BOUND = Pattern.compile(",?le=\"([^\"]*)\"");
     private static final double[] QUANTILES = {0.5, 0.99};
 
-    /** One line of the format. */
+    /** One sample line. */
     private record Sample(String name, String labels, double value) {}
 
-    /** A histogram of one set of labels: cumulated counts by bound, ascending. */
+    /** The histogram of one label set: cumulative counts, by ascending upper bound. */
     private static final class Histogram {
         final List<double[]> buckets = new ArrayList<>();
         double sum;
@@ -36,11 +36,11 @@ final class Metrics {
     }
 
     /**
-     * What is shown of a metric.
+     * A metric prepared for output.
      *
-     * @param labels as the format writes them, or empty
-     * @param text the value for people
-     * @param document the same for programs
+     * @param labels the labels in Prometheus syntax, or an empty string
+     * @param text the value for table output
+     * @param document the value for JSON output
      */
     record Shown(String name, String labels, String text, ObjectNode document) {}
 
@@ -77,7 +77,7 @@ final class Metrics {
         return samples.stream().anyMatch(sample -> sample.name.equals(name));
     }
 
-    /** The sum over all labels; 0 when there is no such metric. */
+    /** The sum over all label sets, or 0 if the metric does not exist. */
     double sum(String name) {
         return samples.stream()
                 .filter(sample -> sample.name.equals(name))
@@ -85,7 +85,7 @@ final class Metrics {
                 .sum();
     }
 
-    /** The sum over those whose labels have this one, written as in {@code kind="free"}. */
+    /** The sum over the samples that have the given label, such as {@code kind="free"}. */
     double sum(String name, String label) {
         return samples.stream()
                 .filter(sample -> sample.name.equals(name) && sample.labels.contains(label))
@@ -93,7 +93,7 @@ final class Metrics {
                 .sum();
     }
 
-    /** All of it, in the order it came. */
+    /** All metrics in input order, with histograms last. */
     List<Shown> shown() {
         Map<String, Histogram> histograms = new LinkedHashMap<>();
         List<Shown> all = new ArrayList<>();

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Names of keys and buckets that begin as somebody has begun to type. Only what one page brings within 400 ms: in a
- * large cluster that is not all of them, and nothing where no node answers. A help, never an answer.
+ * Best-effort tab completion of bucket and key names. It uses only the one page that a node returns within 400 ms, so
+ * the result may be incomplete, and it is empty if no node responds.
  */
 final class Names {
     private static final Duration PATIENCE = Duration.ofMillis(400);
@@ -18,12 +18,12 @@ final class Names {
 
     private final Supplier<Target> target;
 
-    /** @param target the cluster, worked out when it is first needed */
+    /** @param target supplies the cluster's addresses when they are first needed */
     Names(Supplier<Target> target) {
         this.target = target;
     }
 
-    /** Keys as commands take them, {@code bucket/key}; before the slash, buckets. */
+    /** Completes {@code bucket/key}. Before the slash, completes bucket names. */
     List<String> keys(String begun) {
         int slash = begun.indexOf('/');
         if (slash < 0) {
@@ -41,7 +41,7 @@ final class Names {
         return plain(names);
     }
 
-    /** Buckets that have settings; the others are not known by name. */
+    /** The buckets that have settings. Other buckets cannot be enumerated. */
     List<String> buckets() {
         List<String> names = new ArrayList<>();
         asked("/v1/buckets")
@@ -60,7 +60,7 @@ final class Names {
         }
     }
 
-    /** What can be typed without quotes, and is no name in Base64. */
+    /** Keeps the names that can be typed without quotes and are not Base64-encoded. */
     private static List<String> plain(List<String> names) {
         return names.stream()
                 .filter(name -> !name.isEmpty() && !name.endsWith("/") && name.matches("[^\\s'\"\\\\]+"))

@@ -11,11 +11,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** One node: the one that answers at the data address, or the one named. */
-@Command(name = "node", description = "One node: what it is, what it counts, how it is set.")
+/** Commands for one node: the named node, or the node that responds at the data address. */
+@Command(name = "node", description = "Inspects and controls a single node.")
 final class NodeCommand {
     private static final String STORAGE = "gramme_storage_bytes";
-    private static final String NODE = "The node's name (default: the one that answers).";
+    private static final String NODE = "The node's name (default: the node that responds).";
 
     private final Tool tool;
 
@@ -32,7 +32,7 @@ final class NodeCommand {
                 .addSubcommand("undrain", DrainCommand.undrain(tool));
     }
 
-    @Command(name = "info", description = "Name, addresses, version, health, disk and load of a node.")
+    @Command(name = "info", description = "Shows the name, addresses, version, health, disk usage and load of a node.")
     int info(@Parameters(arity = "0..1", paramLabel = "NODE", description = NODE) @Nullable String node) {
         ClusterPeek peek = ClusterPeek.of(tool, node);
         String name = peek.cluster().path("node").asText();
@@ -45,7 +45,7 @@ final class NodeCommand {
         Metrics metrics = Metrics.parse(new String(answer(peek, "/metrics").body(), StandardCharsets.UTF_8));
         put(document, "keys", metrics, "gramme_storage_keys");
         if (metrics.has(STORAGE)) {
-            // What is free on the disk is measured beside what is used of it.
+            // The same metric reports both free and used space.
             double free = metrics.sum(STORAGE, "kind=\"free\"");
             document.put("storageBytes", Math.round(metrics.sum(STORAGE) - free));
             document.put("freeBytes", Math.round(free));
@@ -63,10 +63,10 @@ final class NodeCommand {
         }
     }
 
-    @Command(name = "stats", description = "What a node counts and measures; histograms as count, mean and quantiles.")
+    @Command(name = "stats", description = "Shows a node's metrics, with histograms as count, mean and quantiles.")
     int stats(
             @Parameters(arity = "0..1", paramLabel = "NODE", description = NODE) @Nullable String node,
-            @Option(names = "--match", paramLabel = "TEXT", description = "Only metrics whose name has this in it.")
+            @Option(names = "--match", paramLabel = "TEXT", description = "Shows only metrics whose name contains this text.")
                     @Nullable
                     String match) {
         Answer answer = answer(ClusterPeek.of(tool, node), "/metrics");
@@ -85,14 +85,14 @@ final class NodeCommand {
         return ExitCodes.OK;
     }
 
-    /** For people who did not say which node they mean. */
+    /** Names the responding node if the user did not choose one. */
     private void sayWho(@Nullable String asked, JsonNode document) {
         if (asked == null && tool.console().isTable()) {
-            tool.console().note("of " + document.path("node").asText());
+            tool.console().note("reported by " + document.path("node").asText());
         }
     }
 
-    @Command(name = "config", description = "The configuration a node runs with; secrets are left out.")
+    @Command(name = "config", description = "Shows a node's effective configuration, without secrets.")
     int config(@Parameters(arity = "0..1", paramLabel = "NODE", description = NODE) @Nullable String node) {
         Answer answer = answer(ClusterPeek.of(tool, node), "/v1/admin/config");
         ObjectNode document = ClusterPeek.signed(answer);
@@ -110,7 +110,7 @@ final class NodeCommand {
         return ExitCodes.OK;
     }
 
-    @Command(name = "compact", description = "Makes a node write its index out and get dead space of its log back.")
+    @Command(name = "compact", description = "Flushes a node's index and reclaims dead space in its value log.")
     int compact(@Parameters(arity = "0..1", paramLabel = "NODE", description = NODE) @Nullable String node) {
         ClusterPeek peek = ClusterPeek.of(tool, node);
         JsonNode task = task(peek, "/v1/admin/compact", Json.object());
@@ -130,12 +130,12 @@ final class NodeCommand {
         return document;
     }
 
-    @Command(name = "loglevel", description = "Changes what a node logs, until it is started again.")
+    @Command(name = "loglevel", description = "Changes a node's log level until its next restart.")
     int loglevel(
             @Parameters(
                             index = "0",
                             paramLabel = "LOGGER",
-                            description = "As in io.gramme.node.handoff; root for everything.")
+                            description = "Logger name, such as io.gramme.node.handoff, or root for all loggers.")
                     String logger,
             @Parameters(index = "1", paramLabel = "LEVEL", description = "error, warn, info, debug or trace.")
                     String level,

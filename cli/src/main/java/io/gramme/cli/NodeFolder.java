@@ -18,12 +18,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The folder of a node that the tool starts and stops: its configuration, log and process id. */
+/** The directory of a node that the CLI starts and stops. It holds the configuration, log and pid file. */
 record NodeFolder(Path directory) {
     private static final int TAIL_BYTES = 16 << 10;
     private static final int LOG_LINES = 12;
 
-    /** How long a node may take to write everything and go. */
+    /** The time allowed for a graceful shutdown. */
     private static final Duration STOPPING = Duration.ofSeconds(30);
 
     Path configuration() {
@@ -38,7 +38,7 @@ record NodeFolder(Path directory) {
         return directory.resolve("pid");
     }
 
-    /** The live process, if any. A process that has the number of a dead node by chance is told apart by its start. */
+    /** The running process, if any. The start time guards against a reused process id. */
     Optional<ProcessHandle> process() {
         try {
             String[] words = Files.readString(pidFile()).strip().split(" ", 2);
@@ -49,14 +49,15 @@ record NodeFolder(Path directory) {
         } catch (NoSuchFileException | NumberFormatException | ArrayIndexOutOfBoundsException none) {
             return Optional.empty();
         } catch (IOException hidden) {
-            // Not known to be dead: a second process on its folder would be the worse mistake.
+            // The process may still be running. Failing is safer than starting a second one on the same directory.
             throw new ToolFailure(ExitCodes.ERROR, FileFaults.words(pidFile().toString(), hidden));
         }
     }
 
     /**
-     * A copied folder has the number of its original's process, which runs beside the original's file. A Java that starts is in
-     * another folder for a moment, where there is no such file: it looks there for what dead ones left in {@code /tmp}.
+     * Detects a copied directory, whose pid file refers to the original's process, by checking that process's working
+     * directory. A directory without a pid file counts as a match, because a starting JVM briefly changes directory to
+     * clean up stale files in {@code /tmp}.
      */
     private boolean runsHere(ProcessHandle process) {
         try {
@@ -71,9 +72,9 @@ record NodeFolder(Path directory) {
     }
 
     /**
-     * Starts the node's process, in a session of its own so that a Ctrl-C here is not meant for it.
+     * Starts the node's process in its own session, so that Ctrl-C in this terminal does not stop it.
      *
-     * @param environment what it gets beside this tool's own, where that does not say otherwise
+     * @param environment defaults for variables that the CLI's own environment does not set
      */
     void start(Map<String, String> environment) throws IOException {
         List<String> command = new ArrayList<>();
@@ -99,16 +100,16 @@ record NodeFolder(Path directory) {
     static Path launcher() {
         String home = System.getProperty("gramme.home");
         if (home == null) {
-            throw new ToolFailure(ExitCodes.ERROR, "start this through bin/gramme: it says where the node's jars are");
+            throw new ToolFailure(ExitCodes.ERROR, "cannot locate the node's jars; start the CLI through bin/gramme");
         }
         return Path.of(home, "bin", "gramme");
     }
 
     /**
-     * Ends the process, if there is one, and waits until it is gone.
+     * Stops the process, if it is running, and waits for it to exit.
      *
-     * @param name the node's, for messages
-     * @param atOnce {@code kill -9}; else after it wrote everything
+     * @param name the node's name, for messages
+     * @param atOnce whether to use {@code kill -9} instead of a graceful shutdown
      */
     void stop(String name, boolean atOnce) throws IOException {
         Optional<ProcessHandle> process = process();
@@ -116,7 +117,7 @@ record NodeFolder(Path directory) {
             boolean asked =
                     atOnce ? process.get().destroyForcibly() : process.get().destroy();
             if (!asked && process.get().isAlive()) {
-                throw new ToolFailure(ExitCodes.ERROR, name + " cannot be told to stop");
+                throw new ToolFailure(ExitCodes.ERROR, name + " cannot be sent the signal to stop");
             }
             awaitEnd(name, process.get());
         }
@@ -135,15 +136,15 @@ record NodeFolder(Path directory) {
         }
     }
 
-    /** Why the process is gone, by the end of its log. */
+    /** The failure for a process that exited during startup, with the end of its log. */
     ToolFailure ended(String name) {
         return new ToolFailure(
                 ExitCodes.ERROR,
-                name + " ended while it was starting:\n  " + String.join("\n  ", lastLines(LOG_LINES)),
-                "the whole log: " + log());
+                name + " exited during startup:\n  " + String.join("\n  ", lastLines(LOG_LINES)),
+                "see the full log: " + log());
     }
 
-    /** The last lines of its log; empty when there is none. */
+    /** The last lines of the log; empty if there is no log. */
     List<String> lastLines(int count) {
         try (RandomAccessFile file = new RandomAccessFile(log().toFile(), "r")) {
             long from = Math.max(0, file.length() - TAIL_BYTES);

@@ -32,39 +32,39 @@ import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Speaks HTTP with nodes: raw paths, raw headers. Goes to the next address only when nothing was sent to the one before
- * (no connection), so a request never happens twice.
+ * A minimal HTTP client with raw paths and headers. It tries the next address only if it could not connect to the
+ * previous one, so a request is never executed twice.
  *
- * <p>For one request and the end of the process the JDK's old client takes a third of the CPU time of its new one or of the
- * SDK's (docs/adr/0018). What sends many requests takes the SDK's client.
+ * <p>In a process that sends one request, {@code HttpURLConnection} needs a third of the CPU time of the JDK's newer
+ * client or the SDK (docs/adr/0018). Commands that send many requests use the SDK.
  */
 final class NodeHttp {
-    /** Beyond the node's own deadline, so that its answer, which says more, comes first. */
+    /** Added to the node's deadline, so that its more informative timeout response arrives first. */
     private static final Duration MARGIN = Duration.ofSeconds(3);
 
-    /** For making the SDK's client, which on a busy machine takes its time. */
+    /** Extra time for creating the SDK client, which is slow on a busy machine. */
     private static final Duration MAKING = Duration.ofSeconds(10);
 
     private static final int CONNECT_MILLIS = 2000;
     private static final byte[] NOTHING = new byte[0];
 
-    /** The parameter that names the node which a request to an admin port is meant for. */
+    /** The query parameter that names the target node of an admin request. */
     static final String NODE = "node=";
 
     private final Duration timeout;
     private final Credentials credentials;
     private @Nullable SSLSocketFactory sockets;
 
-    /** @param timeout the deadline that nodes are given; this client waits a little longer */
+    /** @param timeout the deadline given to nodes; this client waits slightly longer */
     NodeHttp(Duration timeout) {
         this(timeout, Credentials.NONE);
     }
 
     /**
-     * Makes a client.
+     * Creates a client.
      *
-     * @param timeout the deadline that nodes are given; this client waits a little longer
-     * @param credentials what nodes are shown
+     * @param timeout the deadline given to nodes; this client waits slightly longer
+     * @param credentials the credentials to present to nodes
      */
     NodeHttp(Duration timeout, Credentials credentials) {
         this.timeout = timeout;
@@ -72,24 +72,24 @@ final class NodeHttp {
     }
 
     /**
-     * A request.
+     * An HTTP request.
      *
-     * @param path escaped, with its query
-     * @param body {@code null} for none
+     * @param path the escaped path, including the query
+     * @param body {@code null} if the request has none
      */
     record Ask(String method, String path, Map<String, String> headers, byte @Nullable [] body) {
         static Ask get(String path) {
             return new Ask("GET", path, Map.of(), null);
         }
 
-        /** A JSON document. */
+        /** Creates a request with a JSON body. */
         static Ask json(String method, String path, Object document) {
             byte[] body = document.toString().getBytes(StandardCharsets.UTF_8);
             return new Ask(method, path, Map.of("Content-Type", "application/json"), body);
         }
     }
 
-    /** No address that was tried takes a connection: nothing was sent. */
+    /** Thrown if no address accepted a connection, which means that the request was not sent. */
     static final class NobodyAnswers extends ToolFailure {
         @Serial
         private static final long serialVersionUID = 1;
@@ -97,24 +97,24 @@ final class NodeHttp {
         NobodyAnswers(String addresses) {
             super(
                     ExitCodes.UNAVAILABLE,
-                    "nothing answers at " + addresses,
-                    "gramme local up starts a cluster here; -e URL names another");
+                    "no node responded at " + addresses,
+                    "start a local cluster with gramme local up, or pass another address with -e URL");
         }
     }
 
     /**
-     * Asks one node.
+     * Sends a request to one node.
      *
-     * @param base its address; with {@code ?node=} the one that passes requests on to it
+     * @param base the node's address or, with {@code ?node=}, the address of a node that forwards to it
      */
     Answer send(URI base, Ask ask) {
         return send(List.of(base), ask);
     }
 
     /**
-     * Asks the first node that takes the connection.
+     * Sends a request to the first node that accepts a connection.
      *
-     * @throws ToolFailure {@code UNAVAILABLE} when none does, {@code TIMEOUT} when the one asked does not answer
+     * @throws ToolFailure {@code UNAVAILABLE} if none does, or {@code TIMEOUT} if that node does not respond
      */
     Answer send(List<URI> bases, Ask ask) {
         StringBuilder refused = new StringBuilder();
@@ -130,7 +130,7 @@ final class NodeHttp {
                 } else {
                     throw new ToolFailure(
                             ExitCodes.TIMEOUT,
-                            trimmed(base) + " did not answer within " + Tool.text(timeout.plus(MARGIN)));
+                            trimmed(base) + " did not respond within " + Tool.text(timeout.plus(MARGIN)));
                 }
             } catch (SSLException fault) {
                 if (!TlsTrouble.isBeforeTheRequest(fault)) {
@@ -147,14 +147,14 @@ final class NodeHttp {
     private static ToolFailure broken(URI base, Ask ask, IOException broken) {
         return new ToolFailure(
                 ask.method().equals("GET") ? ExitCodes.UNAVAILABLE : ExitCodes.TIMEOUT,
-                trimmed(base) + " broke the connection: " + broken.getMessage());
+                trimmed(base) + " dropped the connection: " + broken.getMessage());
     }
 
     /**
-     * Reads an answer without end (server-sent events, NDJSON) line by line, until the reader has enough or the node ends.
+     * Reads a streaming response (server-sent events, NDJSON) line by line, until either side stops.
      *
-     * @param line says whether it wants more
-     * @return the answer without its body
+     * @param line consumes a line and returns whether to continue
+     * @return the response without its body
      */
     Answer lines(URI base, Ask ask, Predicate<String> line) {
         try {
@@ -189,7 +189,7 @@ final class NodeHttp {
         connection.setInstanceFollowRedirects(false);
         connection.setUseCaches(false);
         connection.setRequestMethod(ask.method());
-        // Without these it says that it likes pictures, and sends the header twice.
+        // Override the defaults: HttpURLConnection would prefer image types and send a duplicate header.
         connection.setRequestProperty("Accept", "*/*");
         connection.setRequestProperty("User-Agent", "gramme/" + ToolVersion.text());
         if (credentials.token() != null) {
@@ -203,7 +203,7 @@ final class NodeHttp {
         if (body != null || !ask.method().equals("GET")) {
             body = body == null ? NOTHING : body;
             connection.setDoOutput(true);
-            // A body, even an empty one, keeps it from sending a second time by itself what broke off.
+            // Streaming a body, even an empty one, stops HttpURLConnection from silently retrying the request.
             connection.setFixedLengthStreamingMode(body.length);
             try (OutputStream out = connection.getOutputStream()) {
                 out.write(body);
@@ -218,7 +218,7 @@ final class NodeHttp {
             try {
                 known = credentials.tls().context().getSocketFactory();
             } catch (GeneralSecurityException missing) {
-                throw new ToolFailure(ExitCodes.ERROR, "this Java speaks no TLS: " + missing.getMessage());
+                throw new ToolFailure(ExitCodes.ERROR, "TLS is not available in this Java runtime: " + missing.getMessage());
             }
             sockets = known;
         }
@@ -228,7 +228,7 @@ final class NodeHttp {
     private static Answer answer(URI base, HttpURLConnection connection) throws IOException {
         int status = connection.getResponseCode();
         if (status < 0) {
-            throw new IOException("what came back is no HTTP");
+            throw new IOException("the response is not HTTP");
         }
         InputStream in = status >= 400 ? connection.getErrorStream() : connection.getInputStream();
         byte[] body = in == null ? NOTHING : in.readAllBytes();
@@ -245,7 +245,7 @@ final class NodeHttp {
         return headers;
     }
 
-    /** The JDK's old client refuses this method, which is younger than it. */
+    /** Sends a PATCH through the SDK, because {@code HttpURLConnection} does not support that method. */
     private Answer patched(URI base, Ask ask) throws IOException {
         byte[] body = ask.body();
         Map<String, String> headers = new TreeMap<>(ask.headers());
@@ -282,7 +282,7 @@ final class NodeHttp {
         return base.getScheme() + "://" + base.getRawAuthority();
     }
 
-    /** What is asked for, and of whom, unless the path says so itself (as the address of a task does). */
+    /** Appends the target node to the path, unless the path already names one, as a task's address does. */
     private static String path(URI base, Ask ask) {
         String node = base.getRawQuery();
         String path = ask.path();

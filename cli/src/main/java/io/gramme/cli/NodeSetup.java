@@ -3,22 +3,23 @@ package io.gramme.cli;
 import java.util.List;
 
 /**
- * What makes a machine a node of its cluster: decided by {@code gramme init}, carried to the other machines by a join code.
+ * Everything that a machine needs to run a node of its cluster. {@code gramme init} creates it, and a join code carries
+ * it to each other machine.
  *
- * @param name the node's
- * @param host name or address by which the others and the clients reach it
- * @param certificate of this node, DER
- * @param key its private key, the number alone
+ * @param name the node's name
+ * @param host the name or address that peers and clients use to reach the node
+ * @param certificate the node's certificate, DER-encoded
+ * @param key the node's private key, as the raw scalar
  */
 record NodeSetup(Cluster cluster, String name, String zone, String host, byte[] certificate, byte[] key) {
     /**
-     * What all nodes have alike.
+     * The settings that all nodes share.
      *
-     * @param basePort the data port; admin is the next one, peers the one after
-     * @param founders hosts of the machines that found the cluster
-     * @param secret that peers prove to know
-     * @param token of the administrator
-     * @param authority the certificate of the cluster's authority, DER
+     * @param basePort the data port; the admin and peer ports are the next two
+     * @param founders the hosts of the initial members
+     * @param secret the shared secret that authenticates peers
+     * @param token the administrator's access token
+     * @param authority the certificate of the cluster's CA, DER-encoded
      */
     record Cluster(String name, int basePort, List<String> founders, byte[] secret, byte[] token, byte[] authority) {
         Cluster {
@@ -26,12 +27,12 @@ record NodeSetup(Cluster cluster, String name, String zone, String host, byte[] 
         }
     }
 
-    /** Whether it is one of those that make the cluster; others join it, and a plan gives them their part. */
+    /** Whether this node is an initial member. Other nodes join the ring later, through a plan. */
     boolean isFounder() {
         return cluster.founders().contains(host);
     }
 
-    /** Address of one of its ports: 0 data, 1 admin, 2 peers. */
+    /** The address of one of the node's ports: 0 for data, 1 for admin, 2 for peers. */
     String address(int port) {
         return HostName.at(host, cluster.basePort() + port);
     }

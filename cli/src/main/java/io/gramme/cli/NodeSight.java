@@ -3,12 +3,12 @@ package io.gramme.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 
 /**
- * One member as a rolling restart sees it.
+ * The status of one member, as observed by a rolling restart.
  *
- * @param member its entry in the cluster's document: name, id, addresses
- * @param trouble why it serves nobody, after its name; empty when it serves
- * @param version of its release, empty when it does not answer
- * @param uptimeSeconds how long its process has run, -1 when it does not answer
+ * @param member the member's entry in the cluster document: name, id and addresses
+ * @param trouble the reason why it is not serving, as a phrase that follows its name; empty if it is serving
+ * @param version its release; empty if it does not respond
+ * @param uptimeSeconds the uptime of its process, or -1 if it does not respond
  */
 record NodeSight(JsonNode member, String trouble, String version, double uptimeSeconds) {
     String name() {

@@ -8,12 +8,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Asks all members how they are, by whichever of them answers. */
+/** Polls the status of all members, through any node that responds. */
 final class NodeSights {
-    /** Nodes come and go meanwhile: one that is silent is not waited for. */
+    /** A short timeout, because nodes stop and start during a rolling restart. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-    /** What is begun is not to end for one slow answer. */
+    /** Timeouts are retried, so that one slow response does not abort a restart in progress. */
     private static final int TRIES = 5;
 
     private final Tool tool;
@@ -24,7 +24,7 @@ final class NodeSights {
         this.http = new NodeHttp(PATIENCE, tool.target().credentials());
     }
 
-    /** @throws ToolFailure when nobody answers, or the one that is asked says nothing several times */
+    /** @throws ToolFailure if no node is reachable, or the contacted node times out repeatedly */
     List<NodeSight> all() {
         for (int tries = 1; ; tries++) {
             try {
@@ -53,7 +53,7 @@ final class NodeSights {
             Answer ready = http.send(admin, Ask.get("/health/ready"));
             String trouble = !state.equals("alive")
                     ? "is " + state
-                    : ready.isGood() ? "" : "waits for: " + ClusterPeek.waitingFor(ready);
+                    : ready.isGood() ? "" : "is waiting for: " + ClusterPeek.waitingFor(ready);
             String version = http.send(admin, Ask.get("/version"))
                     .orFail()
                     .json()
@@ -63,7 +63,7 @@ final class NodeSights {
                     new String(http.send(admin, Ask.get("/metrics")).orFail().body(), StandardCharsets.UTF_8));
             return new NodeSight(member, trouble, version, metrics.sum("jvm_uptime_seconds"));
         } catch (ToolFailure silent) {
-            return new NodeSight(member, state.equals("alive") ? "does not answer" : "is " + state, "", -1);
+            return new NodeSight(member, state.equals("alive") ? "does not respond" : "is " + state, "", -1);
         }
     }
 }

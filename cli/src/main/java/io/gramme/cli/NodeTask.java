@@ -5,10 +5,10 @@ import io.gramme.cli.NodeHttp.Ask;
 import java.net.URI;
 import java.time.Duration;
 
-/** Work that a node does after its answer (202 and the address of a task): followed until it is over. */
+/** Polls an asynchronous admin task (a 202 response with the task's address) until it finishes. */
 final class NodeTask {
     private static final int ACCEPTED = 202;
-    /** A node under load, or one whose connection breaks, is asked again; one that is gone is not waited for. */
+    /** How long polling tolerates an overloaded or disconnected node before it gives up. */
     private static final Duration SILENCE = Duration.ofSeconds(20);
 
     private final Tool tool;
@@ -27,11 +27,10 @@ final class NodeTask {
     }
 
     /**
-     * Waits for the end, with a progress bar and a word on what the node itself waits for.
+     * Waits for the task to finish, showing a progress bar and the task's status messages.
      *
-     * @return the task's last document, or the answer itself when no task was made
-     * @throws ToolFailure when the task failed or was cancelled, when it is not over after the time that {@code --timeout}
-     *     gives, and when the node is silent for too long
+     * @return the task's final document, or the response body if the node did not create a task
+     * @throws ToolFailure if the task fails, is cancelled or exceeds {@code --timeout}, or if the node stops responding
      */
     static JsonNode follow(Tool tool, NodeHttp http, URI admin, Answer accepted) {
         String address = accepted.header("Location");
@@ -57,14 +56,14 @@ final class NodeTask {
                 throw new ToolFailure(
                         ExitCodes.ERROR,
                         last.path("kind").asText() + " " + state + ": "
-                                + last.path("detail").asText("the node's log says why"));
+                                + last.path("detail").asText("see the node's log for the reason"));
             }
             if (!state.equals("running") && !state.equals("cancelling")) {
                 return last;
             }
             say(last.path("detail").asText());
             if (tool.timeout != null && since(begun).compareTo(tool.timeoutOr(SILENCE)) > 0) {
-                throw unfinished(last, "is not over after " + tool.timeout + " and goes on", "");
+                throw unfinished(last, "has not finished after " + tool.timeout + " and is still running", "");
             }
             Await.pause();
         }
@@ -77,7 +76,7 @@ final class NodeTask {
         }
     }
 
-    /** What the node says of the task now; what it said last when it does not answer. */
+    /** Fetches the task's state; returns the previous state if the node does not respond. */
     private JsonNode asked(JsonNode last) {
         try {
             Answer answer = http.send(admin, Ask.get(address));
@@ -87,8 +86,8 @@ final class NodeTask {
             } else if (answer.status() == ExitCodes.HTTP_NOT_FOUND) {
                 throw new ToolFailure(
                         ExitCodes.ERROR,
-                        last.path("kind").asText("task") + " is not over, and its node has been started again since",
-                        "ask for it again");
+                        last.path("kind").asText("task") + " did not finish because its node restarted",
+                        "run the command again");
             } else if (answer.status() < 500) {
                 throw answer.failure();
             }
@@ -103,7 +102,7 @@ final class NodeTask {
 
     private JsonNode silent(JsonNode last, String why) {
         if (since(heard).compareTo(SILENCE) > 0) {
-            throw unfinished(last, "may go on, but its node does not answer any more", ": " + why);
+            throw unfinished(last, "may still be running, but its node no longer responds", ": " + why);
         }
         return last;
     }

@@ -11,8 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 /**
- * Stdout, which ends the command when nobody reads it any more: Java ignores the signal that ends other programs then, and
- * a {@code PrintStream} keeps faults to itself, so that {@code gramme watch | head -1} would go on for ever.
+ * A stdout stream that ends the command when the reader closes the pipe. Java ignores SIGPIPE and {@code PrintStream}
+ * swallows I/O errors, so {@code gramme watch | head -1} would otherwise run forever.
  */
 final class Outlet extends OutputStream {
     private static final int BUFFER = 8 << 10;
@@ -23,12 +23,12 @@ final class Outlet extends OutputStream {
         this.to = to;
     }
 
-    /** This process's own. Names are written as they are stored, in UTF-8: what comes out can be typed in again. */
+    /** The process's stdout. It always uses UTF-8, as stored names do, so printed names can be used as input. */
     static PrintStream stdout() {
         return stream(new FileOutputStream(FileDescriptor.out), StandardCharsets.UTF_8);
     }
 
-    /** Where everything else goes, in the same encoding. */
+    /** The process's stderr, also in UTF-8. */
     static PrintStream stderr() {
         return new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
     }
@@ -64,6 +64,6 @@ final class Outlet extends OutputStream {
         String why = String.valueOf(fault.getMessage());
         return why.toLowerCase(Locale.ROOT).contains("broken pipe")
                 ? new ToolFailure(ExitCodes.NO_READER, "")
-                : new ToolFailure(ExitCodes.ERROR, "stdout cannot be written: " + why);
+                : new ToolFailure(ExitCodes.ERROR, "cannot write to stdout: " + why);
     }
 }

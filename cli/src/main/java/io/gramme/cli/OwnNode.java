@@ -18,18 +18,18 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.error.YAMLException;
 
 /**
- * The node of this machine, as its configuration has it now: somebody may have changed it since {@code gramme init} or {@code
- * join} wrote it.
+ * The node installed on this machine, according to its current configuration file. The file may have been edited after
+ * {@code gramme init} or {@code join} wrote it.
  *
- * @param seeds hosts of the machines that found the cluster, or once did
+ * @param seeds the hosts of the initial members
  */
 record OwnNode(NodeFolder folder, String name, String cluster, URI data, URI admin, List<String> seeds) {
-    /** Where it lies unless {@code --dir} says otherwise. */
+    /** The default node directory; {@code --dir} overrides it. */
     static Path usualFolder() {
         return Home.directory().resolve("node");
     }
 
-    /** The node in that folder, if one is there. */
+    /** Loads the node in a directory, if there is one. */
     static Optional<OwnNode> in(Path directory) {
         NodeFolder folder = new NodeFolder(directory.toAbsolutePath().normalize());
         Path file = folder.configuration();
@@ -52,7 +52,7 @@ record OwnNode(NodeFolder folder, String name, String cluster, URI data, URI adm
     private static OwnNode read(NodeFolder folder, JsonNode file) {
         JsonNode listen = file.path("listen");
         JsonNode tls = file.path("tls");
-        // YAML takes off for false.
+        // YAML parses "off" as false.
         boolean isOff = tls.path("mode").asText().matches("(?i)off|false");
         String scheme = isOff || tls.path("cert").asText().isEmpty() ? "http" : "https";
         String advertised = listen.path("advertise").asText();
@@ -71,7 +71,7 @@ record OwnNode(NodeFolder folder, String name, String cluster, URI data, URI adm
         return address.substring(0, Math.max(0, address.lastIndexOf(':')));
     }
 
-    /** A listener's address as others reach it. */
+    /** The address at which other machines reach a listener. */
     private static URI reached(String scheme, String listener, String advertised) {
         String host = host(listener);
         boolean isEverywhere = host.equals("0.0.0.0") || host.equals("[::]");
@@ -79,7 +79,7 @@ record OwnNode(NodeFolder folder, String name, String cluster, URI data, URI adm
         return URI.create(scheme + "://" + (isEverywhere ? HostName.at(advertised, port) : listener));
     }
 
-    /** The admin address of another machine that was set up like this one. */
+    /** The admin address of another machine, assuming that it uses the same scheme and port. */
     URI adminOf(String seed) {
         return URI.create(admin.getScheme() + "://" + seed + ":" + admin.getPort());
     }
@@ -88,7 +88,7 @@ record OwnNode(NodeFolder folder, String name, String cluster, URI data, URI adm
         return seeds.stream().anyMatch(seed -> adminOf(seed).equals(admin));
     }
 
-    /** What opens it, from its own folder: with {@code tls.clientCa} it wants a certificate, and its own is one. */
+    /** Loads credentials from the node's directory. Its certificate also satisfies {@code tls.clientCa}. */
     Credentials credentials() {
         Path token = folder.directory().resolve(SetupFiles.TOKEN);
         Path certificate = file(SetupFiles.CERTIFICATE);

@@ -7,7 +7,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What {@code gramme init} and {@code join} do alike on their machine: room, files, a profile, the process. */
+/**
+ * The steps that {@code gramme init} and {@code join} share: create the directory, write the files and a profile, and
+ * start the node.
+ */
 final class OwnNodeSetup {
     private final Tool tool;
     private final Path directory;
@@ -24,14 +27,14 @@ final class OwnNodeSetup {
     }
 
     /**
-     * Makes the folder, after what was there has gone aside, and looks whether the ports are free.
+     * Checks that the ports are free, moves any existing node aside and creates the directory.
      *
-     * @param known the node that is there, or {@code null}
+     * @param known the existing node, or {@code null}
      */
     void makeRoom(String host, int basePort, @Nullable OwnNode known) throws IOException {
         if (known != null && known.folder().process().isPresent()) {
             throw new ToolFailure(
-                    ExitCodes.CONFLICT, known.name() + " of " + known.cluster() + " runs here", "gramme node stop");
+                    ExitCodes.CONFLICT, known.name() + " of " + known.cluster() + " is running on this machine", "gramme node stop");
         }
         int taken = ThisMachine.taken(host, basePort, LocalPorts.PER_NODE);
         if (taken != 0) {
@@ -39,12 +42,13 @@ final class OwnNodeSetup {
                     ExitCodes.ERROR,
                     "port " + taken + " is in use on this machine, and the node needs " + basePort + " to "
                             + (basePort + 2),
-                    "stop what listens there (gramme local down?), or begin the cluster with another --base-port");
+                    "stop the process that listens there (perhaps gramme local down), or run gramme init with"
+ + " another --base-port");
         }
         if (known != null) {
             Path aside = free(directory.resolveSibling(directory.getFileName() + ".old"));
             Files.move(directory, aside);
-            tool.console().warn("the node that was here lies in " + aside + " now");
+            tool.console().warn("moved the previous node to " + aside);
         }
         PrivateFiles.makeFolder(directory);
     }
@@ -80,23 +84,23 @@ final class OwnNodeSetup {
         profiles.use(name);
         profiles.save();
         if (before != null && !before.equals(name)) {
-            tool.console().warn("the profile " + name + " is in use now; the one before: gramme profile use " + before);
+            tool.console().warn("the profile " + name + " is now active; to switch back: gramme profile use " + before);
         }
     }
 
     /**
-     * Starts the node, unless somebody else does, and says how to deal with it.
+     * Starts the node, unless {@code --no-start} is set, and prints instructions for managing it.
      *
-     * @return whether it serves already
+     * @return whether the node is already serving
      */
     boolean start(boolean awaitCluster) throws IOException {
         OwnNode node = OwnNode.in(directory).orElseThrow();
         if (noStart) {
             tool.console().note(node.name() + " of " + node.cluster() + " can be started");
-            tool.console().note("  its folder   " + directory);
+            tool.console().note("  directory    " + directory);
             tool.console()
-                    .note("  by hand      gramme server -c " + node.folder().configuration());
-            tool.console().note("  by systemd   " + service());
+                    .note("  manually     gramme server -c " + node.folder().configuration());
+            tool.console().note("  with systemd " + service());
             return false;
         }
         OwnNodeStart start = new OwnNodeStart(tool, node);
@@ -105,18 +109,18 @@ final class OwnNodeSetup {
         tell(node);
         if (!missing.isEmpty()) {
             tool.console()
-                    .note("\nThe cluster begins when " + String.join(" and ", missing)
-                            + (missing.size() == 1 ? " has" : " have") + " joined too: run the command for it there.");
+                    .note("\nThe cluster starts once " + String.join(" and ", missing)
+                            + (missing.size() == 1 ? " has" : " have") + " also joined: run the join command there.");
         }
         return awaitCluster && missing.isEmpty();
     }
 
-    /** What is here and how to deal with it. */
+    /** Prints the node's state and instructions for managing it. */
     void tell(OwnNode node) {
         boolean runs = node.folder().process().isPresent();
-        String state = runs ? " runs at " + node.data() : " is here; this tool has not started it";
+        String state = runs ? " runs at " + node.data() : " is installed here; the CLI has not started it";
         tool.console().note(node.name() + " of " + node.cluster() + state);
-        tool.console().note("  its folder   " + directory + ": settings, keys, data; the log is node.log");
+        tool.console().note("  directory    " + directory + ": settings, keys, data; the log is node.log");
         tool.console().note("  stop, start  gramme node stop, gramme node start (also after a reboot)");
         tool.console().note("  or systemd   " + (runs ? "gramme node stop; " : "") + service());
     }
@@ -126,7 +130,7 @@ final class OwnNodeSetup {
                 + " /etc/systemd/system/ && sudo systemctl enable --now gramme";
     }
 
-    /** The same for programs. */
+    /** The node's state, for JSON output. */
     static ObjectNode document(OwnNode node) {
         return Json.object()
                 .put("node", node.name())

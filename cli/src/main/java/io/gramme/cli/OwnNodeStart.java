@@ -8,10 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Starts the node of this machine and tells how far it gets. */
+/** Starts this machine's node and waits for it to become ready. */
 final class OwnNodeStart {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
-    /** For founders that are being started at this very moment on their machines. */
+    /** The grace period for initial members that are starting concurrently on other machines. */
     private static final Duration OTHERS = Duration.ofSeconds(10);
 
     private final Tool tool;
@@ -24,12 +24,12 @@ final class OwnNodeStart {
         this.http = new NodeHttp(Duration.ofSeconds(2), node.credentials());
     }
 
-    /** Starts the process, if it does not run, and waits until it answers. */
+    /** Starts the process, unless it is already running, and waits until the node responds. */
     void start() throws IOException {
         if (node.folder().process().isEmpty()) {
             node.folder().start(Map.of());
         }
-        Await.until(node.name() + " does not answer", ExitCodes.UNAVAILABLE, tool.timeoutOr(PATIENCE), () -> {
+        Await.until(node.name() + " does not respond", ExitCodes.UNAVAILABLE, tool.timeoutOr(PATIENCE), () -> {
             if (node.folder().process().isEmpty()) {
                 throw node.folder().ended(node.name());
             }
@@ -38,9 +38,9 @@ final class OwnNodeStart {
     }
 
     /**
-     * Waits until the node serves.
+     * Waits until the node is serving, or until it is clear that bootstrap cannot complete yet.
      *
-     * @return the founders that have not been started yet, without whom there is no cluster to wait for; else none
+     * @return the initial members that have not been started; empty if the node is serving
      */
     List<String> awaitCluster() {
         long begun = System.nanoTime();
@@ -56,7 +56,7 @@ final class OwnNodeStart {
         return missing;
     }
 
-    /** What the node waits for, in words; nothing once it serves. A newcomer serves when it knows the ring. */
+    /** The unmet readiness conditions; empty once the node is serving. A joining node needs only the ring. */
     private String waitingFor() {
         try {
             Answer answer = node.isFounder()

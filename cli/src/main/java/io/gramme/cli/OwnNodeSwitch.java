@@ -7,7 +7,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Starts, stops or restarts the node of this machine, as {@code gramme init} or {@code join} made it. */
+/** Starts, stops or restarts the node that {@code gramme init} or {@code join} installed on this machine. */
 @Command
 final class OwnNodeSwitch implements Callable<Integer> {
     private final Tool tool;
@@ -19,7 +19,7 @@ final class OwnNodeSwitch implements Callable<Integer> {
         OFF_AND_ON
     }
 
-    @Option(names = "--dir", paramLabel = "DIR", description = "The node's folder (default: ~/.gramme/node).")
+    @Option(names = "--dir", paramLabel = "DIR", description = "The node's directory (default: ~/.gramme/node).")
     Path directory = OwnNode.usualFolder();
 
     private OwnNodeSwitch(Tool tool, Turn turn) {
@@ -29,12 +29,12 @@ final class OwnNodeSwitch implements Callable<Integer> {
 
     /** {@code node start}. */
     static CommandLine start(Tool tool) {
-        return line(tool, "start", Turn.ON, "Starts the node that gramme init or join made on this machine.");
+        return line(tool, "start", Turn.ON, "Starts the node that gramme init or join installed on this machine.");
     }
 
     /** {@code node stop}. */
     static CommandLine stop(Tool tool) {
-        return line(tool, "stop", Turn.OFF, "Stops the node of this machine: it drains, writes everything, and goes.");
+        return line(tool, "stop", Turn.OFF, "Stops this machine's node gracefully, after draining and flushing.");
     }
 
     /** {@code node restart}. */
@@ -43,7 +43,7 @@ final class OwnNodeSwitch implements Callable<Integer> {
                 tool,
                 "restart",
                 Turn.OFF_AND_ON,
-                "Stops the node of this machine, starts it, and waits until it serves.");
+                "Restarts this machine's node and waits until it is ready.");
     }
 
     private static CommandLine line(Tool tool, String name, Turn turn, String description) {
@@ -58,7 +58,7 @@ final class OwnNodeSwitch implements Callable<Integer> {
                 .orElseThrow(() -> new ToolFailure(
                         ExitCodes.NOT_FOUND,
                         "there is no node in " + directory,
-                        "gramme init begins a cluster, gramme join CODE joins one; gramme local is for trying things"));
+                        "create a cluster with gramme init, join one with gramme join CODE, or use gramme local for testing"));
         boolean runs = node.folder().process().isPresent();
         if (turn == Turn.OFF_AND_ON) {
             restart(node);
@@ -76,12 +76,12 @@ final class OwnNodeSwitch implements Callable<Integer> {
         return ExitCodes.OK;
     }
 
-    /** One that systemd runs is systemd's to restart: two processes would want one folder. */
+    /** Refuses to restart a node that systemd runs, because two processes would compete for one directory. */
     private void restart(OwnNode node) throws IOException {
         if (node.folder().process().isEmpty()) {
             throw new ToolFailure(
                     ExitCodes.CONFLICT,
-                    node.name() + " does not run, or was started by others",
+                    node.name() + " is not running, or was not started by the CLI",
                     "gramme node start, or: sudo systemctl restart gramme; gramme cluster wait --for ready");
         }
         node.folder().stop(node.name(), false);

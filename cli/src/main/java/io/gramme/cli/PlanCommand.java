@@ -10,15 +10,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Changes of the ring: staged on the node that answers, looked at, committed. */
+/** Stages, reviews and commits ring changes. The plan is stored only on the node that responds. */
 @Command(
         name = "plan",
         description =
-                "Changes of the ring: stage joins, leaves, replacements, weights and zones, look at what they cost,"
-                        + " commit.")
+                "Stages ring changes (joins, leaves, replacements, weights, zones), shows their cost"
+                        + " and commits them.")
 final class PlanCommand {
     private static final String PLAN = "/v1/admin/plan";
-    /** A commit may meet others and try again. */
+    /** A commit may conflict with concurrent ring changes and be retried. */
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private final Tool tool;
@@ -31,40 +31,40 @@ final class PlanCommand {
         return new CommandLine(this);
     }
 
-    @Command(name = "join", description = "Stages a seat for a node that has none.")
-    int join(@Parameters(paramLabel = "NODE", description = "Its name or id.") String node) {
+    @Command(name = "join", description = "Plans to add a node to the ring.")
+    int join(@Parameters(paramLabel = "NODE", description = "The node's name or id.") String node) {
         return stage("join", Json.object().put("node", node));
     }
 
-    @Command(name = "leave", description = "Stages that a node gives up all its partitions.")
-    int leave(@Parameters(paramLabel = "NODE", description = "Its name or id.") String node) {
+    @Command(name = "leave", description = "Plans to remove a node from the ring and move its partitions to other nodes.")
+    int leave(@Parameters(paramLabel = "NODE", description = "The node's name or id.") String node) {
         return stage("leave", Json.object().put("node", node));
     }
 
     @Command(
             name = "replace",
-            description = "Stages that a node without a seat takes the place of another, dead or alive.")
+            description = "Plans to replace a ring member, dead or alive, with a node that has not joined yet.")
     int replace(
-            @Parameters(index = "0", paramLabel = "OLD", description = "The node that goes.") String old,
-            @Parameters(index = "1", paramLabel = "NEW", description = "The node that takes its place.") String by) {
+            @Parameters(index = "0", paramLabel = "OLD", description = "The member to replace.") String old,
+            @Parameters(index = "1", paramLabel = "NEW", description = "The replacement node.") String by) {
         return stage("replace", Json.object().put("node", old).put("by", by));
     }
 
-    @Command(name = "weight", description = "Stages another share of the partitions.")
+    @Command(name = "weight", description = "Plans to change a node's weight, which determines its share of the partitions.")
     int weight(
-            @Parameters(index = "0", paramLabel = "NODE", description = "Its name or id.") String node,
-            @Parameters(index = "1", paramLabel = "WEIGHT", description = "Relative to the others; 1 is usual.")
+            @Parameters(index = "0", paramLabel = "NODE", description = "The node's name or id.") String node,
+            @Parameters(index = "1", paramLabel = "WEIGHT", description = "Weight relative to the other nodes; the default weight is 1.")
                     double weight) {
         if (!(weight > 0)) {
-            throw new ToolFailure(ExitCodes.USAGE, "WEIGHT is above 0, and 1 for a usual node");
+            throw new ToolFailure(ExitCodes.USAGE, "WEIGHT must be above 0; the default weight is 1");
         }
         return stage("weight", Json.object().put("node", node).put("weight", weight));
     }
 
-    @Command(name = "zone", description = "Stages another failure domain for a node.")
+    @Command(name = "zone", description = "Plans to change a node's zone (failure domain).")
     int zone(
-            @Parameters(index = "0", paramLabel = "NODE", description = "Its name or id.") String node,
-            @Parameters(index = "1", paramLabel = "ZONE", description = "The zone it stands in.") String zone) {
+            @Parameters(index = "0", paramLabel = "NODE", description = "The node's name or id.") String node,
+            @Parameters(index = "1", paramLabel = "ZONE", description = "The new zone.") String zone) {
         return stage("zone", Json.object().put("node", node).put("zone", zone));
     }
 
@@ -78,7 +78,7 @@ final class PlanCommand {
         boolean fewer = plan.path("needsAllowFewer").asBoolean();
         tool.console()
                 .next((fewer ? "gramme plan clear, or gramme plan commit --allow-fewer" : "gramme plan commit")
-                        + "; the plan lies on " + ClusterPeek.answerer(answer) + " alone");
+                        + "; the plan is stored only on " + ClusterPeek.answerer(answer));
         return ExitCodes.OK;
     }
 
@@ -86,20 +86,21 @@ final class PlanCommand {
         return ClusterPeek.of(tool).with(tool.http(PATIENCE));
     }
 
-    @Command(name = "show", description = "What is staged: moves, bytes, seconds, and what to mind.")
+    @Command(name = "show", description = "Shows the staged plan: moves, bytes, estimated duration and warnings.")
     int show() {
         show(staged(peek()).json());
         return ExitCodes.OK;
     }
 
-    /** A plan is not spread: where there is none, it matters who says so. */
+    /** Plans are not replicated, so the error for a missing plan names the node that was queried. */
     private static Answer staged(ClusterPeek peek) {
         Answer answer = peek.http().send(peek.admin(), Ask.get(PLAN));
         if (answer.problem().equals("no-plan")) {
             throw new ToolFailure(
                     answer.failure().exitCode(),
                     "no plan is staged on " + ClusterPeek.answerer(answer),
-                    "gramme plan join, leave, replace, weight or zone stages one; --admin URL asks the node that has one");
+                    "stage one with gramme plan join, leave, replace, weight or zone, or use --admin URL for"
+ + " the node that has the plan");
         }
         return answer.orFail();
     }
@@ -113,7 +114,7 @@ final class PlanCommand {
         StringBuilder text = new StringBuilder();
         plan.path("edits").forEach(edit -> text.append(edit.asText()).append('\n'));
         text.append(plan.path("moves").asText())
-                .append(" copies of partitions move, about ")
+                .append(" partition replicas move, about ")
                 .append(plan.path("bytes").asText())
                 .append(" bytes, ")
                 .append(plan.path("seconds").asText())
@@ -129,9 +130,9 @@ final class PlanCommand {
         return text.append(table.text()).toString();
     }
 
-    @Command(name = "commit", description = "Commits what is staged; partitions move from then on.")
+    @Command(name = "commit", description = "Commits the staged plan and starts moving partitions.")
     int commit(
-            @Option(names = "--allow-fewer", description = "Even if partitions then have fewer owners than N.")
+            @Option(names = "--allow-fewer", description = "Commits even if partitions will have fewer than N owners.")
                     boolean allowFewer) {
         ClusterPeek peek = peek();
         Answer staged = staged(peek);
@@ -146,9 +147,9 @@ final class PlanCommand {
         return ExitCodes.OK;
     }
 
-    @Command(name = "clear", description = "Forgets what is staged; with --cancel, stops moves that are under way.")
+    @Command(name = "clear", description = "Discards the staged plan; with --cancel, cancels the moves in progress.")
     int clear(
-            @Option(names = "--cancel", description = "Partitions that still move stay where they are.")
+            @Option(names = "--cancel", description = "Cancels the moves in progress; those partitions keep their current owners.")
                     boolean cancel) {
         ClusterPeek peek = peek();
         Ask ask = new Ask("DELETE", PLAN + (cancel ? "?cancel=true" : ""), Map.of(), null);

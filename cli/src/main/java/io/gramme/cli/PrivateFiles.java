@@ -8,28 +8,28 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** Files and folders that nobody but their owner may look into. */
+/** Creates files and directories that only their owner can access. */
 final class PrivateFiles {
     private PrivateFiles() {}
 
-    /** Makes a folder and those above it that are missing; one that is there stays as it is. */
+    /** Creates a directory and any missing parents. An existing directory keeps its permissions. */
     static void makeFolder(Path folder) throws IOException {
         if (!Files.isDirectory(folder)) {
             Files.createDirectories(folder, only("rwx------"));
         }
     }
 
-    /** Writes a secret text, whole or not at all, in place of what is there. */
+    /** Atomically creates or replaces a file that holds a secret. */
     static void write(Path file, String text) throws IOException {
         write(file, text, only("rw-------"));
     }
 
-    /** Makes an empty file. */
+    /** Creates an empty file. */
     static void create(Path file) throws IOException {
         Files.createFile(file, only("rw-------"));
     }
 
-    /** The same for a text that others may read, as far as their way leads there. */
+    /** Atomically creates or replaces a file with default permissions, for content that is not secret. */
     static void publish(Path file, String text) throws IOException {
         write(file, text, new FileAttribute<?>[0]);
     }

@@ -7,8 +7,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Named clusters. */
-@Command(name = "profile", description = "Names for clusters: where they are and what opens them.")
+/** Manages connection profiles. */
+@Command(name = "profile", description = "Manages profiles: named sets of cluster addresses and credentials.")
 final class ProfileCommand {
     private final Tool tool;
 
@@ -20,7 +20,7 @@ final class ProfileCommand {
         return new CommandLine(this);
     }
 
-    @Command(name = "list", description = "The profiles; a star marks the one in use.")
+    @Command(name = "list", description = "Lists the profiles; * marks the active one.")
     int list() {
         Profiles profiles = Profiles.open();
         ObjectNode document = Json.object();
@@ -49,7 +49,7 @@ final class ProfileCommand {
         return value == null ? "-" : value;
     }
 
-    @Command(name = "use", description = "Uses a profile from now on; - uses none.")
+    @Command(name = "use", description = "Activates a profile; - deactivates the current one.")
     int use(@Parameters(paramLabel = "NAME", description = "The profile.") String name) {
         Profiles profiles = Profiles.open();
         profiles.use(name.equals("-") ? null : profiles.chosen(name).orElse(null));
@@ -58,7 +58,7 @@ final class ProfileCommand {
         return ExitCodes.OK;
     }
 
-    @Command(name = "set", description = "Makes or changes a profile; an empty VALUE takes a setting away.")
+    @Command(name = "set", description = "Creates or changes a profile; an empty VALUE removes a setting.")
     int set(
             @Parameters(index = "0", paramLabel = "NAME", description = "The profile.") String name,
             @Parameters(
@@ -68,7 +68,7 @@ final class ProfileCommand {
                             description = "endpoints, admin, token-file, ca, cert or key.")
                     List<String> settings) {
         if (!name.matches("[A-Za-z0-9_-]+") || name.equals("-")) {
-            throw new ToolFailure(ExitCodes.USAGE, "a profile's name has letters, digits, - and _ only");
+            throw new ToolFailure(ExitCodes.USAGE, "invalid profile name; use only letters, digits, - and _");
         }
         Profiles profiles = Profiles.open();
         for (String setting : settings) {
@@ -77,7 +77,7 @@ final class ProfileCommand {
             if (sign < 0 || !Profiles.SETTINGS.contains(key)) {
                 throw new ToolFailure(
                         ExitCodes.USAGE,
-                        "'" + setting + "' is none of endpoints=, admin=, token-file=, ca=, cert= and key=");
+                        "'" + setting + "' is not a profile setting; use endpoints=, admin=, token-file=, ca=, cert= or key=");
             }
             String value = setting.substring(sign + 1);
             if (key.equals("endpoints") && !value.isEmpty()) {
@@ -91,7 +91,7 @@ final class ProfileCommand {
         return ExitCodes.OK;
     }
 
-    @Command(name = "delete", description = "Forgets a profile.")
+    @Command(name = "delete", description = "Deletes a profile.")
     int delete(@Parameters(paramLabel = "NAME", description = "The profile.") String name) {
         Profiles profiles = Profiles.open();
         profiles.chosen(name);

@@ -9,9 +9,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Named places to talk to, in {@code profiles.properties}: {@code current}, and for each name {@code NAME.endpoints}, {@code
- * NAME.admin}, {@code NAME.token-file}, {@code NAME.ca}, {@code NAME.cert}, {@code NAME.key}. What is secret is never
- * written down here, only where it lies.
+ * Connection profiles, stored in {@code profiles.properties}: {@code current} and, for each profile,
+ * {@code NAME.endpoints}, {@code NAME.admin}, {@code NAME.token-file}, {@code NAME.ca}, {@code NAME.cert} and
+ * {@code NAME.key}. The file holds the paths of secrets, never the secrets themselves.
  */
 final class Profiles {
     static final Set<String> SETTINGS = new TreeSet<>(Set.of("endpoints", "admin", "token-file", "ca", "cert", "key"));
@@ -50,14 +50,14 @@ final class Profiles {
         return kept.getProperty(CURRENT);
     }
 
-    /** @param name {@code null} for no profile, which has no settings */
+    /** @param name the profile, or {@code null} for no profile, in which case the result is {@code null} */
     @Nullable
     String setting(@Nullable String name, String setting) {
         String value = name == null ? null : kept.getProperty(name + "." + setting);
         return value != null && FILES.contains(setting) ? found(value).toString() : value;
     }
 
-    /** A file that is kept beside the profiles is found there, wherever the folder lies now. */
+    /** Resolves a stored path. A relative path is tried against the CLI directory first. */
     private static Path found(String value) {
         if (value.startsWith(USERS_HOME)) {
             return Path.of(System.getProperty("user.home"), value.substring(USERS_HOME.length()));
@@ -66,7 +66,7 @@ final class Profiles {
         return Files.exists(beside) ? beside : Path.of(value);
     }
 
-    /** The way to a file as it is written down: a folder that it shares with the profiles may be moved. */
+    /** Converts a path for storage. A path inside the CLI directory becomes relative, so the directory can move. */
     private static String lasting(String value) {
         if (value.startsWith(USERS_HOME)) {
             return value;
@@ -76,7 +76,7 @@ final class Profiles {
         return whole.startsWith(home) ? home.relativize(whole).toString() : whole.toString();
     }
 
-    /** The profile to use: the one asked for, else the current one. */
+    /** The requested profile, or else the active one. */
     Optional<String> chosen(@Nullable String asked) {
         String name = asked == null ? current() : asked;
         if (name != null && !names().contains(name)) {

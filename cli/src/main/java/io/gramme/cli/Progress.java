@@ -15,8 +15,8 @@ import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far an export or an import has come, so that the same command goes on there. It belongs to what was being done, not to
- * a file's name, and lies in the user's own folder: the one with the data may be read-only.
+ * The checkpoint from which an interrupted export or import resumes. It is keyed by the job's parameters, not only by a
+ * file name, and stored in the user's CLI directory because the data's directory may be read-only.
  */
 final class Progress {
     private static final int NAME_DIGITS = 32;
@@ -26,7 +26,7 @@ final class Progress {
     private final Path file;
     private boolean told;
 
-    /** @param work all that makes two runs the same work */
+    /** @param work the parameters that identify the job; runs with equal parameters share a checkpoint */
     Progress(Console console, String command, String... work) {
         this.console = console;
         byte[] name = String.join("\n", work).getBytes(StandardCharsets.UTF_8);
@@ -34,7 +34,7 @@ final class Progress {
         this.file = Home.directory().resolve("progress").resolve(command + "-" + digits + ".properties");
     }
 
-    /** What an earlier run that broke has left, or {@code null} when there is none that can be read. */
+    /** The checkpoint of an interrupted run, or {@code null} if there is none or it is unreadable. */
     @Nullable
     Properties kept() {
         try {
@@ -44,38 +44,38 @@ final class Progress {
         }
     }
 
-    /** Keeps it for the next run. Where that cannot be, the work goes on: the next run begins again. */
+    /** Saves a checkpoint. If that fails, the job continues with a warning but cannot be resumed. */
     void keep(Properties now) {
         try {
-            Home.write(file, now, "How far gramme has come; the same command goes on from here.");
+            Home.write(file, now, "Checkpoint of gramme export or import; the same command resumes from here.");
         } catch (ToolFailure noPlace) {
             if (!told) {
                 told = true;
-                console.warn("if this is interrupted, the next run begins again: " + noPlace.getMessage());
+                console.warn("cannot save a checkpoint, so an interrupted run will start over: " + noPlace.getMessage());
             }
         }
     }
 
-    /** The work is done. */
+    /** Deletes the checkpoint once the job is complete. */
     void end() throws IOException {
         if (Files.exists(file)) {
             Files.delete(file);
         }
     }
 
-    /** A name for what a file holds. */
+    /** The SHA-256 hash of a file's content. */
     static String content(Path file) throws IOException {
         MessageDigest digest = sha256();
         try (InputStream in = new DigestInputStream(Files.newInputStream(file), digest)) {
             byte[] piece = new byte[1 << 16];
             while (in.read(piece) >= 0) {
-                // The stream counts it in.
+                // Reading updates the digest.
             }
         }
         return HexFormat.of().formatHex(digest.digest());
     }
 
-    /** A name for the last lines of a file's first bytes; empty when it has fewer. */
+    /** A hash of the last bytes before offset {@code length}; empty if the file is shorter than that. */
     static String end(Path file, long length) throws IOException {
         try (FileChannel channel = FileChannel.open(file)) {
             if (channel.size() < length) {
@@ -92,7 +92,7 @@ final class Progress {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every Java has SHA-256", impossible);
+            throw new IllegalStateException("SHA-256 is not available", impossible);
         }
     }
 }

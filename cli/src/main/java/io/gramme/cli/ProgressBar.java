@@ -4,7 +4,7 @@ import java.io.PrintStream;
 import java.util.Locale;
 import java.util.Optional;
 
-/** One line on stderr that is drawn again and again; nothing where stderr is no terminal. */
+/** A progress line that is redrawn on stderr. Prints nothing if stderr is not a terminal. */
 final class ProgressBar implements AutoCloseable {
     private static final int WIDTH = 24;
     private static final long BETWEEN_NANOS = 100_000_000L;
@@ -22,7 +22,7 @@ final class ProgressBar implements AutoCloseable {
         this.unit = unit;
     }
 
-    /** @param total 0 when it is not known */
+    /** @param total 0 if unknown */
     void show(long done, long total) {
         long now = System.nanoTime();
         if (to.isEmpty() || (any && now - drawn < BETWEEN_NANOS)) {
@@ -34,7 +34,7 @@ final class ProgressBar implements AutoCloseable {
         to.get().flush();
     }
 
-    /** The line: a bar, share, count, rate and time left; without a total, count and rate. */
+    /** Formats the bar, percentage, count, rate and remaining time; without a total, only count and rate. */
     static String line(String what, String unit, long done, long total, double seconds) {
         double rate = seconds > 0 ? done / seconds : 0;
         String speed = String.format(Locale.ROOT, "%,.0f %s/s", rate, unit);

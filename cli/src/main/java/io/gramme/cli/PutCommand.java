@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
         name = "put",
         description = {
             "Writes a key.",
-            "Without --context or --replace the value becomes a sibling of what is there already."
+            "Without --context or --replace, the value becomes a sibling of any existing value."
         })
 final class PutCommand implements Runnable {
     private final Tool tool;
@@ -32,7 +32,7 @@ final class PutCommand implements Runnable {
     @Option(
             names = {"-f", "--file"},
             paramLabel = "FILE",
-            description = "Takes the value from a file.")
+            description = "Reads the value from a file.")
     @Nullable
     Path file;
 
@@ -40,14 +40,14 @@ final class PutCommand implements Runnable {
     @Nullable
     String type;
 
-    @Option(names = "--ttl", paramLabel = "TIME", converter = Amounts.Time.class, description = "Lifetime: 30s, 10m.")
+    @Option(names = "--ttl", paramLabel = "TIME", converter = Amounts.Time.class, description = "Time to live, such as 30s or 10m.")
     @Nullable
     String ttl;
 
-    @Option(names = "--if-absent", description = "Only when nothing is there.")
+    @Option(names = "--if-absent", description = "Writes only if the key has no value.")
     boolean ifAbsent;
 
-    @Option(names = "--replace", description = "Reads first and replaces all that the read shows.")
+    @Option(names = "--replace", description = "Reads the key first and replaces all versions that the read returns.")
     boolean replace;
 
     @Mixin
@@ -84,7 +84,7 @@ final class PutCommand implements Runnable {
 
     private byte[] body() {
         if ((value == null) == (file == null)) {
-            throw new ToolFailure(ExitCodes.USAGE, "give a VALUE, - for stdin, or --file FILE: one of them");
+            throw new ToolFailure(ExitCodes.USAGE, "give exactly one of VALUE, - for stdin, and --file FILE");
         }
         try {
             if (file != null) {
@@ -93,7 +93,7 @@ final class PutCommand implements Runnable {
             return "-".equals(value) ? System.in.readAllBytes() : Typed.bytes(String.valueOf(value));
         } catch (IOException unreadable) {
             String from = file == null ? "stdin" : file.toString();
-            throw new ToolFailure(ExitCodes.ERROR, "no value: " + FileFaults.words(from, unreadable));
+            throw new ToolFailure(ExitCodes.ERROR, "cannot read the value: " + FileFaults.words(from, unreadable));
         }
     }
 }

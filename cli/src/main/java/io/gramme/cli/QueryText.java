@@ -2,11 +2,11 @@ package io.gramme.cli;
 
 import org.jspecify.annotations.Nullable;
 
-/** A query string that grows; empty until something was added. */
+/** Builds a URL query string. The result is empty if no parameter was added. */
 final class QueryText {
     private final StringBuilder text = new StringBuilder();
 
-    /** Adds a parameter, unless there is no value. */
+    /** Adds a parameter, unless its value is {@code null}. */
     QueryText add(String name, @Nullable Object value) {
         if (value != null) {
             text.append(text.isEmpty() ? '?' : '&').append(name).append('=').append(KeyName.escaped(value.toString()));

@@ -9,15 +9,16 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Forms a new group of deciders after a majority of them is gone for good. */
+/** Forms a new voter group after a majority of the voters is permanently lost. */
 @Command(
         name = "recover",
-        description = "Gives up nodes that will never come back, when the ring cannot be changed any more because a"
-                + " majority of those who decide is among them.")
+        description = "Abandons permanently lost nodes. Use it if the ring can no longer change because a"
+                + " majority of the voters is lost.")
 final class RecoverCommand implements Callable<Integer> {
-    private static final String RISK = "nobody decides this: should the lost nodes still run somewhere, both sides may"
-            + " change the ring, and what the lost side does is given up; writes that only lost nodes hold are gone."
-            + " Run it once, on one node, when they are certainly dead";
+    private static final String RISK = "recovery bypasses consensus: if the lost nodes are still running, both sides may"
+            + " change the ring, and the lost side's changes are discarded. Writes stored only on lost"
+ + " nodes are lost."
+            + " Run it once, on one node, and only if those nodes are certainly dead";
 
     private final Tool tool;
 
@@ -26,7 +27,7 @@ final class RecoverCommand implements Callable<Integer> {
             paramLabel = "NODE",
             required = true,
             split = ",",
-            description = "The nodes that are gone.")
+            description = "The permanently lost nodes.")
     List<String> lost = List.of();
 
     RecoverCommand(Tool tool) {
@@ -37,7 +38,7 @@ final class RecoverCommand implements Callable<Integer> {
     public Integer call() {
         tool.console().warn(RISK);
         if (!tool.yes) {
-            throw new ToolFailure(ExitCodes.USAGE, "to do it all the same, say so with --yes", null);
+            throw new ToolFailure(ExitCodes.USAGE, "to recover anyway, confirm with --yes", null);
         }
         ObjectNode body = Json.object();
         ArrayNode names = body.putArray("lost");

@@ -10,10 +10,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Anti-entropy: how far it is, and a round at once. It runs by itself; nobody has to start it. */
+/** Shows the progress of anti-entropy and triggers an immediate round. Anti-entropy also runs automatically. */
 @Command(
         name = "repair",
-        description = "Comparing the copies and merging what differs. The nodes do it by themselves; this is for now.")
+        description = "Monitors anti-entropy repair or runs it now. Nodes also run it automatically.")
 final class RepairCommand {
     private static final String TASKS = "/v1/admin/tasks";
 
@@ -27,10 +27,10 @@ final class RepairCommand {
         return new CommandLine(this);
     }
 
-    @Command(name = "start", description = "Compares all partitions of every live node, or of one, now.")
+    @Command(name = "start", description = "Repairs all partitions of every live node, or of one node, now.")
     int start(
             @Parameters(arity = "0..1", paramLabel = "NODE", description = "Only this node.") @Nullable String node,
-            @Option(names = "--partition", paramLabel = "N", description = "Only this partition; name an owner too.")
+            @Option(names = "--partition", paramLabel = "N", description = "Repairs only this partition; also pass one of its owners as NODE.")
                     @Nullable
                     Integer partition) {
         ObjectNode document = Json.object();
@@ -53,7 +53,7 @@ final class RepairCommand {
         return ExitCodes.OK;
     }
 
-    @Command(name = "status", description = "What is due, what was repaired, and the background budget, by node.")
+    @Command(name = "status", description = "Shows pending and completed repairs and the background budget of each node.")
     int status(
             @Parameters(arity = "0..1", paramLabel = "NODE", description = "Only this node.") @Nullable String node) {
         ObjectNode document = Json.object();
@@ -87,7 +87,7 @@ final class RepairCommand {
         return kibibytes + " of " + full + " KiB/s";
     }
 
-    @Command(name = "stop", description = "Stops the repairs that were started by hand; the nodes' own go on.")
+    @Command(name = "stop", description = "Stops manually started repairs; automatic anti-entropy continues.")
     int stop(@Parameters(arity = "0..1", paramLabel = "NODE", description = "Only this node.") @Nullable String node) {
         ObjectNode document = Json.object();
         ArrayNode all = document.putArray("stopped");

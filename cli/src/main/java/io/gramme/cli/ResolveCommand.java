@@ -22,12 +22,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Makes one value of siblings. The write carries the context of the read: what is written meanwhile stays beside it. */
+/**
+ * Resolves a key's siblings into one value. The write carries the context of the read, so a concurrent write survives
+ * as a sibling.
+ */
 @Command(
         name = "resolve",
         description = {
-            "Makes one value out of concurrent ones.",
-            "A value written meanwhile is not covered and stays as a sibling; run it again then."
+            "Resolves a key's siblings into one value.",
+            "A value written in the meantime remains as a sibling; if so, run the command again."
         })
 final class ResolveCommand implements Callable<Integer> {
     private static final String MARK = "<<<<<<< sibling ";
@@ -40,25 +43,25 @@ final class ResolveCommand implements Callable<Integer> {
     @ArgGroup(exclusive = true, multiplicity = "0..1")
     How how = new How();
 
-    @Option(names = "--w", paramLabel = "N", description = "Durable copies to wait for.")
+    @Option(names = "--w", paramLabel = "N", description = "Number of durable replicas to wait for.")
     @Nullable
     Integer w;
 
-    /** One way of many. */
+    /** The mutually exclusive resolution strategies. */
     static final class How {
-        @Option(names = "--pick", paramLabel = "TAG", description = "Takes this sibling; the start of its tag will do.")
+        @Option(names = "--pick", paramLabel = "TAG", description = "Keeps the sibling with this tag or unique tag prefix.")
         @Nullable
         String pick;
 
-        @Option(names = "--newest", description = "Takes the one written last, by the clocks of its coordinators.")
+        @Option(names = "--newest", description = "Keeps the sibling written last, according to the coordinators' clocks.")
         boolean newest;
 
         @Option(
                 names = "--union",
-                description = "Takes all of it: JSON arrays as sets, objects field by field, texts line by line.")
+                description = "Merges all siblings: JSON arrays as sets, objects field by field, text line by line.")
         boolean union;
 
-        @Option(names = "--editor", description = "Opens all of them in $VISUAL or $EDITOR and takes what is saved.")
+        @Option(names = "--editor", description = "Opens all siblings in $VISUAL or $EDITOR and writes the saved text.")
         boolean editor;
     }
 
@@ -66,7 +69,7 @@ final class ResolveCommand implements Callable<Integer> {
         this.tool = tool;
     }
 
-    /** What is to be written. */
+    /** The resolved value to write. */
     private record Chosen(byte[] value, @Nullable String contentType, Map<String, String> meta) {}
 
     @Override
@@ -90,7 +93,7 @@ final class ResolveCommand implements Callable<Integer> {
             tool.console().document(document, () -> GetCommand.table(document));
             throw new ToolFailure(
                     ExitCodes.CONFLICT,
-                    "say which of the " + siblings.size() + " siblings to keep",
+                    "choose which of the " + siblings.size() + " siblings to keep",
                     "gramme resolve " + name + " --pick TAG, or --union, --newest, --editor");
         }
         put(name, chosen, answer.header("Gramme-Context"), siblings.size());
@@ -131,13 +134,13 @@ final class ResolveCommand implements Callable<Integer> {
         if (equals > 1) {
             throw new ToolFailure(
                     ExitCodes.CONFLICT,
-                    equals + " siblings were written in the same second: their times do not say which is the newest",
+                    equals + " siblings were written in the same second, so the newest cannot be determined",
                     "gramme resolve " + key + " --pick TAG");
         }
         return newest;
     }
 
-    /** A sibling as its bytes are, with its type and metadata. */
+    /** Fetches a sibling's exact bytes, content type and metadata. */
     private Chosen exactly(KeyName name, JsonNode sibling) {
         QueryText query = new QueryText().add("sibling", sibling.path("tag").asText());
         Answer raw = tool.http()
@@ -157,7 +160,7 @@ final class ResolveCommand implements Callable<Integer> {
             Optional<JsonNode> united = UnionMerge.json(
                     siblings.stream().map(ResolveCommand::parsed).toList());
             JsonNode value = united.orElseThrow(() -> new ToolFailure(
-                    ExitCodes.CONFLICT, "the values differ where a union cannot hold both", "resolve with --editor"));
+                    ExitCodes.CONFLICT, "the siblings have conflicting values that a union cannot merge", "resolve with --editor"));
             return new Chosen(Json.compact(value).getBytes(StandardCharsets.UTF_8), "application/json", Map.of());
         }
         if (siblings.stream().allMatch(one -> one.has("text"))) {
@@ -166,14 +169,14 @@ final class ResolveCommand implements Callable<Integer> {
             String type = siblings.get(0).path("contentType").asText("text/plain");
             return new Chosen(lines.getBytes(StandardCharsets.UTF_8), type, Map.of());
         }
-        throw new ToolFailure(ExitCodes.CONFLICT, "only JSON with JSON and text with text can be united");
+        throw new ToolFailure(ExitCodes.CONFLICT, "--union requires the siblings to be all JSON or all text");
     }
 
     private static JsonNode parsed(JsonNode sibling) {
         try {
             return Json.read(String.valueOf(StoredJson.inline(sibling)));
         } catch (IOException impossible) {
-            throw new IllegalStateException("what stands in JSON is JSON", impossible);
+            throw new IllegalStateException("cannot parse an inline JSON value", impossible);
         }
     }
 
@@ -200,7 +203,7 @@ final class ResolveCommand implements Callable<Integer> {
                 Files.deleteIfExists(file);
             }
         } catch (IOException failed) {
-            throw new ToolFailure(ExitCodes.ERROR, "the editor did not work: " + failed.getMessage());
+            throw new ToolFailure(ExitCodes.ERROR, "the editor failed: " + failed.getMessage());
         }
     }
 
@@ -213,7 +216,7 @@ final class ResolveCommand implements Callable<Integer> {
         try {
             int code = new ProcessBuilder(command).inheritIO().start().waitFor();
             if (code != 0) {
-                throw new ToolFailure(ExitCodes.ERROR, "nothing was written: " + editor + " ended with " + code);
+                throw new ToolFailure(ExitCodes.ERROR, "nothing was written: " + editor + " exited with code " + code);
             }
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();

@@ -10,39 +10,40 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Restarts the nodes of a cluster one after the other, by a command of the user's: for new settings, or another release. */
+/** Performs a rolling restart with a user-supplied command, to apply new settings or another release. */
 @Command(
         name = "restart",
         description = {
-            "Restarts all nodes, one at a time: drains a node, runs your command for it, and goes on when it serves again and",
-            "all others do. Stops at the first fault, and says how to go on. For settings that changed, and new releases."
+            "Restarts all nodes, one at a time, to apply changed settings or a new release.",
+            "Drains a node, runs your command for it, and waits until all nodes are ready. Stops at"
+ + " the first failure and shows how to resume."
         })
 final class RestartCommand implements Callable<Integer> {
     private final Tool tool;
 
-    @Option(names = "--rolling", description = "One node at a time; there is no other way.")
+    @Option(names = "--rolling", description = "Restarts one node at a time; this is the only mode.")
     boolean rolling;
 
     @Option(
             names = "--command",
             paramLabel = "COMMAND",
             required = true,
-            description = "What restarts a node, run here by sh for each: 'ssh {host} sudo systemctl restart gramme'."
-                    + " Filled in: " + GivenCommand.PLACES + ".")
+            description = "Command that restarts a node, run locally by sh: 'ssh {host} sudo systemctl restart gramme'."
+                    + " Placeholders: " + GivenCommand.PLACES + ".")
     String command = "";
 
-    @Option(names = "--only", paramLabel = "NODE", split = ",", description = "These nodes and no others.")
+    @Option(names = "--only", paramLabel = "NODE", split = ",", description = "Restarts only these nodes.")
     List<String> only = List.of();
 
     @Option(
             names = "--since",
             paramLabel = "TIME",
             converter = Amounts.Time.class,
-            description = "Leaves out nodes that were started within that time, as in 2h.")
+            description = "Skips nodes that were started within this period, such as 2h.")
     @Nullable
     String since;
 
-    @Option(names = "--dry-run", description = "Says what would be done, and does nothing.")
+    @Option(names = "--dry-run", description = "Shows the planned restarts without performing them.")
     boolean dryRun;
 
     RestartCommand(Tool tool) {
@@ -61,7 +62,7 @@ final class RestartCommand implements Callable<Integer> {
         }
         Consent.get(
                 tool,
-                "one after the other is restarted: " + names(plan.due()),
+                "these nodes will be restarted one at a time: " + names(plan.due()),
                 "restart " + (plan.due().size() == 1 ? "it" : "them") + " now?",
                 "to restart");
         RestartStep step = new RestartStep(tool, sights, given);
@@ -100,7 +101,7 @@ final class RestartCommand implements Callable<Integer> {
         return new ToolFailure(
                 fault.exitCode(),
                 "stopped at " + left.get(0).name() + ": " + fault.getMessage(),
-                (fault.next() == null ? "when that is mended: " : fault.next() + "; then: ")
+                (fault.next() == null ? "after fixing the problem: " : fault.next() + "; then: ")
                         + "the same command with --only " + rest);
     }
 
@@ -121,7 +122,7 @@ final class RestartCommand implements Callable<Integer> {
     private static String table(RestartPlan plan, GivenCommand given) {
         TextTable table = new TextTable("NODE", "RELEASE", "RUNS FOR", "COMMAND");
         plan.due().forEach(node -> row(table, node, given.of(node.member())));
-        plan.spared().forEach(node -> row(table, node, "none: it stays as it is"));
+        plan.spared().forEach(node -> row(table, node, "none (skipped)"));
         return table.text();
     }
 

@@ -8,18 +8,18 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Which nodes a rolling restart stops, in which order, and whether the next one may go. Pure.
+ * Decides which nodes a rolling restart stops, in which order, and when the next one may stop. Performs no I/O.
  *
- * @param due to be restarted, in this order: who serves nobody comes first, for no other may go meanwhile
- * @param spared those that are left as they are
+ * @param due the nodes to restart, in order; nodes that are not serving come first, because they block all others
+ * @param spared the nodes that are skipped
  */
 record RestartPlan(List<NodeSight> due, List<NodeSight> spared) {
     /**
-     * Makes the plan.
+     * Creates the plan.
      *
-     * @param only names of the nodes that are meant; all when empty
-     * @param sinceSeconds nodes whose process is younger have been restarted already; 0 for none
-     * @throws ToolFailure when there is no node of such a name
+     * @param only the names of the nodes to restart; empty for all nodes
+     * @param sinceSeconds a node with a shorter uptime counts as already restarted; 0 skips none
+     * @throws ToolFailure if a name is unknown
      */
     static RestartPlan of(List<NodeSight> all, List<String> only, double sinceSeconds) {
         Set<String> names = new TreeSet<>();
@@ -27,7 +27,7 @@ record RestartPlan(List<NodeSight> due, List<NodeSight> spared) {
         for (String name : only) {
             if (!names.contains(name)) {
                 throw new ToolFailure(
-                        ExitCodes.USAGE, "there is no node " + name + "; there are " + String.join(", ", names));
+                        ExitCodes.USAGE, "there is no node " + name + "; known nodes: " + String.join(", ", names));
             }
         }
         List<NodeSight> due = new ArrayList<>();
@@ -43,7 +43,7 @@ record RestartPlan(List<NodeSight> due, List<NodeSight> spared) {
         return new RestartPlan(List.copyOf(due), List.copyOf(spared));
     }
 
-    /** Why that node must not be stopped now: another one is away already. Empty when it may be. */
+    /** Describes another node that is not serving and therefore blocks this restart; empty if there is none. */
     static String hindrance(List<NodeSight> all, String next) {
         Optional<NodeSight> away = all.stream()
                 .filter(node -> !node.name().equals(next) && !node.serves())
@@ -51,12 +51,12 @@ record RestartPlan(List<NodeSight> due, List<NodeSight> spared) {
         return away.map(node -> node.name() + " " + node.trouble()).orElse("");
     }
 
-    /** Whether a node is the process that it was so many seconds ago. */
+    /** Whether the node still runs the same process as the given number of seconds ago. */
     static boolean isTheSame(NodeSight node, double secondsAgo) {
         return node.uptimeSeconds() >= secondsAgo;
     }
 
-    /** What is missing until a node is back and all others serve, in words; empty when nothing is. */
+    /** Describes a node that is not serving yet, checking the restarted node first; empty if all are serving. */
     static String missing(List<NodeSight> all, String restarted) {
         return all.stream()
                 .filter(node -> node.name().equals(restarted) && !node.serves())

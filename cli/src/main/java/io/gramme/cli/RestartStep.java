@@ -7,14 +7,14 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/** The restart of one node of a cluster that goes on meanwhile. */
+/** Restarts one node while the rest of the cluster keeps serving. */
 final class RestartStep {
-    /** For the command, and again for what comes after it: a large store may take minutes to open. */
+    /** The timeout for the command, and again for readiness: a large store may take minutes to open. */
     private static final Duration PATIENCE = Duration.ofMinutes(10);
-    /** For others that have just been restarted, or have just missed a probe. */
+    /** The time allowed for other nodes that were just restarted or just missed a probe. */
     private static final Duration OTHERS = Duration.ofSeconds(30);
 
-    /** For a node that its command has only told to stop. */
+    /** The time allowed for the old process to exit, because the command may only have signalled it. */
     private static final Duration GOING = Duration.ofMinutes(1);
 
     private static final int LAST_WORDS = 3;
@@ -30,25 +30,25 @@ final class RestartStep {
     }
 
     /**
-     * A node that is back.
+     * The result of a completed restart.
      *
-     * @param was its release before, empty when it did not answer
-     * @param is its release now
-     * @param seconds from the drain until all served again
+     * @param was the previous release; empty if the node did not respond
+     * @param is the current release
+     * @param seconds the time from the drain until all nodes were serving again
      */
     record Done(String was, String is, long seconds) {}
 
-    /** @throws ToolFailure at the first fault; a node that still runs as before serves clients again then */
+    /** @throws ToolFailure at the first failure; if the old process is still running, it is undrained first */
     Done restart(String name) {
         Await.until(
-                "another node is away", ExitCodes.UNHEALTHY, OTHERS, () -> RestartPlan.hindrance(sights.all(), name));
+                "another node is unavailable", ExitCodes.UNHEALTHY, OTHERS, () -> RestartPlan.hindrance(sights.all(), name));
         NodeSight before = sight(sights.all(), name);
         long begun = System.nanoTime();
         Thread interrupted = new Thread(() -> takeBack(name, seconds(begun)), "take-back");
         Runtime.getRuntime().addShutdownHook(interrupted);
         try {
             if (before.serves()) {
-                tool.console().note(name + ": is drained");
+                tool.console().note(name + ": draining");
                 drain(name, "drain");
             }
             run(name, command.of(before.member()));
@@ -61,7 +61,7 @@ final class RestartStep {
         }
         NodeSight now = sight(sights.all(), name);
         Done done = new Done(before.version(), now.version(), Math.round(seconds(begun)));
-        tool.console().note(name + ": serves again after " + done.seconds() + " s, release " + done.is());
+        tool.console().note(name + ": serving again after " + done.seconds() + " s, release " + done.is());
         return done;
     }
 
@@ -69,7 +69,7 @@ final class RestartStep {
         return all.stream()
                 .filter(node -> node.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new ToolFailure(ExitCodes.CONFLICT, name + " is no member any more"));
+                .orElseThrow(() -> new ToolFailure(ExitCodes.CONFLICT, name + " is no longer a member"));
     }
 
     private void drain(String name, String what) {
@@ -95,8 +95,8 @@ final class RestartStep {
         });
         if (code != 0) {
             String how = code < 0
-                    ? "its command was not over after " + Tool.text(tool.timeoutOr(PATIENCE))
-                    : "its command ended with " + code;
+                    ? "the command did not finish within " + Tool.text(tool.timeoutOr(PATIENCE))
+                    : "the command exited with code " + code;
             synchronized (last) {
                 throw new ToolFailure(ExitCodes.ERROR, last.isEmpty() ? how : how + ": " + String.join(" / ", last));
             }
@@ -107,15 +107,15 @@ final class RestartStep {
         Await.until(name + " was not restarted by its command", ExitCodes.ERROR, GOING, () -> {
             List<NodeSight> all = seen();
             boolean runsOn = !all.isEmpty() && RestartPlan.isTheSame(sight(all, name), seconds(begun));
-            return runsOn ? "it runs as the process that it was" : "";
+            return runsOn ? "the old process is still running" : "";
         });
-        Await.until("the cluster is not whole", ExitCodes.UNHEALTHY, tool.timeoutOr(PATIENCE), () -> {
+        Await.until("not all nodes are serving", ExitCodes.UNHEALTHY, tool.timeoutOr(PATIENCE), () -> {
             List<NodeSight> all = seen();
-            return all.isEmpty() ? "nobody answers" : RestartPlan.missing(all, name);
+            return all.isEmpty() ? "no node responds" : RestartPlan.missing(all, name);
         });
     }
 
-    /** All members; none while nobody answers. */
+    /** The status of all members; empty if no node responds. */
     private List<NodeSight> seen() {
         try {
             return sights.all();
@@ -133,20 +133,20 @@ final class RestartStep {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException ending) {
-            // It runs already.
+            // The JVM is shutting down, so the hook is already running.
         }
     }
 
     /**
-     * A node that was drained, and runs on since nobody restarted it, is to serve clients again. Who interrupts this tool
-     * interrupts the command too, so two threads may come here.
+     * Undrains a node that was drained but not restarted. Synchronized, because Ctrl-C both fails the command and runs
+     * the shutdown hook, so two threads may call it.
      */
     private synchronized void takeBack(String name, double sinceSeconds) {
         try {
             NodeSight now = sight(sights.all(), name);
             if (!now.serves() && RestartPlan.isTheSame(now, sinceSeconds)) {
                 drain(name, "undrain");
-                tool.console().note(name + ": was not restarted, and serves clients again");
+                tool.console().note(name + ": was not restarted, and is serving clients again");
             }
         } catch (ToolFailure gone) {
             tool.console().detail(String.valueOf(gone.getMessage()));

@@ -3,22 +3,22 @@ package io.gramme.cli;
 import io.gramme.client.GrammeClient;
 import java.util.logging.LogManager;
 
-/** The SDK's client for commands that send many requests. */
+/** Configures the SDK client for commands that send many requests. */
 final class Sdk {
     private Sdk() {}
 
-    /** What goes wrong is said by the command; the HTTP library would tell each of it, and more, on stderr. */
+    /** Disables library logging. Commands report failures themselves, so the logs would only repeat them. */
     static void silence() {
         LogManager.getLogManager().reset();
     }
 
-    /** The same builder with what nodes are shown. */
+    /** Applies the credentials to a builder. */
     static GrammeClient.Builder with(GrammeClient.Builder builder, Credentials credentials) {
         if (credentials.token() != null) {
             builder.token(credentials.token());
         }
         if (credentials.areForTls()) {
-            // Says what is wrong with the files, if anything is.
+            // Loads the files now, to report any problem with them clearly.
             credentials.tls();
         }
         if (credentials.ca() != null) {
@@ -30,7 +30,7 @@ final class Sdk {
         return builder;
     }
 
-    /** A builder that knows the cluster and the token. */
+    /** A builder with the cluster's endpoints and the credentials. */
     static GrammeClient.Builder builder(Tool tool) {
         silence();
         GrammeClient.Builder builder = GrammeClient.builder();

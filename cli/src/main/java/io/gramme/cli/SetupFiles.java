@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The folder of a node as {@code gramme init} and {@code join} write it: configuration, secret, certificates, tokens, and a
- * unit for systemd. All paths in it are whole, so that the node starts from anywhere.
+ * Writes a node's directory for {@code gramme init} and {@code join}: configuration, secret, certificates, access
+ * tokens and a systemd unit. All paths are absolute, so the node can start from any working directory.
  */
 final class SetupFiles {
     static final String TOKEN = "admin.token";
@@ -28,7 +28,7 @@ final class SetupFiles {
 
     private final Path folder;
 
-    /** @param folder absolute; there already */
+    /** @param folder the absolute path of an existing directory */
     SetupFiles(Path folder) {
         this.folder = folder;
     }
@@ -44,7 +44,7 @@ final class SetupFiles {
         write(TOKEN, token + "\n");
         write(TOKENS, "- {name: admin, hash: \"sha256:" + sha256(token) + "\", allow: [read, write, admin]}\n");
         write(UNIT, unit(setup));
-        // The last one: without it there is no node here.
+        // Written last, because this file marks the directory as a complete node.
         write("gramme.yaml", configuration(setup));
     }
 
@@ -93,12 +93,12 @@ final class SetupFiles {
         return quoted(folder.resolve(name).toString());
     }
 
-    /** JSON's texts are YAML's too. */
+    /** A JSON string is also a valid YAML string. */
     private static String quoted(String text) {
         return Json.compact(new TextNode(text));
     }
 
-    /** Of the text that packages install too. */
+    /** Fills in the systemd unit template, which the packages also use. */
     private String unit(NodeSetup setup) throws IOException {
         try (InputStream text = Objects.requireNonNull(SetupFiles.class.getResourceAsStream(UNIT))) {
             return new String(text.readAllBytes(), StandardCharsets.UTF_8)
@@ -114,12 +114,12 @@ final class SetupFiles {
         }
     }
 
-    /** A text between double quotes, as systemd reads it. */
+    /** Escapes text for use between double quotes in a systemd unit. */
     private static String ofUnit(String text) {
         return text.replace("\\", "\\\\").replace("\"", "\\\"").replace("%", "%%");
     }
 
-    /** Bytes as a word that can be typed. */
+    /** Encodes bytes as hexadecimal text. */
     static String word(byte[] bytes) {
         return HexFormat.of().formatHex(bytes);
     }
@@ -137,7 +137,7 @@ final class SetupFiles {
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
             return HexFormat.of().formatHex(hash);
         } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException("every Java has SHA-256", missing);
+            throw new IllegalStateException("SHA-256 is not available", missing);
         }
     }
 }

@@ -23,8 +23,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Commands of the tool, one a line, in one process: history (kept in {@link Home}), completion from the command tree, words
- * in quotes. Reads from a pipe as well.
+ * An interactive shell that runs one CLI command per line in a single process. It supports history (stored in
+ * {@link Home}), tab completion and quoting, and can also read from a pipe.
  */
 final class Shell {
     private final Tool tool;
@@ -32,8 +32,10 @@ final class Shell {
     private final Names names;
 
     /**
-     * @param complete adds to each command what the user need not write, such as where the cluster is
-     * @param target the cluster whose keys and buckets are completed
+     * Creates a shell.
+     *
+     * @param complete adds implicit options to each command, such as the cluster's address
+     * @param target the cluster whose keys and buckets are offered for completion
      */
     Shell(Tool tool, Function<List<String>, List<String>> complete, Supplier<Target> target) {
         this.tool = tool;
@@ -44,7 +46,7 @@ final class Shell {
     /** Runs until {@code exit} or the end of the input. */
     void run() throws IOException {
         CommandLine tree = Commands.all(tool);
-        // For the completion alone: what is run is cut by ShellWords.
+        // Used only for completion; ShellWords splits the lines that are executed.
         DefaultParser parser = new DefaultParser();
         parser.setEscapeChars(new char[0]);
         try (Terminal terminal =
@@ -54,7 +56,7 @@ final class Shell {
                     .parser(parser)
                     .completer(new TreeCompleter(tree.getCommandSpec(), names))
                     .variable(LineReader.HISTORY_FILE, history(Home.directory()))
-                    // An exclamation mark is data.
+                    // Treat an exclamation mark as data, not as history expansion.
                     .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
                     .build();
             boolean more = true;
@@ -64,7 +66,7 @@ final class Shell {
         }
     }
 
-    /** Where lines are kept; {@code null} keeps none, where the folder is read-only as in a container. */
+    /** The history file, or {@code null} if the directory is read-only, as in some containers. */
     static @Nullable Path history(Path folder) {
         try {
             Files.createDirectories(folder);
@@ -89,7 +91,7 @@ final class Shell {
         }
     }
 
-    /** The same command with an option in front of it, unless it has that option or there is no value for it. */
+    /** Prepends an option to a command, unless the command already has it or the value is empty. */
     static List<String> with(List<String> words, @Nullable String value, String... names) {
         int end = words.indexOf("--");
         List<String> options = words.subList(0, end < 0 ? words.size() : end);
@@ -107,7 +109,7 @@ final class Shell {
         return all;
     }
 
-    /** @return whether to go on */
+    /** Runs one command and returns whether the shell should continue. */
     private boolean execute(List<String> words, CommandLine tree) {
         if (words.get(0).equals("gramme")) {
             words.remove(0);
@@ -124,7 +126,7 @@ final class Shell {
                 }
                 tree.usage(new PrintWriter(System.out, true, java.nio.charset.StandardCharsets.UTF_8));
             }
-            case "shell", "demo" -> tool.console().error("gramme: you are in the shell already");
+            case "shell", "demo" -> tool.console().error("gramme: you are already in the shell");
             default -> {
                 Tool fresh = tool.again();
                 String[] all = complete.apply(words).toArray(String[]::new);
@@ -134,7 +136,7 @@ final class Shell {
         return true;
     }
 
-    /** Completes subcommands and options by the tree of commands, keys and buckets by what the cluster has. */
+    /** Completes subcommands and options from the command tree, and keys and buckets from the cluster. */
     static final class TreeCompleter implements Completer {
         private final CommandSpec root;
         private final Names names;
@@ -147,13 +149,13 @@ final class Shell {
         @Override
         public void complete(LineReader reader, ParsedLine line, List<Candidate> candidates) {
             candidates(line.words().subList(0, line.wordIndex()), line.word()).forEach(text -> {
-                // After a bucket its key follows, without a space.
+                // Do not append a space after a bucket, because the key follows directly.
                 boolean whole = !text.endsWith("/");
                 candidates.add(new Candidate(text, text, null, null, null, null, whole));
             });
         }
 
-        /** What may stand after these words and begins so. */
+        /** The completions of {@code begin}, given the preceding words. */
         List<String> candidates(List<String> before, String begin) {
             CommandSpec spec = root;
             for (String word : before) {
@@ -182,7 +184,7 @@ final class Shell {
                     .toList();
         }
 
-        /** What may be a command's first argument, if that is what comes next. */
+        /** The candidates for a command's first argument; empty at any other position. */
         private List<String> values(CommandSpec spec, List<String> before, String begin) {
             boolean first = !before.isEmpty() && before.get(before.size() - 1).equals(spec.name());
             if (!first || spec.positionalParameters().isEmpty()) {

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
-/** A prompt for many commands. */
+/** Starts the interactive shell. */
 @Command(
         name = "shell",
         description = {
-            "A prompt that takes commands without the word gramme, with history and completion.",
-            "One process for all of them, so each is quick. exit or Ctrl-D ends it."
+            "Starts an interactive shell with history and completion. Enter commands without the word gramme.",
+            "All commands run in one process, so they start quickly. Leave with exit or Ctrl-D."
         })
 final class ShellCommand implements Callable<Integer> {
     private final Tool tool;
@@ -22,13 +22,13 @@ final class ShellCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (Tool.isTerminal()) {
-            tool.console().note("Tab completes, help lists the commands, exit or Ctrl-D ends.");
+            tool.console().note("Tab completes, help lists the commands, exit or Ctrl-D quits.");
         }
         new Shell(tool, this::inherited, tool::target).run();
         return ExitCodes.OK;
     }
 
-    /** What was said once, to the shell, holds for each command, unless it says otherwise. */
+    /** Passes the shell's connection options to each command, unless the command overrides them. */
     private List<String> inherited(List<String> words) {
         List<String> all = Shell.with(words, tool.token, "--token");
         all = Shell.with(all, tool.admin, "--admin");

@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Cuts a line of the shell into words, so that what is typed is what is stored. Spaces separate. A quote, single or double,
- * that begins a word, follows a closing quote, or follows the {@code =} of an option, holds everything up to the next one like
- * it; any other is data, and so is every other character: {@code \}, {@code !}, {@code #}, {@code $}. Thus {@code it's},
- * {@code {"a":1}} and {@code 'it'"'"'s'} are taken as people mean them.
+ * Splits a shell line into words, so that values are stored exactly as typed. Spaces separate words. A single or double
+ * quote opens a quoted section only at the start of a word, after a closing quote, or after an option's {@code =}; the
+ * section ends at the next matching quote. Any other quote is literal, as are {@code \}, {@code !}, {@code #} and
+ * {@code $}. Inputs such as {@code it's}, {@code {"a":1}} and {@code 'it'"'"'s'} therefore work as expected.
  */
 final class ShellWords {
     private final String line;
@@ -20,7 +20,7 @@ final class ShellWords {
         this.line = line;
     }
 
-    /** @throws ToolFailure when a quote is not closed */
+    /** @throws ToolFailure if a quote is not closed */
     static List<String> of(String line) {
         return new ShellWords(line).cut();
     }
@@ -50,7 +50,7 @@ final class ShellWords {
         return word.indexOf("--") == 0 && word.indexOf("=") == word.length() - 1;
     }
 
-    /** Takes what stands between this quote and the next like it, and stops there. */
+    /** Appends the text up to the matching quote and leaves the position on that quote. */
     private void quoted(char quote) {
         int close = line.indexOf(quote, at + 1);
         if (close < 0) {

@@ -3,13 +3,13 @@ package io.gramme.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Base64;
 
-/** Names that anybody may have chosen, as a terminal can show them: on one line, and without a command for it. */
+/** Formats untrusted bucket and key names for a terminal: on one line and without control sequences. */
 final class ShownName {
     private static final String UNSAFE = "[\\p{Cntrl}\\u0080-\\u009f\\u2028\\u2029\\u202a-\\u202e\\u2066-\\u2069]";
 
     private ShownName() {}
 
-    /** Bucket and key of a document, or its bucket alone; one that cannot be shown as it is, as in an address. */
+    /** A document's {@code bucket/key}, or only its bucket. Unsafe or binary names are percent-encoded. */
     static String of(JsonNode document) {
         String bucket = part(document, "bucket");
         boolean key = document.has("key") || document.has("keyBase64");

@@ -13,22 +13,22 @@ import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
 
-/** The slowest requests of all nodes. A write that one node passed on to another stands there once, with what both know. */
+/** Merges the slowest requests of all nodes. A forwarded write appears once, with the timings of both nodes. */
 final class SlowRequests {
     private static final Comparator<JsonNode> SLOWEST_FIRST = Comparator.comparingDouble(
                     (JsonNode one) -> one.path("millis").asDouble())
             .reversed();
 
-    /** A disk is called slow from so many milliseconds on, if it takes so many times what the others take. */
+    /** A disk is slow if its fsyncs take at least this long and {@code TIMES} times as long as any other's. */
     private static final double SLOW_MILLIS = 20;
 
     private static final double TIMES = 5;
-    /** One slow fsync may come from anything. */
+    /** The minimum number of samples, because a single slow fsync can have any cause. */
     private static final int FEWEST = 3;
 
     private SlowRequests() {}
 
-    /** @param nodes what each answered, by name */
+    /** @param nodes the responses, by node name */
     static ObjectNode merged(Map<String, JsonNode> nodes, int limit) {
         List<ObjectNode> requests = new ArrayList<>();
         List<ObjectNode> syncs = new ArrayList<>();
@@ -54,7 +54,7 @@ final class SlowRequests {
         requests.removeIf(request -> request.path("passedOn").asBoolean() && told.contains(id(request)));
         ObjectNode all = Json.object();
         put(all.putArray("requests"), requests, limit);
-        // Of each node so many: the best disk's worst is of interest beside the worst disk's.
+        // Keep every node's fsyncs, so that the fastest disk can be compared with the slowest.
         put(all.putArray("fsyncs"), syncs, syncs.size());
         return all;
     }
@@ -74,7 +74,7 @@ final class SlowRequests {
 
     static String text(JsonNode all) {
         if (all.path("requests").isEmpty()) {
-            return "no client has asked for a key in the last hour\n";
+            return "no key requests in the last hour\n";
         }
         TextTable table = new TextTable(
                 "MILLIS", "AT", "NODE", "WHAT", "STATUS", "WHO", "WAITED LONGEST FOR", "REPLICAS (MILLIS)");
@@ -105,8 +105,8 @@ final class SlowRequests {
         JsonNode longest = request.path("longest");
         String phase = longest.path("phase").asText();
         String what = switch (phase) {
-            case "queue" -> "its turn on " + request.path("node").asText();
-            case "answer" -> "the answer of " + request.path("node").asText();
+            case "queue" -> "the queue on " + request.path("node").asText();
+            case "answer" -> "the response of " + request.path("node").asText();
             case "all" -> request.path("node").asText();
             default -> longest.path("node").asText() + " to " + phase.replace('-', ' ');
         };
@@ -116,14 +116,14 @@ final class SlowRequests {
     private static String replicas(JsonNode request) {
         StringJoiner all = new StringJoiner(", ");
         for (JsonNode replica : request.path("replicas")) {
-            String time = replica.has("millis") ? millis(replica) : "no answer";
+            String time = replica.has("millis") ? millis(replica) : "no response";
             all.add(replica.path("node").asText() + " "
                     + (replica.has("failure") ? replica.path("failure").asText() : time));
         }
         return all.toString();
     }
 
-    /** Names the disk that makes all others wait, if there is one: by the median of what each node remembers. */
+    /** Names the disk that is much slower than all others, if any, based on each node's median recorded fsync. */
     private static String slowDisk(JsonNode all) {
         Map<String, List<JsonNode>> byNode = new HashMap<>();
         all.forEach(sync -> byNode.computeIfAbsent(sync.path("node").asText(), node -> new ArrayList<>())
@@ -146,7 +146,7 @@ final class SlowRequests {
                 : "";
     }
 
-    /** The worst of each node: next to a replica that was slow to write, it says whether its disk was. */
+    /** Each node's slowest fsync, which shows whether the disk caused a slow replica write. */
     private static String syncs(JsonNode all) {
         Map<String, JsonNode> worst = new HashMap<>();
         all.forEach(sync -> worst.putIfAbsent(sync.path("node").asText(), sync));

@@ -15,13 +15,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Snapshots of the cluster: hard links to files that never change, on each node's own disk. */
+/** Creates and lists cluster snapshots, which consist of hard links to immutable files on each node's disk. */
 @Command(
         name = "snapshot",
         description = {
-            "Snapshots of the cluster, a part on each node's disk.",
-            "gramme snapshot restore PART DIR makes a part a data directory to start a node with.",
-            "gramme snapshot export PART... > FILE writes what all parts hold, for gramme import."
+            "Creates and lists cluster snapshots, which have one part on each node's disk.",
+            "gramme snapshot restore PART DIR turns a part into a data directory for starting a node.",
+            "gramme snapshot export PART... > FILE exports the data of all parts for gramme import."
         })
 final class SnapshotCommand {
     private static final DateTimeFormatter NAME =
@@ -39,18 +39,18 @@ final class SnapshotCommand {
 
     @Command(
             name = "create",
-            description = "Makes one snapshot of all members. One without a part of each is not complete: exit code 1.")
+            description = "Takes a snapshot of all members. Exits with 1 if any member's part is missing.")
     int create(
             @Parameters(
                             arity = "0..1",
                             paramLabel = "NAME",
-                            description = "Letters, digits, dots and dashes (default: the time).")
+                            description = "Letters, digits, dots and dashes (default: the current time).")
                     @Nullable
                     String name,
             @Option(
                             names = "--node",
                             paramLabel = "NODE",
-                            description = "Only this node's disk; not for a restore of the cluster.")
+                            description = "Takes a snapshot of only this node; it cannot restore the cluster.")
                     @Nullable
                     String node) {
         if (node != null) {
@@ -62,7 +62,7 @@ final class SnapshotCommand {
             tool.console().warn("the snapshot is not complete; " + snapshot.missing());
             return ExitCodes.ERROR;
         }
-        tool.console().next("copy the folders away from the nodes; gramme snapshot list");
+        tool.console().next("copy the directories off the nodes; gramme snapshot list");
         return ExitCodes.OK;
     }
 
@@ -84,11 +84,11 @@ final class SnapshotCommand {
             table.row(member.name(), task.path("state").asText("done"), ClusterSnapshot.place(task));
         }
         tool.console().document(document, table::text);
-        tool.console().next("copy the folder away from the node; gramme snapshot list");
+        tool.console().next("copy the directory off the node; gramme snapshot list");
         return ExitCodes.OK;
     }
 
-    @Command(name = "list", description = "The snapshots that are on the nodes' disks.")
+    @Command(name = "list", description = "Lists the snapshots on the nodes' disks.")
     int list(@Option(names = "--node", paramLabel = "NODE", description = "Only this node.") @Nullable String node) {
         ObjectNode document = Json.object();
         ArrayNode all = document.putArray("snapshots");
@@ -117,7 +117,7 @@ final class SnapshotCommand {
         return ExitCodes.OK;
     }
 
-    /** Of the cluster's snapshot; "alone" for a whole part that belongs to none. */
+    /** Whether the cluster snapshot is complete; "alone" for a complete part that belongs to no cluster snapshot. */
     private static String complete(JsonNode part, Set<String> lacking) {
         JsonNode cluster = part.path("cluster");
         if (!part.path("complete").asBoolean()) {

@@ -13,11 +13,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which cluster is meant: the options, else the environment, else the profile asked for or in use, else the local cluster of
- * this user, else the default port of this machine.
+ * The cluster to connect to. In order of precedence, it comes from the options, the environment, the requested or
+ * active profile, the user's local cluster, or the default port on this machine.
  *
- * @param bases data addresses, in the order to try them; at least one
- * @param admin admin address, or {@code null} to find it through the ring
+ * @param bases the data addresses, in the order to try them; at least one
+ * @param admin the admin address, or {@code null} to discover it from the ring
  */
 record Target(List<URI> bases, @Nullable URI admin, Credentials credentials) {
     static final String DEFAULT_ENDPOINT = "http://127.0.0.1:7070";
@@ -31,7 +31,7 @@ record Target(List<URI> bases, @Nullable URI admin, Credentials credentials) {
         Profiles profiles = Profiles.open();
         Optional<String> profile = profiles.chosen(Home.first(tool.profile, System.getenv("GRAMME_PROFILE")));
         Credentials credentials = credentials(tool, profiles, profile.orElse(null));
-        // Who names an authority means TLS.
+        // A CA or client certificate implies TLS.
         String scheme = credentials.areForTls() ? HTTPS : HTTP;
         String endpoints = Home.first(
                 String.join(",", tool.endpoints),
@@ -64,7 +64,7 @@ record Target(List<URI> bases, @Nullable URI admin, Credentials credentials) {
         return name == null ? null : Path.of(name);
     }
 
-    /** Bearer token, or {@code null}. */
+    /** The access token, or {@code null}. */
     @Nullable
     String token() {
         return credentials.token();
@@ -76,21 +76,21 @@ record Target(List<URI> bases, @Nullable URI admin, Credentials credentials) {
                 .orElseGet(() -> List.of(base(DEFAULT_ENDPOINT)));
     }
 
-    /** A token from its file. */
+    /** Reads an access token from a file. */
     static String read(String file) {
         try {
             return SavedText.of(Files.readAllBytes(Path.of(file))).strip();
         } catch (IOException unreadable) {
-            throw new ToolFailure(ExitCodes.ERROR, "no token: " + FileFaults.words(file, unreadable));
+            throw new ToolFailure(ExitCodes.ERROR, "cannot read the token: " + FileFaults.words(file, unreadable));
         }
     }
 
-    /** An address that a node has told, which names no scheme: the one by which that node was reached. */
+    /** Parses an address that a node advertised, using the scheme with which that node was reached. */
     static URI learnt(String address, URI by) {
         return base(address, by.getScheme(), DATA_PORT);
     }
 
-    /** An address as people write it. */
+    /** Parses a user-supplied address. */
     static URI base(String text) {
         return base(text, HTTP, DATA_PORT);
     }

@@ -3,7 +3,7 @@ package io.gramme.cli;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Columns as wide as their widest cell, two spaces apart; numbers to the right. */
+/** A plain-text table. Columns are two spaces apart and fit their widest cell; numbers are right-aligned. */
 final class TextTable {
     private final List<String[]> rows = new ArrayList<>();
 
@@ -20,7 +20,7 @@ final class TextTable {
         return this;
     }
 
-    /** The table, its head first, every line ended. */
+    /** Renders the header and all lines, each ending with a newline. */
     String text() {
         int columns = rows.get(0).length;
         StringBuilder out = new StringBuilder();

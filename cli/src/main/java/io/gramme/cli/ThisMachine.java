@@ -14,16 +14,16 @@ import java.util.Collections;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The addresses of the machine that this runs on. */
+/** Inspects the network addresses and ports of the local machine. */
 final class ThisMachine {
-    /** Networks between this machine and its own containers. */
+    /** Virtual interfaces that only connect this machine to its own containers. */
     private static final Pattern INWARD = Pattern.compile("(docker|br-|veth|virbr|cni|flannel|cali|lxc|podman).*");
 
     private static final String WILDCARD = "0.0.0.0";
 
     private ThisMachine() {}
 
-    /** Whether a host is this machine. A name has to lead here, as it has to for the others. */
+    /** Whether a host is this machine. A name must resolve to a local address, as the peers also require. */
     static boolean is(String host) {
         try {
             for (InetAddress address : InetAddress.getAllByName(host)) {
@@ -37,12 +37,12 @@ final class ThisMachine {
         }
     }
 
-    /** Whether only the machine itself reaches that address. */
+    /** Whether the host is a loopback address. */
     static boolean isLoopback(String host) {
         return host.equals("::1") || (host.startsWith("127.") && NameBook.isAddress(host));
     }
 
-    /** Addresses at which others can reach it, as far as it knows. */
+    /** The local addresses that other machines can probably reach. */
     static List<String> addresses() {
         List<String> found = new ArrayList<>();
         try {
@@ -58,19 +58,19 @@ final class ThisMachine {
                 }
             }
         } catch (SocketException hidden) {
-            // None is known then; whoever calls names one.
+            // The interfaces cannot be listed, so the user has to supply an address.
         }
-        // IPv4 first, as people write it.
+        // List IPv4 addresses first, because they are more familiar.
         found.sort((one, other) -> Boolean.compare(one.indexOf(':') >= 0, other.indexOf(':') >= 0));
         return found;
     }
 
-    /** What a server binds to be reached at that host: a name may lead elsewhere tomorrow. */
+    /** The address to bind for a host. A name gets the wildcard address, because its DNS record may change. */
     static String listenAt(String host) {
         return NameBook.isAddress(host) ? host : WILDCARD;
     }
 
-    /** The first of the ports that something else listens at, or 0. The last one is for datagrams too. */
+    /** The first port of the range that is in use, or 0. The last port is also checked for UDP. */
     static int taken(String host, int firstPort, int count) {
         InetAddress address;
         try {

@@ -3,16 +3,16 @@ package io.gramme.cli;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Where the time of a request went, as the answer says it. */
+/** Displays the timing breakdown that a response reports. */
 final class Timing {
-    /** A header that has the answer say it. */
+    /** The request header that enables the breakdown. */
     static final String ASKS = "Gramme-Timing";
 
     private static final String TRACE = "traceparent;";
 
     private Timing() {}
 
-    /** One line for each part, for who wants more than one usually does. */
+    /** Prints one line per phase in verbose mode. */
     static void tell(Console console, Answer answer) {
         String timing = answer.header("Server-Timing");
         if (timing != null) {
@@ -20,7 +20,7 @@ final class Timing {
         }
     }
 
-    /** @param timing as a {@code Server-Timing} header has it; a traced request has its trace among the times */
+    /** @param timing the value of a {@code Server-Timing} header; for a traced request, it includes the trace id */
     static List<String> lines(String timing) {
         List<String> lines = new ArrayList<>();
         for (String part : timing.split(", (?=[a-z-]+;)", -1)) {

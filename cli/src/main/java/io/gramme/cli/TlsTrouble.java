@@ -6,11 +6,11 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
-/** What is wrong where TLS is, or should be, and what to do. */
+/** Converts TLS errors into command failures with a remedy. */
 final class TlsTrouble {
-    /** What a client without a certificate does. */
+    /** The remedy for a missing client certificate. */
     static final String CERTIFICATE =
-            "--cert FILE --key FILE; on the machine with the authority gramme cert client NAME makes them";
+            "pass --cert FILE --key FILE; create them with gramme cert client NAME on the machine with the CA";
 
     private TlsTrouble() {}
 
@@ -19,13 +19,13 @@ final class TlsTrouble {
         return failure(base, fault, fault == TlsFault.OTHER ? ": " + thrown.getMessage() : "");
     }
 
-    /** @param detail more than the words of the fault, or nothing */
+    /** @param detail text to append to the fault's description; may be empty */
     static ToolFailure failure(URI base, TlsFault fault, String detail) {
         int code = fault.isOfClient() ? ExitCodes.AUTH : ExitCodes.UNAVAILABLE;
         return new ToolFailure(code, NodeHttp.trimmed(base) + ": " + fault.words() + detail, next(base, fault));
     }
 
-    /** Whether nothing can have been done yet of what was asked for. */
+    /** Whether the error occurred before the node could have processed the request. */
     static boolean isBeforeTheRequest(SSLException thrown) {
         return thrown instanceof SSLHandshakeException
                 || TlsFault.of(thrown).filter(fault -> fault != TlsFault.OTHER).isPresent();
@@ -34,11 +34,12 @@ final class TlsTrouble {
     private static @Nullable String next(URI base, TlsFault fault) {
         return switch (fault) {
             case UNKNOWN_AUTHORITY ->
-                "--ca FILE names the cluster's authority (ca.crt of gramme init); for good: gramme profile set NAME ca=FILE";
-            case OTHER_NAME -> "write the host as its certificate has it; a node's own: gramme cert show node.crt";
-            case EXPIRED -> "on the machine with the authority: gramme cert renew, then give the node the new file";
+                "pass the cluster's CA (ca.crt from gramme init) with --ca FILE, or save it: gramme"
+ + " profile set NAME ca=FILE";
+            case OTHER_NAME -> "use a host name that the certificate lists; on the node, check with gramme cert show node.crt";
+            case EXPIRED -> "run gramme cert renew on the machine with the CA, then copy the new file to the node";
             case CERTIFICATE_WANTED, CERTIFICATE_REFUSED -> CERTIFICATE;
-            case CERTIFICATE_ENDED -> "on the machine with the authority: gramme cert renew FILE";
+            case CERTIFICATE_ENDED -> "run gramme cert renew FILE on the machine with the CA";
             case NO_TLS, NO_HANDSHAKE -> "-e http://" + base.getRawAuthority();
             case NOT_YET_VALID, OTHER -> null;
         };

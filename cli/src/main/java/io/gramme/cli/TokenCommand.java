@@ -14,8 +14,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Tokens: who may do what, changed while the cluster runs. */
-@Command(name = "token", description = "Tokens: who may do what. Made and revoked while the cluster runs.")
+/** Manages access tokens at runtime. */
+@Command(name = "token", description = "Creates, lists and revokes access tokens while the cluster is running.")
 final class TokenCommand {
     static final String ALL = "/v1/admin/tokens";
 
@@ -34,19 +34,19 @@ final class TokenCommand {
         return peek.http().send(peek.admin(), ask).orFail().json();
     }
 
-    /** What somebody has to know who changed who may come in. */
+    /** Prints the warnings that follow a token change, including the nodes that have not applied it. */
     static void warn(Tool tool, JsonNode answer) {
         answer.path("notes").forEach(note -> tool.console().warn(note.asText()));
         String pending = names(answer.path("pendingNodes"));
         if (!pending.isEmpty()) {
             tool.console()
-                    .warn("not in force yet on " + pending + ": out of reach; a node hears of it when it is back");
+                    .warn("not yet applied on " + pending + " (unreachable); a node applies the change when it returns");
         }
         String older = names(answer.path("olderNodes"));
         if (!older.isEmpty()) {
             tool.console()
-                    .warn("not in force on " + older
-                            + " before an upgrade: the release there knows only the tokens of its" + " configuration");
+                    .warn("not applied on " + older
+                            + " until an upgrade: the older release accepts only the tokens in its" + " configuration");
         }
     }
 
@@ -58,26 +58,26 @@ final class TokenCommand {
 
     @Command(
             name = "list",
-            description = "The tokens that are not revoked: what they allow, their limits, their last use.")
+            description = "Lists the tokens that are not revoked, with their permissions, limits and last use.")
     int list() {
         ObjectNode document = Json.object();
         List<ObjectNode> tokens = gather();
         tokens.forEach(document.putArray("tokens")::add);
         tool.console().document(document, () -> table(tokens));
         if (tokens.isEmpty()) {
-            tool.console().note("there are no tokens: everybody who reaches a port may do everything");
+            tool.console().note("there are no access tokens: any client that can reach a port has full access");
         }
         return ExitCodes.OK;
     }
 
-    /** Of all live nodes: each knows when it was last asked with a token, and its own configuration. */
+    /** Merges the lists of all live nodes, because last use and configured tokens are local to each node. */
     private List<ObjectNode> gather() {
         Map<String, ObjectNode> all = new TreeMap<>();
         for (LiveMember member : LiveMember.all(tool, null)) {
             Answer answer = tool.http().send(member.admin(), Ask.get(ALL));
             if (answer.problem().equals("no-such-route")) {
                 tool.console()
-                        .warn(member.name() + " runs an older release: it knows only the tokens of its configuration");
+                        .warn(member.name() + " runs an older release that accepts only the tokens in its configuration");
                 continue;
             }
             for (JsonNode token : answer.orFail().json().path("tokens")) {
@@ -122,20 +122,20 @@ final class TokenCommand {
         return requests.isEmpty() && bytes.isEmpty() ? "-" : (requests + " " + bytes).strip();
     }
 
-    /** To the minute, which is what people look for. */
+    /** Formats a timestamp to the minute. */
     private static String day(JsonNode token, String field) {
         String time = token.path(field).asText();
         return time.length() < 16 ? "-" : time.substring(0, 16).replace('T', ' ');
     }
 
-    @Command(name = "revoke", description = "Ends all tokens of a name, at all nodes at once.")
+    @Command(name = "revoke", description = "Revokes all tokens with the given name on all nodes.")
     int revoke(
-            @Parameters(paramLabel = "NAME", description = "As in gramme token list.") String name,
+            @Parameters(paramLabel = "NAME", description = "The token's name, as shown by gramme token list.") String name,
             @Option(
                             names = "--force",
                             description =
-                                    "Also the last one that allows admin: only a token in the nodes' configuration"
-                                            + " lets anybody administer the cluster after that.")
+                                    "Revokes even the last admin token. Afterwards, only a token in the nodes' configuration"
+                                            + " can administer the cluster.")
                     boolean force) {
         String path = ALL + "/" + KeyName.escaped(name) + (force ? "?force=true" : "");
         JsonNode answer = send(tool, new Ask("DELETE", path, Map.of(), null));

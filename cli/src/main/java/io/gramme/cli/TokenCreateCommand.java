@@ -10,16 +10,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Makes a token. */
+/** Creates an access token. */
 @Command(
         name = "create",
         description =
-                "Makes a token and prints it, this once: the nodes keep only its hash. The first one closes the cluster"
-                        + " to everybody without a token.")
+                "Creates an access token and prints it once; nodes store only its hash. Once the first"
+ + " token exists,"
+                        + " the cluster rejects clients without a token.")
 final class TokenCreateCommand implements Callable<Integer> {
     private final Tool tool;
 
-    @Parameters(paramLabel = "NAME", description = "What to call it; log lines and audit events do.")
+    @Parameters(paramLabel = "NAME", description = "The token's name, which appears in logs and audit events.")
     String name = "";
 
     @Option(
@@ -27,27 +28,27 @@ final class TokenCreateCommand implements Callable<Integer> {
             required = true,
             split = ",",
             paramLabel = "WHAT",
-            description = "read, write and admin, or some of them.")
+            description = "Permissions: one or more of read, write and admin.")
     List<String> allow = List.of();
 
-    @Option(names = "--buckets", split = ",", paramLabel = "BUCKET", description = "Only these (default: all).")
+    @Option(names = "--buckets", split = ",", paramLabel = "BUCKET", description = "Restricts the token to these buckets (default: all).")
     List<String> buckets = List.of();
 
-    @Option(names = "--expires", paramLabel = "TIME", description = "After this time, as in 90d (default: never).")
+    @Option(names = "--expires", paramLabel = "TIME", description = "Period after which the token expires, such as 90d (default: never).")
     @Nullable
     String expires;
 
     @Option(
             names = "--requests",
             paramLabel = "RATE",
-            description = "Most requests a second at each node, as in 100/s (default: any number).")
+            description = "Request rate limit per node, such as 100/s (default: unlimited).")
     @Nullable
     String requests;
 
     @Option(
             names = "--bytes",
             paramLabel = "RATE",
-            description = "Most bytes a second at each node, as in 10MB/s (default: any number).")
+            description = "Bandwidth limit per node, such as 10MB/s (default: unlimited).")
     @Nullable
     String bytes;
 
@@ -68,7 +69,7 @@ final class TokenCreateCommand implements Callable<Integer> {
         JsonNode made = TokenCommand.send(tool, Ask.json("POST", TokenCommand.ALL, wish));
         tool.console().document(made, () -> made.path("token").asText() + "\n");
         if (tool.console().isTable()) {
-            tool.console().note("keep it: no node can show it again");
+            tool.console().note("store this token now; it cannot be shown again");
         }
         TokenCommand.warn(tool, made);
         return ExitCodes.OK;

@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** The tool itself: the options that every command takes, and what they make. */
+/** The root command: the global options, and the console, target cluster and HTTP client derived from them. */
 @Command(
         name = "gramme",
         mixinStandardHelpOptions = true,
@@ -19,7 +19,7 @@ import picocli.CommandLine.ScopeType;
         versionProvider = ToolVersion.class,
         synopsisSubcommandLabel = "COMMAND",
         sortOptions = false,
-        description = "A key-value store without a leader: data, clusters, local processes.")
+        description = "The CLI of Gramme, a leaderless key-value store. Manages data, clusters and local nodes.")
 final class Tool {
     @Option(
             names = {"-e", "--endpoints"},
@@ -34,7 +34,7 @@ final class Tool {
             names = "--admin",
             scope = ScopeType.INHERIT,
             paramLabel = "URL",
-            description = "Admin address of a node; else found through the data address.")
+            description = "Admin address of a node (default: discovered through the data address).")
     @Nullable
     String admin;
 
@@ -42,22 +42,22 @@ final class Tool {
             names = {"-o", "--output"},
             scope = ScopeType.INHERIT,
             paramLabel = "FORMAT",
-            description = "table, json, yaml or ndjson (default: table).")
+            description = "Output format: table, json, yaml or ndjson (default: table).")
     Console.Format format = Console.Format.table;
 
-    @Option(names = "--no-color", scope = ScopeType.INHERIT, description = "No colours; so does NO_COLOR.")
+    @Option(names = "--no-color", scope = ScopeType.INHERIT, description = "Disables coloured output, as NO_COLOR does.")
     boolean noColor;
 
     @Option(
             names = {"-q", "--quiet"},
             scope = ScopeType.INHERIT,
-            description = "Data and errors only.")
+            description = "Prints only data and errors.")
     boolean quiet;
 
     @Option(
             names = {"-v", "--verbose"},
             scope = ScopeType.INHERIT,
-            description = "Say more.")
+            description = "Prints more detail.")
     boolean verbose;
 
     @Option(
@@ -65,21 +65,21 @@ final class Tool {
             scope = ScopeType.INHERIT,
             paramLabel = "TIME",
             converter = Amounts.Time.class,
-            description = "How long to wait: 500ms, 2s, 1m.")
+            description = "Timeout, such as 500ms, 2s or 1m.")
     @Nullable
     String timeout;
 
     @Option(
             names = {"-y", "--yes"},
             scope = ScopeType.INHERIT,
-            description = "Do not ask.")
+            description = "Skips confirmation prompts.")
     boolean yes;
 
     @Option(
             names = {"-p", "--profile"},
             scope = ScopeType.INHERIT,
             paramLabel = "NAME",
-            description = "Which profile says where the cluster is (default: GRAMME_PROFILE, else the one in use).")
+            description = "Connection profile to use (default: GRAMME_PROFILE, else the active profile).")
     @Nullable
     String profile;
 
@@ -87,7 +87,7 @@ final class Tool {
             names = "--token",
             scope = ScopeType.INHERIT,
             paramLabel = "TOKEN",
-            description = "Bearer token (default: GRAMME_TOKEN, else the profile's token file).")
+            description = "Access token (default: GRAMME_TOKEN, else the profile's token file).")
     @Nullable
     String token;
 
@@ -95,8 +95,8 @@ final class Tool {
             names = "--ca",
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
-            description = "Authority of the nodes' certificates, PEM (default: GRAMME_CA, the profile, else those that"
-                    + " Java knows).")
+            description = "CA certificate for verifying nodes, PEM (default: GRAMME_CA, the profile, else Java's"
+                    + " trust store).")
     @Nullable
     String ca;
 
@@ -104,7 +104,7 @@ final class Tool {
             names = "--cert",
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
-            description = "Certificate to show to nodes that want one, PEM (default: GRAMME_CERT, else the profile).")
+            description = "Client certificate for mutual TLS, PEM (default: GRAMME_CERT, else the profile).")
     @Nullable
     String cert;
 
@@ -112,7 +112,8 @@ final class Tool {
             names = "--key",
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
-            description = "Its private key, PEM (default: GRAMME_KEY, the profile, else the certificate's file).")
+            description = "Private key of the client certificate, PEM (default: GRAMME_KEY, the profile, else the"
+ + " --cert file).")
     @Nullable
     String key;
 
@@ -120,8 +121,10 @@ final class Tool {
     private @Nullable Target target;
 
     /**
-     * @param out for data
-     * @param err for everything else
+     * Creates the root command.
+     *
+     * @param out the stream for data
+     * @param err the stream for all other output
      */
     Tool(PrintStream out, PrintStream err) {
         this.console = new Console(out, err, this);
@@ -131,12 +134,12 @@ final class Tool {
         return console;
     }
 
-    /** The same streams, and no option given yet. */
+    /** A new instance with the same streams and default options. */
     Tool again() {
         return new Tool(console.out(), console.err());
     }
 
-    /** Whether stdout is a terminal, as the start script found. */
+    /** Whether stdout is a terminal, as detected by the start script. */
     static boolean isTerminal() {
         return Boolean.getBoolean("gramme.terminal");
     }
@@ -145,24 +148,24 @@ final class Tool {
         return mayColour() && isTerminal();
     }
 
-    /** Whether nobody has asked for plain text. */
+    /** False if {@code --no-color} or {@code NO_COLOR} is set. */
     boolean mayColour() {
         String refused = System.getenv("NO_COLOR");
         return !noColor && (refused == null || refused.isEmpty());
     }
 
-    /** The time the user gave, or this one. */
+    /** The value of {@code --timeout}, or the given default. */
     Duration timeoutOr(Duration usual) {
         return timeout == null ? usual : Duration.ofMillis(Units.millis(timeout));
     }
 
-    /** A time as {@code --timeout} reads it. */
+    /** Formats a duration in the syntax of {@code --timeout}. */
     static String text(Duration time) {
         long millis = time.toMillis();
         return millis % 1000 == 0 ? millis / 1000 + "s" : millis + "ms";
     }
 
-    /** The cluster that is meant. Worked out at first use, so that commands without a cluster read no files. */
+    /** The target cluster. Resolved lazily, so that commands that need no cluster read no files. */
     Target target() {
         Target known = target;
         if (known == null) {
@@ -177,12 +180,12 @@ final class Tool {
         return target().bases();
     }
 
-    /** A client with the wanted deadline, 5 s if none. */
+    /** An HTTP client with the deadline of {@code --timeout}, 5 s by default. */
     NodeHttp http() {
         return http(Duration.ofSeconds(5));
     }
 
-    /** A client with the wanted deadline, or this one if none. */
+    /** An HTTP client with the deadline of {@code --timeout}, or the given default. */
     NodeHttp http(Duration usual) {
         return new NodeHttp(timeoutOr(usual), target().credentials());
     }

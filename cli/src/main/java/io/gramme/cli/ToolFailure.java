@@ -3,7 +3,7 @@ package io.gramme.cli;
 import java.io.Serial;
 import org.jspecify.annotations.Nullable;
 
-/** Ends a command: the message is for the person at the terminal, the code for the script around it. */
+/** Ends a command with a message for the user and an exit code for scripts. */
 class ToolFailure extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;
@@ -15,7 +15,7 @@ class ToolFailure extends RuntimeException {
         this(exitCode, message, null);
     }
 
-    /** @param next what to do now, a command if possible */
+    /** @param next the suggested remedy, preferably a command */
     ToolFailure(int exitCode, String message, @Nullable String next) {
         super(message);
         this.exitCode = exitCode;

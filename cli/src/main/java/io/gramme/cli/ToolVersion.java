@@ -6,7 +6,7 @@ import java.io.UncheckedIOException;
 import java.util.Properties;
 import picocli.CommandLine.IVersionProvider;
 
-/** The version the build wrote down. */
+/** The CLI's version, as recorded by the build. */
 final class ToolVersion implements IVersionProvider {
     static String text() {
         try (InputStream in = ToolVersion.class.getResourceAsStream("version.properties")) {

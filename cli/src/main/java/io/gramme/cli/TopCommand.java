@@ -14,17 +14,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What is slow and what is asked for most, over all nodes. */
+/** Shows the slowest requests and the busiest keys and buckets across all nodes. */
 @Command(
         name = "top",
-        description = "The slowest requests, the keys and buckets that are asked for most, and how buckets are served.")
+        description = "Shows the slowest requests, the busiest keys and buckets, and the buckets' service levels.")
 final class TopCommand {
     private static final Duration PERIOD = Duration.ofSeconds(2);
-    /** For each node, all at once, unless the user gives them longer. */
+    /** The default timeout for querying the nodes concurrently. */
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 
     private static final Duration FOR_EVER = Duration.ofDays(36_500);
-    /** Of each node: a key that few ask for at each of them may be asked for most of all. */
+    /** The entries fetched per node. A key can be the busiest overall without being the busiest on any node. */
     private static final int COUNTED = 1_000;
 
     private static final String CLEAR = "\u001b[H\u001b[2J";
@@ -39,22 +39,22 @@ final class TopCommand {
         return new CommandLine(this);
     }
 
-    /** What they have in common. */
+    /** The options that all subcommands share. */
     static final class Options {
-        @Option(names = "--limit", paramLabel = "N", description = "Rows at most (default: ${DEFAULT-VALUE}).")
+        @Option(names = "--limit", paramLabel = "N", description = "Maximum number of entries (default: ${DEFAULT-VALUE}).")
         int limit = 20;
 
-        @Option(names = "--node", paramLabel = "NODE", description = "Only what this node's clients asked for.")
+        @Option(names = "--node", paramLabel = "NODE", description = "Includes only the requests of this node's clients.")
         @Nullable
         String node;
 
         @Option(
                 names = {"-w", "--watch"},
-                description = "Looks again every two seconds, until interrupted.")
+                description = "Refreshes every two seconds until interrupted.")
         boolean watch;
     }
 
-    /** What keys and buckets can be ordered by. */
+    /** The sort orders for keys and buckets. */
     enum Measure {
         requests,
         reads,
@@ -65,8 +65,8 @@ final class TopCommand {
     @Command(
             name = "requests",
             description = {
-                "The slowest requests of the last hour, and what each waited for: a replica, the disk, the node itself.",
-                "The worst few of each minute; -o json has the time of every phase and replica."
+                "Shows the slowest requests of the last hour and their main delay: a replica, the disk or the node.",
+                "Nodes keep the slowest few of each minute; -o json includes the time of every phase and replica."
             })
     int requests(@Mixin Options options) {
         return show(options, () -> {
@@ -76,25 +76,25 @@ final class TopCommand {
         });
     }
 
-    @Command(name = "keys", description = "The keys that clients asked for most in the last 30 to 60 seconds.")
+    @Command(name = "keys", description = "Shows the most requested keys of the last 30 to 60 seconds.")
     int keys(
             @Mixin Options options,
             @Option(
                             names = "--by",
                             paramLabel = "WHAT",
-                            description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).",
+                            description = "Sort order: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).",
                             defaultValue = "requests")
                     Measure by) {
         return counts(options, "keys", by);
     }
 
-    @Command(name = "buckets", description = "The buckets that clients asked for most in the last 30 to 60 seconds.")
+    @Command(name = "buckets", description = "Shows the most requested buckets of the last 30 to 60 seconds.")
     int buckets(
             @Mixin Options options,
             @Option(
                             names = "--by",
                             paramLabel = "WHAT",
-                            description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).",
+                            description = "Sort order: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).",
                             defaultValue = "requests")
                     Measure by) {
         return counts(options, "buckets", by);
@@ -103,9 +103,10 @@ final class TopCommand {
     @Command(
             name = "objectives",
             description = {
-                "How the objectives of each bucket were kept in the last 30 days, the least error budget left first.",
-                "A burn rate of 1 uses the budget up in 30 days, one of 14 in two. Nodes count anew when they start.",
-                "gramme bucket set BUCKET availability=99.95 latency=50ms changes what is asked of a bucket."
+                "Shows how each bucket met its objectives in the last 30 days, lowest remaining error budget first.",
+                "A burn rate of 1 spends the budget in 30 days, and 14 in two. A node's counts reset when"
+ + " it restarts.",
+                "gramme bucket set BUCKET availability=99.95 latency=50ms changes a bucket's objectives."
             })
     int objectives(@Mixin Options options) {
         return show(options, () -> {
@@ -125,7 +126,7 @@ final class TopCommand {
 
     private int show(Options options, Runnable once) {
         if (options.limit < 1) {
-            throw new ToolFailure(ExitCodes.USAGE, "--limit takes 1 or more");
+            throw new ToolFailure(ExitCodes.USAGE, "--limit must be at least 1");
         }
         long begun = System.nanoTime();
         long patience = tool.timeoutOr(FOR_EVER).toNanos();
@@ -141,38 +142,38 @@ final class TopCommand {
         }
     }
 
-    /** What a node said, or why it said nothing. */
+    /** A node's response, or the reason why there is none. */
     private record Said(String node, @Nullable Answer answer, String why) {}
 
     /**
-     * By the name of the node that answered. All are asked at once, and not for long: who looks for a node that hangs is to see
-     * the others, and that this one is silent.
+     * Returns the responses by node name. Nodes are queried concurrently with a short timeout, so that a hung node is
+     * reported and does not hide the results of the others.
      */
     private Map<String, JsonNode> ask(Options options, String path) {
         ClusterPeek peek = ClusterPeek.of(tool, tool.http(PATIENCE), options.node);
         List<JsonNode> members = LiveMember.documents(tool, peek, options.node);
-        // With --watch that is how long to go on.
+        // With --watch, --timeout limits the total duration instead.
         Duration patience = options.watch ? PATIENCE : tool.timeoutOr(PATIENCE);
-        String late = "no answer within " + Tool.text(patience);
+        String late = "no response within " + Tool.text(patience);
         Map<String, JsonNode> answers = new LinkedHashMap<>();
         for (Said said : AtOnce.ask(
                 members, patience, member -> said(peek, member, path), member -> new Said(name(member), null, late))) {
             if (said.answer == null) {
-                tool.console().warn(said.node + " is missing here: " + said.why);
+                tool.console().warn(said.node + " is not included: " + said.why);
             } else if (said.answer.problem().equals("no-such-route")) {
-                tool.console().warn(said.node + " runs an older release, which does not count this");
+                tool.console().warn(said.node + " runs an older release that does not collect these statistics");
             } else {
                 JsonNode document = said.answer.orFail().json();
                 document.path("silentShards")
                         .forEach(shard -> tool.console()
                                 .warn("shard " + shard + " of " + said.node
-                                        + " hangs, and what it knows is missing here:"
-                                        + " gramme debug bundle shows what its threads do"));
+                                        + " is stalled, so its data is not included;"
+                                        + " gramme debug bundle collects a thread dump"));
                 answers.put(said.node, document);
             }
         }
         if (answers.isEmpty()) {
-            throw new ToolFailure(ExitCodes.UNAVAILABLE, "no node says what its clients ask for");
+            throw new ToolFailure(ExitCodes.UNAVAILABLE, "no node reported request statistics");
         }
         return answers;
     }

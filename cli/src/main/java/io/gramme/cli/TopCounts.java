@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What is asked for most, summed over nodes. */
+/** Sums the counts of the most requested keys or buckets over all nodes. */
 final class TopCounts {
     private static final List<String> NAMES = List.of("bucket", "bucketBase64", "key", "keyBase64");
     private static final List<String> SUMS = List.of("requests", "reads", "writes", "bytes", "error");
@@ -19,10 +19,10 @@ final class TopCounts {
     private TopCounts() {}
 
     /**
-     * One document as each node gives it.
+     * Merges the nodes' reports into one document of the same format.
      *
-     * @param what keys or buckets
-     * @param by what is ordered by
+     * @param what "keys" or "buckets"
+     * @param by the field to sort by
      */
     static ObjectNode merged(Collection<JsonNode> nodes, String what, String by, int limit) {
         Map<String, ObjectNode> rows = new TreeMap<>();
@@ -33,7 +33,7 @@ final class TopCounts {
         }
         long unnamed = others;
         rows.values().forEach(row -> {
-            // What a node does not name it may have counted up to this.
+            // A node that omits an entry may have counted up to its "others" value for it.
             long named = row.remove("named").asLong();
             row.put("error", row.path("error").asLong() + unnamed - named);
         });
@@ -67,7 +67,7 @@ final class TopCounts {
 
     static String text(JsonNode all, String what) {
         if (all.path(what).isEmpty()) {
-            return "no client has asked for anything in the last 30 seconds\n";
+            return "no client requests in the last 30 seconds\n";
         }
         double seconds = Math.max(1, all.path("seconds").asDouble());
         double total = Math.max(1, all.path("requests").asDouble());

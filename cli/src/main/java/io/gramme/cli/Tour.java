@@ -10,8 +10,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The guided tour: what Dynamo promises, step by step, on real processes. Every step checks what it says and throws {@link
- * ToolFailure} when it is not so.
+ * The guided tour, which demonstrates Dynamo's guarantees on real processes. Each step verifies its claim and throws
+ * {@link ToolFailure} if the claim does not hold.
  */
 final class Tour {
     private static final int WRITES = 25;
@@ -19,7 +19,7 @@ final class Tour {
     private static final Duration SETTLING = Duration.ofMinutes(1);
     private static final int NO_CONTENT = 204;
     private static final int SEVERAL = 300;
-    /** Before the failure is known, a request may meet it once: one retry is what is promised to suffice. */
+    /** A request may fail once before a node failure is detected. One retry is guaranteed to be enough. */
     private static final int TRIES = 2;
 
     private final Tool tool;
@@ -43,7 +43,7 @@ final class Tour {
     }
 
     private void founding() throws IOException {
-        step("Three equal nodes found a cluster");
+        step("Three equal nodes form a cluster");
         for (LocalNode node : cluster.nodes()) {
             cluster.start(node);
         }
@@ -52,7 +52,7 @@ final class Tour {
             say(node.name() + "  data " + node.data() + "  admin " + node.admin() + "  process "
                     + node.process().map(ProcessHandle::pid).orElse(-1L));
         }
-        done("all three are ready and know each other");
+        done("all three are ready and have discovered each other");
     }
 
     private void firstWrite() {
@@ -60,15 +60,15 @@ final class Tour {
         Answer written = put("1", "greeting", "hello", null);
         say("PUT demo/greeting at n1: durable on " + written.header("Gramme-Durable"));
         String read = get("3", "greeting");
-        check(read.equals("hello"), "n3 answers '" + read + "' instead of 'hello'");
+        check(read.equals("hello"), "n3 returned '" + read + "' instead of 'hello'");
         done("GET demo/greeting at n3: " + read);
     }
 
     private void nodeDies() throws IOException {
-        step("kill -9 of n2: reads and writes go on");
+        step("kill -9 of n2: reads and writes continue");
         cluster.stop(cluster.node("2"), true);
         String read = get("1", "greeting");
-        check(read.equals("hello"), "after the kill n1 answers '" + read + "' instead of 'hello'");
+        check(read.equals("hello"), "after the kill, n1 returned '" + read + "' instead of 'hello'");
         for (int i = 0; i < WRITES; i++) {
             put(i % 2 == 0 ? "1" : "3", "while-away-" + i, "value " + i, null);
         }
@@ -77,17 +77,17 @@ final class Tour {
                     get(i % 2 == 0 ? "3" : "1", "while-away-" + i).equals("value " + i),
                     "while-away-" + i + " cannot be read back");
         }
-        say(WRITES + " writes and " + WRITES + " reads, all good");
+        say(WRITES + " writes and " + WRITES + " reads succeeded");
         Await.until(
-                "no hints are kept for n2",
+                "no hints are stored for n2",
                 ExitCodes.ERROR,
                 SETTLING,
                 () -> hints() > 0 ? "" : "n1 and n3 report no pending hints");
-        done(hints() + " hints wait on n1 and n3 for n2");
+        done(hints() + " hints for n2 are pending on n1 and n3");
     }
 
     private void nodeReturns() throws IOException {
-        step("n2 is back and gets what it missed");
+        step("n2 returns and receives the writes it missed");
         cluster.start(cluster.node("2"));
         cluster.awaitReady(tool.timeoutOr(STARTING), Credentials.NONE);
         Await.until(
@@ -99,22 +99,22 @@ final class Tour {
                     text(answer).equals("value " + i),
                     "while-away-" + i + " with r=3 at n2: " + answer.status() + " " + text(answer));
         }
-        done("all " + WRITES + " writes it missed are read at n2, from all three copies");
+        done("all " + WRITES + " missed writes can be read at n2, from all three replicas");
     }
 
     private void concurrentWrites() {
-        step("Two writers who have not seen each other");
+        step("Two concurrent writes to one key");
         put("1", "cart", "apples", null);
         put("3", "cart", "pears", null);
         Answer both = retried("2", Ask.get("/v1/kv/demo/cart"));
-        check(both.status() == SEVERAL, "two concurrent writes are answered with " + both.status() + " instead of 300");
+        check(both.status() == SEVERAL, "the read after two concurrent writes returned " + both.status() + " instead of 300");
         JsonNode siblings = both.json().path("siblings");
         check(siblings.size() == 2, "there are " + siblings.size() + " siblings instead of 2");
         siblings.forEach(sibling -> say("sibling " + sibling.path("tag").asText() + ": " + GetCommand.value(sibling)));
         put("1", "cart", "apples and pears", both.header("Gramme-Context"));
         String read = get("3", "cart");
-        check(read.equals("apples and pears"), "after resolving, n3 answers '" + read + "'");
-        done("neither was lost; one write that has seen both replaces them: " + read);
+        check(read.equals("apples and pears"), "after resolving, n3 returned '" + read + "'");
+        done("neither was lost; a write with the context of both replaces them: " + read);
     }
 
     private Answer put(String node, String key, String value, @Nullable String context) {

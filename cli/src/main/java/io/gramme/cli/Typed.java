@@ -14,9 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What was typed, byte by byte: a key or a value is what the terminal sent, whatever the locale says. Texts are UTF-8; a byte
- * that is none of it is held in them as a lone surrogate, U+DC80 to U+DCFF, and becomes itself again in {@link #bytes} (as
- * Python does it, PEP 383).
+ * Preserves the exact bytes of command-line arguments, regardless of locale. Text is decoded as UTF-8. Each invalid
+ * byte is represented as a lone surrogate, U+DC80 to U+DCFF, which {@link #bytes} converts back (like Python's PEP
+ * 383).
  */
 final class Typed {
     private static final char UNREADABLE = '\uFFFD';
@@ -27,10 +27,10 @@ final class Typed {
     private Typed() {}
 
     /**
-     * A program's arguments, as they were typed. Java reads them by the locale, once, and what it cannot read is U+FFFD; the
-     * kernel still has the bytes.
+     * Returns the arguments as typed. Java decodes them by locale and replaces undecodable bytes with U+FFFD; in that
+     * case, this method reads the original bytes from the kernel.
      *
-     * @throws ToolFailure where the system does not tell them
+     * @throws ToolFailure if the operating system does not expose them
      */
     static String[] words(String... arguments) {
         for (String argument : arguments) {
@@ -48,15 +48,15 @@ final class Typed {
                 return all.subList(all.size() - arguments.length, all.size()).toArray(String[]::new);
             }
         } catch (IOException otherSystem) {
-            // the message below says what helps there
+            // Not available on this system; fail below with a remedy.
         }
         throw new ToolFailure(
                 ExitCodes.USAGE,
-                "an argument holds bytes that are no UTF-8, or the locale has no other letters than ASCII",
-                "LC_ALL=C.UTF-8 gramme ..., or a value from a file (-f FILE)");
+                "an argument is not valid UTF-8, or the locale supports only ASCII",
+                "run LC_ALL=C.UTF-8 gramme ..., or read the value from a file (-f FILE)");
     }
 
-    /** The texts in the bytes, each ended by a zero. */
+    /** Splits the bytes into NUL-terminated strings. */
     private static List<String> terminated(byte[] bytes) {
         List<String> texts = new ArrayList<>();
         int from = 0;
@@ -74,7 +74,7 @@ final class Typed {
                 .newDecoder()
                 .onMalformedInput(CodingErrorAction.REPORT)
                 .onUnmappableCharacter(CodingErrorAction.REPORT);
-        // No byte makes more than one character.
+        // Each byte yields at most one character.
         CharBuffer out = CharBuffer.allocate(bytes.remaining());
         while (bytes.hasRemaining()) {
             CoderResult end = decoder.decode(bytes, out, true);
@@ -86,7 +86,7 @@ final class Typed {
         return out.flip().toString();
     }
 
-    /** The bytes that stand for a text. */
+    /** Encodes text as UTF-8, restoring escaped bytes. */
     static byte[] bytes(String text) {
         if (text.chars().noneMatch(one -> one >= FIRST && one <= LAST)) {
             return text.getBytes(StandardCharsets.UTF_8);

@@ -6,11 +6,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Objects;
 
-/** What a command did not expect, in words: nobody who mistypes a file's name should read a stack trace. */
+/** Converts unexpected exceptions into readable failures, so that a mistyped file name prints no stack trace. */
 final class Unforeseen {
     private Unforeseen() {}
 
-    /** The failure itself, or one that tells of what was thrown; that is its cause where only a trace says more. */
+    /** Converts an exception. It is attached as the cause only if it indicates a bug and the stack trace helps. */
     static ToolFailure failure(Exception thrown) {
         if (thrown instanceof ToolFailure known) {
             return known;
@@ -25,7 +25,7 @@ final class Unforeseen {
             return new ToolFailure(ExitCodes.ERROR, words(fault));
         }
         ToolFailure bug = new ToolFailure(
-                ExitCodes.ERROR, "this should not happen: " + thrown, "the same with -v shows where; please tell us");
+                ExitCodes.ERROR, "internal error: " + thrown, "run the command again with -v for a stack trace, and please report this bug");
         bug.initCause(thrown);
         return bug;
     }
@@ -35,7 +35,7 @@ final class Unforeseen {
         return status == 0 ? ExitCodes.UNAVAILABLE : ExitCodes.ofStatus(status);
     }
 
-    /** Cause and remedy; nobody should read a bare path. */
+    /** Describes an I/O error with its cause and remedy, because the exception's message is often only a path. */
     static String words(IOException fault) {
         return FileFaults.words(fault);
     }

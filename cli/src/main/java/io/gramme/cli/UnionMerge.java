@@ -10,14 +10,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One value that holds all that several hold: arrays and lines as sets, objects field by field. The result does not depend
- * on the order of the values but for the order of elements. Deletions cannot be told from what was never there, so what one
- * writer removed comes back: the price that Dynamo's cart pays too (section 4.4).
+ * Merges siblings by union: arrays and lines as sets, objects field by field. The order of the siblings affects only
+ * the order of the elements. A removed element is indistinguishable from one that was never added, so it can reappear,
+ * as in Dynamo's shopping cart (section 4.4).
  */
 final class UnionMerge {
     private UnionMerge() {}
 
-    /** Unites JSON values; empty when they hold different plain values at one place. */
+    /** Merges JSON values; empty if they have different scalars at the same position. */
     static Optional<JsonNode> json(List<JsonNode> values) {
         JsonNode all = values.get(0);
         for (JsonNode value : values.subList(1, values.size())) {
@@ -58,7 +58,7 @@ final class UnionMerge {
         return Optional.of(united);
     }
 
-    /** Unites texts: every line once, in the order of first sight. */
+    /** Merges texts, keeping each distinct line once, in order of first occurrence. */
     static String lines(List<String> texts) {
         Set<String> lines = new LinkedHashSet<>();
         boolean ended = true;

@@ -7,16 +7,17 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
-/** Raises the cluster's feature level at the end of an upgrade, which cannot be taken back. */
+/** Raises the cluster's feature level at the end of an upgrade. This is irreversible. */
 @Command(
         name = "upgrade",
         description = {
-            "Ends an upgrade: raises the cluster's feature level to what all nodes speak. Says who holds it back, and asks",
-            "before: older releases cannot take part any more after that."
+            "Finishes an upgrade by raising the cluster's feature level to the highest that all nodes support.",
+            "Reports the nodes that block it. Requires confirmation, because older releases can then"
+ + " no longer join."
         })
 final class UpgradeCommand implements Callable<Integer> {
     static final String UPGRADE = "/v1/admin/upgrade";
-    /** Deciding may meet other changes and try again. */
+    /** The ring change may conflict with concurrent changes and be retried. */
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private final Tool tool;
@@ -32,12 +33,12 @@ final class UpgradeCommand implements Callable<Integer> {
         if (answer.problem().equals("no-such-route")) {
             throw new ToolFailure(
                     ExitCodes.UNAVAILABLE,
-                    ClusterPeek.answerer(answer) + " runs a release that knows no feature levels",
+                    ClusterPeek.answerer(answer) + " runs a release that does not support feature levels",
                     "start the new release on every node first: docs/how-to/upgrade.md");
         }
         JsonNode now = answer.orFail().json();
         if (now.path("level").asInt() >= now.path("newest").asInt()) {
-            tool.console().document(now, () -> text(now) + ", the newest that this release speaks\n");
+            tool.console().document(now, () -> text(now) + ", the highest that this release supports\n");
             return ExitCodes.OK;
         }
         if (now.path("possible").asInt() > now.path("level").asInt()) {
@@ -59,7 +60,7 @@ final class UpgradeCommand implements Callable<Integer> {
         Consent.get(
                 tool,
                 text(now) + " and can rise to " + now.path("possible").asText()
-                        + ". From then on no node can go back to an older release",
+                        + ". After that, no node can roll back to an older release",
                 "raise it now?",
                 "to raise it");
     }

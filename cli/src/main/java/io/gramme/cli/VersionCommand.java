@@ -2,8 +2,8 @@ package io.gramme.cli;
 
 import picocli.CommandLine.Command;
 
-/** What runs. */
-@Command(name = "version", description = "The tool's version and Java.")
+/** Prints version information. */
+@Command(name = "version", description = "Prints the versions of the CLI and Java.")
 final class VersionCommand implements Runnable {
     private final Tool tool;
 

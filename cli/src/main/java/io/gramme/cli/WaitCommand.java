@@ -7,10 +7,10 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Waits until the cluster is as wanted. */
-@Command(name = "wait", description = "Waits until the cluster is as wanted; exit code 10 when it does not get there.")
+/** Waits until the cluster reaches a given state. */
+@Command(name = "wait", description = "Waits until the cluster reaches a given state. Exits with 10 on timeout.")
 final class WaitCommand implements Runnable {
-    /** What to wait for. */
+    /** The states that can be awaited. */
     enum Goal {
         ready,
         balanced,
@@ -81,25 +81,25 @@ final class WaitCommand implements Runnable {
             String name = member.path("name").asText();
             Answer answer = peek.http().send(peek.to(member).admin(), Ask.get("/health/ready"));
             if (!answer.isGood()) {
-                return name + " waits for: " + ClusterPeek.waitingFor(answer);
+                return name + " is waiting for: " + ClusterPeek.waitingFor(answer);
             }
         }
         return "";
     }
 
-    /** The same as far as clients see it, where no admin port can be reached: a node knows the ring once it serves. */
+    /** Checks readiness through the data ports if no admin port is reachable: a serving node returns the ring. */
     private String notServing(NodeHttp http, JsonNode members) {
         for (JsonNode member : members) {
             String name = member.path("name").asText();
             for (JsonNode condition : member.path("conditions")) {
                 if (condition.asText().equals("draining")) {
-                    return name + " waits for: gramme node undrain";
+                    return name + " is waiting for: gramme node undrain";
                 }
             }
             Answer answer = http.send(
                     Target.learnt(member.path("data").asText(), tool.bases().get(0)), Ask.get("/v1/ring"));
             if (!answer.isGood()) {
-                return name + " does not serve yet: " + answer.failure().getMessage();
+                return name + " is not serving yet: " + answer.failure().getMessage();
             }
         }
         return "";
@@ -113,7 +113,7 @@ final class WaitCommand implements Runnable {
         return rows == 0 ? "" : rows + " partitions are moving";
     }
 
-    /** Reads a goal as the command line writes it. */
+    /** Parses a goal from its command-line name. */
     static final class GoalName implements CommandLine.ITypeConverter<Goal> {
         @Override
         public Goal convert(String text) {
@@ -122,7 +122,7 @@ final class WaitCommand implements Runnable {
                     return goal;
                 }
             }
-            throw new CommandLine.TypeConversionException("'" + text + "' is neither ready, balanced nor no-transfers");
+            throw new CommandLine.TypeConversionException("'" + text + "' is not one of ready, balanced and no-transfers");
         }
     }
 }

@@ -11,7 +11,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Shows a key each time it changes, by long polls: nothing that lasts is missed, though quick changes may become one. */
+/**
+ * Prints a key each time it changes, using long polling. Rapid changes may be coalesced, but the latest state is never
+ * missed.
+ */
 @Command(
         name = "watch",
         description = {
@@ -30,7 +33,7 @@ final class WatchCommand implements Callable<Integer> {
     @Parameters(paramLabel = "B/K", description = "Bucket and key.")
     String key = "";
 
-    @Option(names = "--count", paramLabel = "N", description = "Ends after N states (default: never).")
+    @Option(names = "--count", paramLabel = "N", description = "Exits after showing N states (default: never).")
     int count = Integer.MAX_VALUE;
 
     WatchCommand(Tool tool) {
@@ -52,7 +55,7 @@ final class WatchCommand implements Callable<Integer> {
             }
             Answer answer = ask(name, seen, left);
             if (answer.status() == UNCHANGED) {
-                // A node that does not hold the request must not be asked in a circle.
+                // Avoid a busy loop if the node responds immediately instead of holding the request.
                 if (Duration.ofNanos(System.nanoTime() - asked).toMillis() < QUICK_MILLIS) {
                     Await.pause();
                 }
@@ -84,7 +87,7 @@ final class WatchCommand implements Callable<Integer> {
         return answer.status() == ExitCodes.HTTP_NOT_FOUND ? answer : answer.orFail();
     }
 
-    /** What a state is called: its ETag, or for nothing the context of the deletion. */
+    /** Identifies a state by its ETag or, for an absent key, by the context of the deletion. */
     private static String state(Answer answer) {
         String tag = answer.header("ETag");
         return tag == null ? "\"gone-" + answer.header("Gramme-Context") + "\"" : tag;

@@ -8,24 +8,24 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What put and delete have in common. */
+/** The options and output that put and delete share. */
 final class WriteOptions {
-    @Option(names = "--w", paramLabel = "N", description = "Durable copies to wait for.")
+    @Option(names = "--w", paramLabel = "N", description = "Number of durable replicas to wait for.")
     @Nullable
     Integer w;
 
-    @Option(names = "--pw", paramLabel = "N", description = "Owners among them.")
+    @Option(names = "--pw", paramLabel = "N", description = "Number of those replicas that must be owners.")
     @Nullable
     Integer pw;
 
     @Option(
             names = "--context",
-            paramLabel = "TOKEN",
-            description = "What the writer has seen (get -v shows it): exactly that is replaced.")
+            paramLabel = "CONTEXT",
+            description = "Encoded context from an earlier read (see get -v). Replaces exactly the versions that it covers.")
     @Nullable
     String context;
 
-    /** The headers of a write; the idempotency key makes one sent twice by the network count once. */
+    /** The headers of a write. The idempotency key ensures that a duplicated request is applied only once. */
     Map<String, String> headers(Tool tool) {
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put("Idempotency-Key", UUID.randomUUID().toString());
@@ -38,7 +38,7 @@ final class WriteOptions {
         return headers;
     }
 
-    /** The context that a read of now shows, or {@code null} when there is nothing to replace. */
+    /** Reads the key and returns its current context, or {@code null} if there is nothing to replace. */
     static @Nullable String seen(Tool tool, KeyName name) {
         Answer answer = tool.http().send(tool.bases(), Ask.get("/v1/kv/" + name.path()));
         if (answer.status() != ExitCodes.HTTP_NOT_FOUND) {
@@ -47,7 +47,7 @@ final class WriteOptions {
         return answer.header("Gramme-Context");
     }
 
-    /** Says what a write reached: a note for people, a document for programs. */
+    /** Reports the result of a write: as a note in table format, otherwise as a document. */
     static void report(Tool tool, String done, Answer answer) {
         String durable = answer.header("Gramme-Durable");
         if (tool.console().isTable()) {

@@ -1,12 +1,13 @@
 /**
- * The {@code gramme} tool. {@link io.gramme.cli.Gramme} starts it, {@code Tool} holds what every command takes, one class
- * per command does the rest.
+ * The {@code gramme} CLI. {@link io.gramme.cli.Gramme} is the entry point, {@code Tool} holds the global options, and
+ * each command has its own class.
  *
- * <p>Data goes to stdout, everything else to stderr; exit codes are {@code ExitCodes}'. Commands fail with {@code
- * ToolFailure} alone. Everything runs on the main thread; the HTTP client's threads never reach a command.
+ * <p>Data goes to stdout and everything else to stderr. Commands report failure only by throwing {@code ToolFailure};
+ * {@code ExitCodes} defines the exit codes. Commands run on the main thread, and classes that use other threads
+ * document it.
  *
- * <p>Nodes are asked through {@code NodeHttp} where one request ends the command, through the SDK where there are many (docs/adr/0018), and run as real
- * processes by {@code LocalCluster}. Nothing here knows the node's code.
+ * <p>Commands that send a single request use {@code NodeHttp}; commands that send many use the SDK (docs/adr/0018).
+ * {@code LocalCluster} runs nodes as separate processes. The CLI does not depend on the node's code.
  */
 @NullMarked
 package io.gramme.cli;

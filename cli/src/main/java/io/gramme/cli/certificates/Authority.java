@@ -19,13 +19,13 @@ import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.jspecify.annotations.Nullable;
 
-/** Signs the certificates of one cluster's nodes and clients. */
+/** A certificate authority (CA) that signs the certificates of one cluster's nodes and clients. */
 public final class Authority {
     private static final int SERIAL_BITS = 127;
     private static final int MARK_BYTES = 3;
-    /** Longer ones are refused by strict readers; hosts are compared with the alternative names alone. */
+    /** Strict parsers reject longer names. Truncation is safe: hosts are matched against alternative names only. */
     private static final int LONGEST_COMMON_NAME = 64;
-    /** Clocks of other machines may be behind. */
+    /** Certificates are backdated, because other machines' clocks may be behind. */
     private static final Duration EARLIER = Duration.ofDays(1);
 
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -34,23 +34,23 @@ public final class Authority {
     private final Instant now;
 
     /**
-     * An authority that exists.
+     * Opens an existing CA.
      *
-     * @param now when its certificates begin to be valid
+     * @param now the time from which the validity of issued certificates is computed
      */
     public Authority(Issued own, Instant now) {
         this.own = own;
         this.now = now;
     }
 
-    /** Whom a certificate is for. */
+    /** The subject of a certificate. */
     private record Subject(
             X500Name name, Kind kind, @Nullable GeneralNames hosts, PublicKey key) {}
 
     /**
-     * A new one.
+     * Creates a self-signed CA.
      *
-     * @param name for people; a random mark after it tells two authorities of one name apart
+     * @param name the display name; a random suffix distinguishes CAs with the same name
      */
     public static Authority make(String name, int days, Instant now) {
         byte[] mark = new byte[MARK_BYTES];
@@ -67,10 +67,10 @@ public final class Authority {
     }
 
     /**
-     * A certificate with a key of its own.
+     * Issues a certificate with a new key.
      *
-     * @param names for a node the names and addresses by which it is reached; for a client what it is called
-     * @throws IllegalArgumentException for a host that cannot be
+     * @param names a node's host names and addresses, or a client's name
+     * @throws IllegalArgumentException if a host is invalid
      */
     public Issued issue(Kind kind, List<String> names, int days) {
         GeneralNames hosts = kind == Kind.NODE ? Extensions.hosts(names) : null;
@@ -83,24 +83,24 @@ public final class Authority {
         return new Issued(sign(subject, own.certificate(), own.key(), days, now), pair.getPrivate());
     }
 
-    /** The same certificate with a new time of validity, for the same key; this authority's own too. */
+    /** Reissues a certificate, which may be the CA's own, with a new validity period and the same key. */
     public X509Certificate renew(X509Certificate old, int days) {
         Subject subject = new Subject(nameOf(old), Kind.of(old), Extensions.hosts(old), old.getPublicKey());
         X509Certificate issuer = old.equals(own.certificate()) ? null : own.certificate();
         return sign(subject, issuer, own.key(), days, now);
     }
 
-    /** The same certificate with a new time of validity and a new key. */
+    /** Reissues a certificate with a new validity period and a new key. */
     public Issued renewWithNewKey(X509Certificate old, int days) {
         return issue(nameOf(old), Kind.of(old), Extensions.hosts(old), days);
     }
 
-    /** @param issuer {@code null} for one that signs itself */
+    /** @param issuer {@code null} for a self-signed certificate */
     private static X509Certificate sign(
             Subject subject, @Nullable X509Certificate issuer, PrivateKey by, int days, Instant now) {
         X509v3CertificateBuilder builder = new X509v3CertificateBuilder(
                 issuer == null ? subject.name() : nameOf(issuer),
-                // Never zero, never negative, and of one length.
+                // The serial number is positive and has a fixed length.
                 new BigInteger(SERIAL_BITS, RANDOM).setBit(SERIAL_BITS - 1),
                 Date.from(now.minus(EARLIER)),
                 Date.from(now.plus(Duration.ofDays(days))),

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 
-/** A certificate for people. */
+/** Describes a certificate for display. */
 public final class CertificateText {
     private CertificateText() {}
 
-    /** What it says, by names that programs may go by. */
+    /** The certificate's main fields, under stable names that programs may rely on. */
     public static Map<String, String> of(X509Certificate certificate) {
         Map<String, String> all = new LinkedHashMap<>();
         all.put("subject", certificate.getSubjectX500Principal().getName());
@@ -34,7 +34,7 @@ public final class CertificateText {
         try {
             Collection<List<?>> names = certificate.getSubjectAlternativeNames();
             if (names != null) {
-                // Pairs of a kind and a text.
+                // Each entry is a pair of type and value.
                 names.forEach(name -> hosts.add(String.valueOf(name.get(1))));
             }
         } catch (CertificateParsingException unreadable) {
@@ -48,7 +48,7 @@ public final class CertificateText {
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded());
             return HexFormat.ofDelimiter(":").withUpperCase().formatHex(hash);
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException("a certificate that was read has its bytes", impossible);
+            throw new IllegalStateException("cannot compute the certificate's fingerprint", impossible);
         }
     }
 }

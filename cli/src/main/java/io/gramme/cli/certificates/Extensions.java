@@ -27,7 +27,7 @@ import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.jspecify.annotations.Nullable;
 
-/** What a certificate says beside name and key, as RFC 5280 wants it and strict readers (Python, Go, browsers) check it. */
+/** Builds the X.509 extensions that RFC 5280 requires and strict verifiers (Python, Go, browsers) check. */
 final class Extensions {
     private static final KeyPurposeId[] SERVER_AND_CLIENT = {
         KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth
@@ -37,10 +37,10 @@ final class Extensions {
 
     private Extensions() {}
 
-    /** What it is for, and the mark of its key. */
+    /** Adds the key usages and the subject key identifier. */
     static void add(X509v3CertificateBuilder builder, Kind kind, PublicKey key) {
         if (kind == Kind.AUTHORITY) {
-            // It signs no other authority.
+            // Path length 0: the CA cannot sign intermediate CAs.
             add(builder, Extension.basicConstraints, true, new BasicConstraints(0));
             add(builder, Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
         } else {
@@ -60,7 +60,7 @@ final class Extensions {
         add(builder, Extension.subjectAlternativeName, false, hosts);
     }
 
-    /** The mark of the issuer's key alone: with its serial number, renewing the authority would end all it has signed. */
+    /** Identifies the issuer by key only. With its serial number, renewing the CA would invalidate all certificates. */
     static void addIssuer(X509v3CertificateBuilder builder, X509Certificate issuer) {
         byte[] mark = issuer.getExtensionValue(Extension.subjectKeyIdentifier.getId());
         byte[] key = mark == null
@@ -78,12 +78,12 @@ final class Extensions {
         }
     }
 
-    /** Names and addresses as certificates hold them. */
+    /** Converts host names and addresses to subject alternative names. */
     static GeneralNames hosts(List<String> hosts) {
         return new GeneralNames(hosts.stream().map(Extensions::host).toArray(GeneralName[]::new));
     }
 
-    /** Those of another certificate, or {@code null} when it has none. */
+    /** A certificate's subject alternative names, or {@code null} if it has none. */
     static @Nullable GeneralNames hosts(X509Certificate of) {
         byte[] value = of.getExtensionValue(Extension.subjectAlternativeName.getId());
         return value == null ? null : GeneralNames.getInstance(parsed(value));
@@ -94,14 +94,14 @@ final class Extensions {
             return new GeneralName(GeneralName.dNSName, IDN.toASCII(host));
         }
         if (host.indexOf(':') < 0 && !IPV4.matcher(host).matches()) {
-            throw new IllegalArgumentException("\"" + host + "\" is no address");
+            throw new IllegalArgumentException("\"" + host + "\" is not a valid IP address");
         }
         try {
-            // An address that is one is read, not looked up.
+            // An IP literal is parsed without a DNS lookup.
             byte[] bytes = InetAddress.getByName(host.replaceFirst("%.*", "")).getAddress();
             return new GeneralName(GeneralName.iPAddress, new DEROctetString(bytes));
         } catch (UnknownHostException broken) {
-            throw new IllegalArgumentException("\"" + host + "\" is no address", broken);
+            throw new IllegalArgumentException("\"" + host + "\" is not a valid IP address", broken);
         }
     }
 
@@ -117,7 +117,7 @@ final class Extensions {
         try {
             return new JcaX509ExtensionUtils();
         } catch (NoSuchAlgorithmException noSha1) {
-            throw new IllegalStateException("this Java has no SHA-1, which marks keys", noSha1);
+            throw new IllegalStateException("SHA-1, which key identifiers require, is not available", noSha1);
         }
     }
 }

@@ -3,5 +3,5 @@ package io.gramme.cli.certificates;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 
-/** A certificate and the key that belongs to it. */
+/** A certificate and its private key. */
 public record Issued(X509Certificate certificate, PrivateKey key) {}

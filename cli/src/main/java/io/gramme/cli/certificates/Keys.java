@@ -12,9 +12,9 @@ import java.security.spec.ECGenParameterSpec;
 import java.security.spec.ECParameterSpec;
 import java.security.spec.ECPrivateKeySpec;
 
-/** Keys on the curve P-256, which every TLS library has and which are short. */
+/** Generates and encodes P-256 keys, which are compact and supported by every TLS library. */
 public final class Keys {
-    /** Bytes of a private key that is nothing but its number. */
+    /** The length of a raw private scalar, in bytes. */
     public static final int LENGTH = 32;
 
     private static final String CURVE = "secp256r1";
@@ -27,11 +27,11 @@ public final class Keys {
             generator.initialize(new ECGenParameterSpec(CURVE));
             return generator.generateKeyPair();
         } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException("this Java makes no keys on " + CURVE, missing);
+            throw new IllegalStateException("this Java runtime cannot generate keys on " + CURVE, missing);
         }
     }
 
-    /** The key's number alone: 32 bytes. */
+    /** The key's raw private scalar, as 32 bytes. */
     public static byte[] number(PrivateKey key) {
         byte[] signed = ((ECPrivateKey) key).getS().toByteArray();
         byte[] number = new byte[LENGTH];
@@ -40,7 +40,7 @@ public final class Keys {
         return number;
     }
 
-    /** The key of that number. */
+    /** Reconstructs a key from its raw private scalar. */
     public static PrivateKey ofNumber(byte[] number) throws GeneralSecurityException {
         AlgorithmParameters curve = AlgorithmParameters.getInstance("EC");
         curve.init(new ECGenParameterSpec(CURVE));

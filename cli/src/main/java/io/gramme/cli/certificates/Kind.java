@@ -4,10 +4,10 @@ import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
-/** What a certificate is for. */
+/** The purpose of a certificate. */
 public enum Kind {
     AUTHORITY("authority", 3650),
-    /** A server; one that shows the same certificate where it is a client. */
+    /** A server certificate that the node can also present as a client. */
     NODE("node", 365),
     CLIENT("client", 365);
 
@@ -25,12 +25,12 @@ public enum Kind {
         return word;
     }
 
-    /** How long it is valid unless somebody says otherwise. */
+    /** The default validity period, in days. */
     public int days() {
         return days;
     }
 
-    /** What a certificate of anybody's is for. */
+    /** Determines the purpose of any certificate, including one from another CA. */
     public static Kind of(X509Certificate certificate) {
         if (certificate.getBasicConstraints() >= 0) {
             return AUTHORITY;

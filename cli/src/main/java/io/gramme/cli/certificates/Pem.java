@@ -6,7 +6,7 @@ import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
 
-/** Certificates and keys as text files. */
+/** Encodes certificates and keys as PEM text. */
 public final class Pem {
     private static final int LINE = 64;
 
@@ -16,7 +16,7 @@ public final class Pem {
         try {
             return text("CERTIFICATE", certificate.getEncoded());
         } catch (CertificateEncodingException neverRead) {
-            throw new IllegalArgumentException("a certificate without its bytes", neverRead);
+            throw new IllegalArgumentException("cannot encode the certificate", neverRead);
         }
     }
 
@@ -24,7 +24,7 @@ public final class Pem {
         return text("PRIVATE KEY", key.getEncoded());
     }
 
-    /** @param type what stands after BEGIN */
+    /** @param type the label after BEGIN */
     public static String text(String type, byte[] der) {
         String lines = Base64.getMimeEncoder(LINE, "\n".getBytes(StandardCharsets.US_ASCII))
                 .encodeToString(der);

@@ -8,7 +8,7 @@ import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** Signs with the JDK's own cryptography. */
+/** Signs certificates with the JDK's cryptography providers. */
 final class Signing {
     private Signing() {}
 
@@ -16,14 +16,14 @@ final class Signing {
         String algorithm = switch (by.getAlgorithm()) {
             case "EC" -> "SHA256withECDSA";
             case "RSA" -> "SHA256withRSA";
-            // Ed25519 and Ed448 name the signature by the key.
+            // For Ed25519 and Ed448, the signature algorithm has the same name as the key algorithm.
             default -> by.getAlgorithm();
         };
         try {
             return new JcaX509CertificateConverter()
                     .getCertificate(builder.build(new JcaContentSignerBuilder(algorithm).build(by)));
         } catch (OperatorCreationException | GeneralSecurityException refused) {
-            throw new IllegalArgumentException("the authority's key cannot sign: " + refused.getMessage(), refused);
+            throw new IllegalArgumentException("cannot sign with the CA's key: " + refused.getMessage(), refused);
         }
     }
 }

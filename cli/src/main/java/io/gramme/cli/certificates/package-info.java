@@ -1,6 +1,7 @@
 /**
- * Certificates for clusters that have no authority of their own: made here, checked by everybody's TLS. The only place that
- * names Bouncy Castle, since the JDK has no public way to sign a certificate; keys and signatures are the JDK's.
+ * Issues standard X.509 certificates for clusters that have no certificate authority of their own. This is the only
+ * package that uses Bouncy Castle, because the JDK has no public API for signing certificates. Keys and signatures come
+ * from the JDK. The classes have no mutable state.
  */
 @NullMarked
 package io.gramme.cli.certificates;
