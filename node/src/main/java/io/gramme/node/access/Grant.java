@@ -8,13 +8,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request may do.
+ * The permissions of a request.
  *
- * @param allow the permissions; one for administration includes reading
- * @param buckets UTF-8 names; empty for all, and for what concerns no bucket
+ * @param allow the permissions; admin includes read
+ * @param buckets UTF-8 bucket names; empty allows all buckets and cluster-wide operations
  */
 public record Grant(List<Permission> allow, List<byte[]> buckets) {
-    /** Where no tokens are known. */
+    /** The grant of every request while the cluster has no access tokens. */
     public static final Grant EVERYTHING = new Grant(List.of(Permission.values()), List.of());
 
     static Grant of(Collection<Permission> allow, List<String> buckets) {
@@ -25,7 +25,7 @@ public record Grant(List<Permission> allow, List<byte[]> buckets) {
                         .toList());
     }
 
-    /** @param bucket {@code null} for what concerns the whole cluster: a token of some buckets does not allow that */
+    /** @param bucket {@code null} for a cluster-wide operation, which a token restricted to buckets does not allow */
     public boolean allows(Permission permission, byte @Nullable [] bucket) {
         boolean named =
                 allow.contains(permission) || (permission == Permission.READ && allow.contains(Permission.ADMIN));

@@ -4,11 +4,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A token as requests are judged by it: what it may do, and how much it has used of its limits at this node. Any thread; all
- * loops share one.
+ * The runtime state of an access token: its permissions and its rate limit usage on this node. Thread-safe; all event
+ * loops share one instance.
  */
 public final class KnownToken {
-    /** So that a token in steady use is written to by one request a second, not by every one. */
+    /** Resolution of the last-used time, so that only one request per second writes to it. */
     private static final long USED_MILLIS = 1_000;
 
     private final TokenTerms terms;
@@ -43,9 +43,9 @@ public final class KnownToken {
     }
 
     /**
-     * Counts a request in, if the limits leave room for it.
+     * Admits and counts a request if the rate limits allow it.
      *
-     * @return 0, or the nanoseconds after which there will be room
+     * @return 0 if admitted, otherwise the nanoseconds to wait
      */
     public long enter(long nowNanos, long wallMillis) {
         if (wallMillis - lastUsedMillis.get() >= USED_MILLIS) {
@@ -55,19 +55,19 @@ public final class KnownToken {
         return wait > 0 || requests == null ? wait : requests.take(nowNanos);
     }
 
-    /** Whether bytes are counted. */
+    /** Whether the token has a byte rate limit. */
     public boolean countsBytes() {
         return bytes != null;
     }
 
-    /** Counts bytes that came or went. */
+    /** Charges received or sent bytes to the byte rate limit. */
     public void charge(long nowNanos, long amount) {
         if (bytes != null) {
             bytes.charge(nowNanos, amount);
         }
     }
 
-    /** When a request last came with it to this node, 0 for never since the start. */
+    /** The time of the token's last use on this node, or 0 if it has not been used since startup. */
     long lastUsedMillis() {
         return lastUsedMillis.get();
     }

@@ -3,15 +3,15 @@ package io.gramme.node.access;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * So much a second, with a second's worth at once after a pause: a token bucket. Its whole state is the moment at which the
- * bucket is full again (GCRA, ITU-T I.371), so several loops share one without a lock.
+ * A token bucket rate limiter with a burst of one second. Its only state is the time at which the bucket is full again
+ * (GCRA, ITU-T I.371), so event loops can share it without a lock.
  *
- * <p>What a request costs in bytes is known when it is over. So a request comes in while anything is left, and what it took
- * beyond that is waited for by those after it.
+ * <p>The byte cost of a request is known only when it ends. A request is therefore admitted while any capacity remains,
+ * and later requests wait for the excess to be paid off.
  */
 public final class RateLimit {
     private static final long SECOND = 1_000_000_000L;
-    /** Beyond it the time of one charge would not fit. */
+    /** Caps a single charge so that its duration in nanoseconds does not overflow. */
     private static final long MOST_CHARGED = 1L << 32;
 
     private final long perSecond;
@@ -20,15 +20,15 @@ public final class RateLimit {
     /** @param perSecond 1 or more */
     public RateLimit(long perSecond) {
         if (perSecond < 1) {
-            throw new IllegalArgumentException(perSecond + " a second");
+            throw new IllegalArgumentException(perSecond + " per second: the rate must be at least 1");
         }
         this.perSecond = perSecond;
     }
 
     /**
-     * Takes one of the amount if it is there.
+     * Takes one unit if it is available.
      *
-     * @return 0, or the nanoseconds until it will be there
+     * @return 0 on success, otherwise the nanoseconds until a unit is available
      */
     public long take(long nowNanos) {
         while (true) {
@@ -44,12 +44,12 @@ public final class RateLimit {
         }
     }
 
-    /** The nanoseconds until one of the amount is there, 0 when it is; takes nothing. */
+    /** Returns the nanoseconds until one unit is available, or 0 if it is available now. Takes nothing. */
     public long untilAny(long nowNanos) {
         return Math.max(0, after(fullAt.get(), nowNanos, 1) - nowNanos - SECOND);
     }
 
-    /** Takes an amount, be it there or not. */
+    /** Takes an amount even if that exceeds the limit. */
     public void charge(long nowNanos, long amount) {
         fullAt.updateAndGet(before -> after(before, nowNanos, Math.min(amount, MOST_CHARGED)));
     }

@@ -3,39 +3,39 @@ package io.gramme.node.access;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** All tokens as a node knows them at one moment. Immutable. */
+/** An immutable snapshot of the access tokens that this node knows. */
 public final class TokenBook {
     private final Map<TokenHash, Line> lines;
     private final boolean open;
     private final boolean behind;
 
-    /** How a token stands. */
+    /** The status of a token. */
     public enum Standing {
-        /** It works. */
+        /** The token is valid. */
         GOOD,
-        /** No node told of it. */
+        /** No node has reported this token. */
         UNKNOWN,
         REVOKED,
         EXPIRED,
-        /** One of the same name stands in this node's configuration. */
+        /** A token of the same name in this node's configuration overrides it. */
         REPLACED,
-        /** This node has just started and has not heard yet what became of it. */
+        /** This node has just started and has not yet received the token's current status. */
         NOT_YET_KNOWN
     }
 
     /**
-     * What is said of a token.
+     * The result of a token lookup.
      *
-     * @param token {@code null} for one that nobody knows
+     * @param token {@code null} if the token is unknown
      */
     public record Verdict(Standing standing, @Nullable KnownToken token) {}
 
-    /** A token that is or was one. */
+    /** A current or former token. */
     record Line(KnownToken token, Standing standing) {}
 
     /**
-     * @param open no token was ever made: everybody may do everything
-     * @param behind what others know may be newer; only the configuration's tokens are sure
+     * @param open no token has ever been created, so all requests are allowed
+     * @param behind peers may have newer state, so only configured tokens can be trusted
      */
     TokenBook(Map<TokenHash, Line> lines, boolean open, boolean behind) {
         this.lines = lines;
@@ -48,7 +48,7 @@ public final class TokenBook {
         return open && !behind;
     }
 
-    /** Whether this node has yet to hear which tokens there are. */
+    /** Whether this node is still waiting for the current tokens from its peers. */
     public boolean isBehind() {
         return behind;
     }

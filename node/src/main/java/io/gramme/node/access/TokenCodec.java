@@ -17,9 +17,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Tokens as bytes, on disk and between nodes: version (1 byte), count (4); for each the hash (32), the name, what it allows
- * (1: bits for read, write, admin), the number of buckets (1) and their names, requests and bytes a second (8 each), who made
- * it, and when it was made, expires and was revoked (8 each). A text is its length (1) and its UTF-8. Big-endian.
+ * Encodes access tokens for the disk and the wire. The format is big-endian: version (1 byte), count (4); then per
+ * token the hash (32), name, permissions (1: bits for read, write, admin), number of buckets (1) and their names,
+ * requests and bytes per second (8 each), creator, and the times of creation, expiry and revocation (8 each). A string
+ * is its length (1) followed by UTF-8.
  */
 final class TokenCodec {
     private static final byte VERSION = 1;
@@ -65,7 +66,7 @@ final class TokenCodec {
     private static void text(DataOutputStream out, String text) throws IOException {
         byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
         if (utf8.length > MOST_TEXT) {
-            throw new IllegalArgumentException("a text of " + utf8.length + " bytes");
+            throw new IllegalArgumentException("string too long: " + utf8.length + " bytes");
         }
         out.writeByte(utf8.length);
         out.write(utf8);
@@ -79,13 +80,13 @@ final class TokenCodec {
         };
     }
 
-    /** Throws {@link IllegalArgumentException} for bytes that are no tokens. */
+    /** Throws {@link IllegalArgumentException} if the bytes are malformed. */
     static SortedMap<TokenHash, TokenEntry> decode(byte[] bytes) {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             int version = in.readUnsignedByte();
             int count = in.readInt();
             if (version != VERSION || count < 0 || count > TokenRules.MOST) {
-                throw new IllegalArgumentException(count + " tokens of version " + version);
+                throw new IllegalArgumentException("cannot decode " + count + " tokens in format version " + version);
             }
             SortedMap<TokenHash, TokenEntry> entries = new TreeMap<>();
             for (int i = 0; i < count; i++) {
@@ -93,7 +94,7 @@ final class TokenCodec {
             }
             return entries;
         } catch (IOException cut) {
-            throw new IllegalArgumentException("tokens cut short", cut);
+            throw new IllegalArgumentException("truncated token list", cut);
         }
     }
 
@@ -118,7 +119,7 @@ final class TokenCodec {
         int length = in.readUnsignedByte();
         byte[] utf8 = in.readNBytes(length);
         if (utf8.length < length) {
-            throw new IOException("a text cut short");
+            throw new IOException("truncated string");
         }
         return new String(utf8, StandardCharsets.UTF_8);
     }

@@ -6,44 +6,44 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Makes, lists and revokes tokens. On the control loop. */
+/** Creates, lists and revokes access tokens. Confined to the control loop. */
 public interface TokenEditor {
-    /** How an edit ended. */
+    /** The result of an edit. */
     sealed interface Edited {}
 
     /**
-     * It is so at all nodes but those that are named.
+     * The edit is in effect on all nodes except those that {@code reach} lists as pending.
      *
-     * @param expiresMillis wall clock, 0 for never
-     * @param first it was the first token: until now everybody might do everything
+     * @param expiresMillis wall clock time, or 0 for never
+     * @param first this is the first token; until now all requests were allowed
      */
     record Done(boolean first, long expiresMillis, Reach reach) implements Edited {}
 
     /** Nothing was changed. */
     record Refused(Reason reason, String text) implements Edited {}
 
-    /** Why. */
+    /** The reason for a refusal. */
     enum Reason {
-        /** There is a token of this name, or no room for one more. */
+        /** The name is taken, or the token limit is reached. */
         CONFLICT,
-        /** Nobody could administer the cluster afterwards. */
+        /** The edit would leave the cluster without an admin token. */
         NO_ADMIN_LEFT,
-        /** Too few nodes can be reached. */
+        /** A majority of the nodes is unreachable. */
         NO_MAJORITY,
         /** This node's disk is full. */
         NO_ROOM,
-        /** There is no such token. */
+        /** The token does not exist. */
         UNKNOWN
     }
 
     /**
-     * One token, for people.
+     * A token as shown to operators.
      *
-     * @param configured it stands in this node's configuration
-     * @param createdBy empty where that is not known
-     * @param createdMillis wall clock, 0 where that is not known
-     * @param expiresMillis wall clock, 0 for never
-     * @param lastUsedMillis when a request last came with it to this node, 0 for never since the start
+     * @param configured the token is defined in this node's configuration
+     * @param createdBy empty if unknown
+     * @param createdMillis wall clock time, or 0 if unknown
+     * @param expiresMillis wall clock time, or 0 for never
+     * @param lastUsedMillis the time of its last use on this node, or 0 if it has not been used since startup
      */
     record Listed(
             TokenTerms terms,
@@ -55,27 +55,27 @@ public interface TokenEditor {
             long lastUsedMillis) {}
 
     /**
-     * Who makes a token.
+     * The caller that creates a token.
      *
-     * @param isGood whether they may still do so
+     * @param isGood whether the caller is still authorized
      */
     record Maker(String name, BooleanSupplier isGood) {}
 
-    /** Tokens that are not revoked, by name. */
+    /** Returns the tokens that are not revoked, sorted by name. */
     List<Listed> list();
 
     /**
-     * Makes a token known. Only where most nodes can be reached: one that is cut off might not know that who asks has been
-     * revoked, and what it lets in would be let in everywhere later.
+     * Creates a token. This requires a reachable majority: an isolated node might not know that the caller has been
+     * revoked, and a token that it accepted would later become valid everywhere.
      *
-     * @param lifetimeMillis 0 for no end
+     * @param lifetimeMillis the TTL, or 0 for no expiry
      */
     void create(TokenHash hash, TokenTerms terms, long lifetimeMillis, Maker maker, Consumer<Edited> onEdited);
 
     /**
-     * Revokes all tokens of a name; also where few nodes can be reached.
+     * Revokes all tokens with this name. Does not require a majority.
      *
-     * @param force also where nobody could administer the cluster afterwards
+     * @param force revoke even if no admin token would remain
      */
     void revoke(String name, boolean force, Consumer<Edited> onEdited);
 }

@@ -1,19 +1,19 @@
 package io.gramme.node.access;
 
 /**
- * A token that was made while the cluster ran, by its hash: a value that merges. Nothing about it ever changes but that it is
- * revoked, and that is for good.
+ * The mergeable state of a token that was created at runtime, stored under its hash. The only possible change is
+ * revocation, which is permanent.
  *
- * @param createdBy who made it, as an audit event names them
- * @param createdStamp hybrid logical clock
- * @param expiresMillis wall clock, 0 for never
- * @param revokedStamp hybrid logical clock, 0 while it is not revoked
+ * @param createdBy the creator, as named in audit events
+ * @param createdStamp hybrid logical clock timestamp
+ * @param expiresMillis wall clock time, or 0 for never
+ * @param revokedStamp hybrid logical clock timestamp, or 0 if not revoked
  */
 public record TokenEntry(TokenTerms terms, String createdBy, long createdStamp, long expiresMillis, long revokedStamp) {
     public TokenEntry {
         if (createdStamp <= 0 || expiresMillis < 0 || revokedStamp < 0) {
             throw new IllegalArgumentException(
-                    "a token of stamps " + createdStamp + ", " + expiresMillis + ", " + revokedStamp);
+                    "invalid token timestamps: " + createdStamp + ", " + expiresMillis + ", " + revokedStamp);
         }
     }
 
@@ -41,7 +41,7 @@ public record TokenEntry(TokenTerms terms, String createdBy, long createdStamp, 
         return !isRevoked() && !isExpired(nowMillis);
     }
 
-    /** When it was made, wall clock. */
+    /** The creation time on the wall clock. */
     public long createdMillis() {
         return createdStamp >> 16;
     }

@@ -8,8 +8,8 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The SHA-256 of a token, by which it is known. Looking one up by it may take more or less time: that tells of hashes, and who
- * knows one cannot make its token.
+ * The SHA-256 hash that identifies an access token. Lookups need not take constant time: their timing leaks only
+ * hashes, and a token cannot be derived from its hash.
  */
 public final class TokenHash implements Comparable<TokenHash> {
     static final int BYTES = 32;
@@ -18,7 +18,7 @@ public final class TokenHash implements Comparable<TokenHash> {
 
     TokenHash(byte[] sha256) {
         if (sha256.length != BYTES) {
-            throw new IllegalArgumentException("a hash of " + sha256.length + " bytes");
+            throw new IllegalArgumentException("invalid hash length: " + sha256.length + " bytes");
         }
         this.sha256 = sha256;
     }
@@ -28,12 +28,12 @@ public final class TokenHash implements Comparable<TokenHash> {
         return new TokenHash(HexFormat.of().parseHex(hex));
     }
 
-    /** The hash of a token as a client sends it. */
+    /** Hashes a token as sent by a client. */
     public static TokenHash of(String token) {
         try {
             return new TokenHash(MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8)));
         } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every Java has SHA-256", impossible);
+            throw new IllegalStateException("SHA-256 is not available", impossible);
         }
     }
 

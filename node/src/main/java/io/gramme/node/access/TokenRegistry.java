@@ -25,14 +25,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tokens of this node: those of its configuration, and those that were made while the cluster ran, which a {@link
- * SpreadMap} keeps and has at all nodes. Every shard gets a {@link TokenBook}. Lives on the control loop.
+ * Holds this node's access tokens: those in its configuration, and those created at runtime, which a {@link SpreadMap}
+ * stores and replicates. Publishes a {@link TokenBook} to every shard. Confined to the control loop.
  */
 public final class TokenRegistry implements TokenEditor {
-    /** The kind of announcements of tokens; frozen. */
+    /** The gossip announcement kind for tokens. Must never change. */
     private static final int ANNOUNCEMENT = 1;
 
-    /** Most letters kept of who made a token: a certificate may name somebody at length. */
+    /** Maximum stored length of a creator's name, because a certificate's subject can be long. */
     private static final int MOST_MAKER = 64;
 
     private final Clock clock;
@@ -40,12 +40,12 @@ public final class TokenRegistry implements TokenEditor {
     private final Map<TokenHash, KnownToken> configured = new HashMap<>();
     private final List<Page> pages = new ArrayList<>();
     private final SpreadMap<TokenHash, TokenEntry> map;
-    /** Those that work, with what is used of their limits. */
+    /** The runtime state of each token, including its rate limit usage. */
     private Map<TokenHash, KnownToken> known = new HashMap<>();
 
     private boolean behind;
 
-    /** One shard's book, on its loop. */
+    /** One shard's snapshot. Confined to that shard's event loop. */
     private static final class Page implements Supplier<TokenBook> {
         private TokenBook book;
 
@@ -60,10 +60,10 @@ public final class TokenRegistry implements TokenEditor {
     }
 
     /**
-     * @param tokens of the configuration
-     * @param stored what the cell held at the start
-     * @param member this disk has a seat in a ring. Without a cell it is then of a release that had no such tokens, and its
-     *     cluster may have some by now
+     * @param tokens the configured tokens
+     * @param stored the cell's contents at startup
+     * @param member whether this data directory belongs to a ring member. If it has no cell, it comes from a release
+     *     without runtime tokens, and the cluster may have created some since
      */
     public TokenRegistry(SpreadMap.Ports ports, List<Token> tokens, Optional<byte[]> stored, boolean member) {
         this.clock = ports.clock();
@@ -80,17 +80,17 @@ public final class TokenRegistry implements TokenEditor {
         loops.forEach(loop -> pages.add(new Page(first)));
     }
 
-    /** What a shard's loop judges requests by, on that loop. */
+    /** Returns the snapshots that a shard uses to authorize requests. Read them on that shard's event loop. */
     public Supplier<TokenBook> books(int shard) {
         return pages.get(shard);
     }
 
-    /** What goes to all nodes. */
+    /** The replicated metadata map of the tokens. */
     public SpreadMap<?, ?> map() {
         return map;
     }
 
-    /** How it does. While this node may be behind, only tokens of its configuration are taken. */
+    /** Describes how the map is replicated. While this node may be stale, it accepts only configured tokens. */
     public Spread.Kind<?> kind() {
         return new Spread.Kind<>(ANNOUNCEMENT, TokensPush.class, TokensPush::new, TokensReply::new, this::onBehind);
     }
@@ -114,7 +114,7 @@ public final class TokenRegistry implements TokenEditor {
         Map<TokenHash, KnownToken> before = known;
         known = new HashMap<>();
         Map<TokenHash, Line> lines = new HashMap<>();
-        // Who knows that there are none, and has none itself, keeps nobody waiting.
+        // If this node knows that the cluster has no runtime tokens, requests need not wait.
         boolean waits = behind && !(entries.isEmpty() && map.isInformed());
         entries.forEach((hash, entry) -> {
             KnownToken same = before.get(hash);
@@ -172,10 +172,10 @@ public final class TokenRegistry implements TokenEditor {
         }
         map.edit(map.entries(), reach -> {
             if (reach.waiting()) {
-                onEdited.accept(new Refused(Reason.NO_ROOM, "this node's disk is full; ask another one"));
+                onEdited.accept(new Refused(Reason.NO_ROOM, "this node's disk is full; send the request to another node"));
                 return;
             }
-            // What the others told has to be what requests are judged by.
+            // Authorize the caller against the state just merged from the peers.
             map.whenInForce(() -> {
                 Refused late = barred(reach, maker);
                 late = late == null ? obstacle(terms, lifetimeMillis) : late;
@@ -192,12 +192,12 @@ public final class TokenRegistry implements TokenEditor {
         if (!reach.majority()) {
             return new Refused(
                     Reason.NO_MAJORITY,
-                    "a token is made where most nodes can be reached; from here these cannot: "
+                    "creating a token requires a majority of the nodes; unreachable from this node: "
                             + String.join(", ", reach.pending()));
         }
         return maker.isGood().getAsBoolean()
                 ? null
-                : new Refused(Reason.CONFLICT, "who asks for it may not do so any more, as other nodes know");
+                : new Refused(Reason.CONFLICT, "the caller is no longer authorized, according to other nodes");
     }
 
     private @Nullable Refused obstacle(TokenTerms terms, long lifetimeMillis) {
@@ -205,22 +205,22 @@ public final class TokenRegistry implements TokenEditor {
         if (isFirst() && !terms.administers()) {
             return new Refused(
                     Reason.NO_ADMIN_LEFT,
-                    "the first token closes the cluster to everybody who has none, so it has to allow admin, for all"
-                            + " buckets; make one for yourself first");
+                    "the first token locks out all clients without a token, so it must allow admin on all"
+                            + " buckets; create an admin token for yourself first");
         }
         if (isFirst() && lifetimeMillis > 0) {
             return new Refused(
                     Reason.NO_ADMIN_LEFT,
-                    "the first token closes the cluster to everybody who has none, also when it has expired, so it"
-                            + " has to last: make it without expires");
+                    "the first token locks out all clients without a token, even after it expires, so it"
+                            + " must not expire; create it without expires");
         }
         if (isConfigured(terms.name())
                 || live.stream().anyMatch(one -> one.terms().name().equals(terms.name()))) {
-            return new Refused(Reason.CONFLICT, "there is a token " + terms.name() + " already");
+            return new Refused(Reason.CONFLICT, "token " + terms.name() + " already exists");
         }
         return live.size() < TokenRules.MOST_LIVE
                 ? null
-                : new Refused(Reason.CONFLICT, "there are " + live.size() + " tokens, which is the most");
+                : new Refused(Reason.CONFLICT, "the limit of " + live.size() + " tokens is reached");
     }
 
     private boolean isFirst() {
@@ -245,7 +245,7 @@ public final class TokenRegistry implements TokenEditor {
             TokenEntry made = map.entries().get(hash);
             onEdited.accept(
                     made == null || made.isRevoked()
-                            ? new Refused(Reason.CONFLICT, "somebody revoked it at the same time")
+                            ? new Refused(Reason.CONFLICT, "the token was revoked concurrently")
                             : new Done(first, expires, reach));
         });
     }
@@ -258,7 +258,7 @@ public final class TokenRegistry implements TokenEditor {
                 entry.terms().name().equals(name) && !entry.isRevoked() ? entry.revoked(stamp) : entry);
         if (next.equals(map.entries())) {
             String text = isConfigured(name)
-                    ? name + " stands in the configuration of this node: take it out there, on every node"
+                    ? name + " is defined in this node's configuration; remove it from the configuration of every node"
                     : "there is no token " + name;
             onEdited.accept(new Refused(isConfigured(name) ? Reason.CONFLICT : Reason.UNKNOWN, text));
         } else if (!force && administeredUntil(next) < leastAdministered()) {
@@ -269,19 +269,19 @@ public final class TokenRegistry implements TokenEditor {
     }
 
     private static String lastAdmin(String name, boolean othersExpire) {
-        return name + " is the last token that allows admin for all buckets"
+        return name + " is the last token that allows admin on all buckets"
                 + (othersExpire ? " and does not expire" : "")
-                + ": without it nobody could make another one" + (othersExpire ? " once the others have" : "")
-                + "; make one first";
+                + ": without it, no more tokens could be created" + (othersExpire ? " once the others expire" : "")
+                + "; create another admin token first";
     }
 
-    /** What a revocation has to leave: somebody who administers for ever, where there is one now. */
+    /** The admin validity that a revocation must preserve: unlimited, if a non-expiring admin token exists now. */
     private long leastAdministered() {
         long until = administeredUntil(map.entries());
         return until == Long.MAX_VALUE ? until : Math.min(until, 1);
     }
 
-    /** When the last token that may make others ends: never is the greatest number, and 0 where there is none. */
+    /** The expiry of the last admin token: {@code Long.MAX_VALUE} for never, or 0 if there is no admin token. */
     private long administeredUntil(SortedMap<TokenHash, TokenEntry> entries) {
         if (configured.values().stream().anyMatch(token -> token.terms().administers())) {
             return Long.MAX_VALUE;

@@ -8,11 +8,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** How tokens merge: all that any node knows, and a revocation wins. Lives on the control loop. */
+/** Merges token maps: the result is their union, and a revocation wins. Confined to the control loop. */
 final class TokenRules implements SpreadMap.Rules<TokenHash, TokenEntry> {
-    /** Most tokens that work. */
+    /** Maximum number of valid tokens. */
     static final int MOST_LIVE = 1_000;
-    /** Most tokens with those that were: so many revocations are remembered at least. */
+    /** Maximum number of entries, including revoked and expired tokens. The surplus retains revocations. */
     static final int MOST = 2 * MOST_LIVE;
 
     private final Clock clock;
@@ -47,8 +47,8 @@ final class TokenRules implements SpreadMap.Rules<TokenHash, TokenEntry> {
     }
 
     /**
-     * Without the tokens that ended longest ago, where there are too many. Those that would have expired go first: they could
-     * not work again whoever brought them back. All nodes leave out the same ones.
+     * Drops the tokens that ended longest ago if the map is too large. Expired tokens go first, because they stay
+     * invalid even if a merge restores them. All nodes drop the same entries.
      */
     static SortedMap<TokenHash, TokenEntry> bounded(SortedMap<TokenHash, TokenEntry> entries, long nowMillis) {
         int tooMany = entries.size() - MOST;
@@ -65,7 +65,7 @@ final class TokenRules implements SpreadMap.Rules<TokenHash, TokenEntry> {
         return kept;
     }
 
-    /** Expired ones by their end, then revoked ones by theirs, then those that work. */
+    /** Eviction order: expired tokens by expiry, then revoked tokens by revocation time, then valid tokens. */
     private static long importance(TokenEntry entry, long nowMillis) {
         if (entry.isExpired(nowMillis)) {
             return entry.expiresMillis() - Long.MAX_VALUE;
@@ -83,7 +83,7 @@ final class TokenRules implements SpreadMap.Rules<TokenHash, TokenEntry> {
         onEntries.accept(entries);
     }
 
-    /** A full disk must not keep a revoked token alive. */
+    /** A full disk must not keep a revoked token valid. */
     @Override
     public boolean isPublishedAtOnce() {
         return true;

@@ -8,31 +8,31 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a token is good for.
+ * The name, permissions and rate limits of an access token.
  *
  * @param allow not empty
- * @param buckets empty for all
- * @param requests a second at each node, 0 for any number
- * @param bytes a second at each node, of bodies both ways; 0 for any number
+ * @param buckets empty for all buckets
+ * @param requests requests per second on each node, or 0 for unlimited
+ * @param bytes request and response body bytes per second on each node, or 0 for unlimited
  */
 public record TokenTerms(String name, Set<Permission> allow, List<String> buckets, long requests, long bytes) {
-    /** Most buckets that a token names, so that all tokens fit into one message. */
+    /** Maximum number of buckets per token, so that all tokens fit into one message. */
     public static final int MOST_BUCKETS = 32;
 
     public TokenTerms {
         if (name.isEmpty() || allow.isEmpty() || requests < 0 || bytes < 0) {
-            throw new IllegalArgumentException("a token " + name + " of " + allow + ", " + requests + ", " + bytes);
+            throw new IllegalArgumentException("invalid token " + name + " with permissions and limits " + allow + ", " + requests + ", " + bytes);
         }
         allow = Collections.unmodifiableSet(EnumSet.copyOf(allow));
         buckets = List.copyOf(buckets);
     }
 
-    /** Permissions in their usual order. */
+    /** The permissions in declaration order. */
     public Collection<Permission> allowed() {
         return EnumSet.copyOf(allow);
     }
 
-    /** Whether it may change everything. */
+    /** Whether the token allows admin on the whole cluster. */
     boolean administers() {
         return allow.contains(Permission.ADMIN) && buckets.isEmpty();
     }

@@ -1,10 +1,12 @@
 /**
- * Tokens: who may come in, what each may do, and how much of it a second. Those of the configuration, and those that were
- * made while the cluster ran: a small map that all nodes hold.
+ * Access tokens: authentication, permissions and rate limits. Tokens are either configured or created at runtime; the
+ * latter are kept in a replicated metadata map.
  *
- * <p>Invariants: no token is kept, only its SHA-256; a revoked token never works again, whatever merges; a cluster that has
- * had a token is never open to everybody again. Thread rule: the registry lives on the control loop; a {@link
- * io.gramme.node.access.TokenBook} may be read anywhere.
+ * <p>Invariants: only a token's SHA-256 hash is stored; no merge makes a revoked token valid again; a cluster that has
+ * had a token never allows anonymous access again.
+ *
+ * <p>Thread rule: the registry is confined to the control loop; a {@link io.gramme.node.access.TokenBook} may be read
+ * on any thread.
  */
 @NullMarked
 package io.gramme.node.access;

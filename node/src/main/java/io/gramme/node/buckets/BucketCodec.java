@@ -13,13 +13,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bucket settings as bytes, on disk and between nodes: version (1 byte), count (4); for each the name (length in 1 byte),
- * both stamps (8 each), {@code siblings} (1: 0 unset, 1 keep, 2 lww), a mask of the settings that are set (2) and those
- * in the order of {@link BucketSettings}: four counts (4 each), sloppy (1), ttl (8), requireContext (1), maxValueBytes (4),
- * and from feature level 3 on answered and latencyMillis (4 each). Big-endian.
+ * Encodes bucket settings for the disk and the wire. The format is big-endian: version (1 byte), count (4); then per
+ * bucket the name (1-byte length), both timestamps (8 each), {@code siblings} (1: 0 unset, 1 keep, 2 lww), a mask of
+ * the settings that are set (2), and those settings in the order of {@link BucketSettings}: four counts (4 each),
+ * sloppy (1), ttl (8), requireContext (1), maxValueBytes (4) and, from feature level 3, {@code answered} and
+ * latencyMillis (4 each).
  */
 final class BucketCodec {
-    /** Most buckets with settings. */
+    /** Maximum number of buckets with settings. */
     static final int MOST_BUCKETS = 10_000;
 
     private static final byte VERSION = 1;
@@ -46,18 +47,18 @@ final class BucketCodec {
         });
     }
 
-    /** The settings alone, for their order where stamps are equal. */
+    /** Encodes only the settings, to break ties between equal timestamps. */
     static byte[] settings(BucketSettings settings) {
         return bytes(out -> write(out, settings));
     }
 
-    /** Throws {@link IllegalArgumentException} for bytes that are no settings. */
+    /** Throws {@link IllegalArgumentException} if the bytes are malformed. */
     static SortedMap<BucketName, BucketEntry> decode(byte[] bytes) {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             int version = in.readUnsignedByte();
             int count = in.readInt();
             if (version != VERSION || count < 0 || count > MOST_BUCKETS) {
-                throw new IllegalArgumentException(count + " bucket settings of version " + version);
+                throw new IllegalArgumentException("cannot decode " + count + " bucket settings in format version " + version);
             }
             SortedMap<BucketName, BucketEntry> entries = new TreeMap<>();
             for (int i = 0; i < count; i++) {
@@ -69,7 +70,7 @@ final class BucketCodec {
             }
             return entries;
         } catch (IOException cut) {
-            throw new IllegalArgumentException("bucket settings cut short", cut);
+            throw new IllegalArgumentException("truncated bucket settings", cut);
         }
     }
 
@@ -78,11 +79,11 @@ final class BucketCodec {
             case 0 -> null;
             case KEEP -> Siblings.KEEP;
             case LWW -> Siblings.LWW;
-            default -> throw new IllegalArgumentException("siblings of code " + code);
+            default -> throw new IllegalArgumentException("unknown siblings code " + code);
         };
     }
 
-    /** All but {@code siblings}, in the order in which they are written; {@code null} where nothing is set. */
+    /** All settings except {@code siblings}, in encoding order; {@code null} for an unset one. */
     static @Nullable Object[] fields(BucketSettings settings) {
         return new @Nullable Object[] {
             settings.r(),

@@ -4,20 +4,20 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** Reads and changes the settings of buckets. Called on any shard's loop; callbacks arrive on that same loop. */
+/** Reads and changes bucket settings. Call it on a shard's event loop; callbacks run on the same loop. */
 public interface BucketEditor {
-    /** A bucket and what was set for it. */
+    /** A bucket and its settings. */
     record Entry(byte[] bucket, BucketSettings settings) {}
 
-    /** How a change ended. */
+    /** The result of a change. */
     sealed interface Edited {}
 
     /**
-     * The change is in force on this node and on all others but those named.
+     * The change is in effect on all nodes except the pending ones.
      *
-     * @param created nothing had been set for this bucket before
-     * @param settings what is in force now
-     * @param pending names of nodes that have not got it yet: dead, out of reach, or too slow to say so
+     * @param created the bucket had no settings before
+     * @param settings the settings now in effect
+     * @param pending names of the nodes that have not acknowledged the change: dead, unreachable or slow
      */
     record Saved(boolean created, BucketSettings settings, List<String> pending) implements Edited {
         public Saved {
@@ -25,28 +25,29 @@ public interface BucketEditor {
         }
     }
 
-    /** The change is not possible, or another one that was made at the same time has replaced it. */
+    /** The change is invalid, or a concurrent change has replaced it. */
     record Refused(String reason) implements Edited {}
 
-    /** This node's disk is full: the change waits, and comes into force once there is room. */
+    /** This node's disk is full. The change takes effect once space is available. */
     record Waiting() implements Edited {}
 
-    /** Buckets with settings, by name in unsigned byte order. */
+    /** Returns the buckets that have settings, sorted by name in unsigned byte order. */
     List<Entry> list();
 
     /**
-     * Changes a bucket's settings. Refused where {@code siblings} would change once set, or for too many buckets.
+     * Changes a bucket's settings. Refused if it would change {@code siblings} once set, or if too many buckets have
+     * settings.
      *
-     * @param change from the settings in force to those wanted; runs on the control loop, so that no change of the same
-     *     moment is lost
+     * @param change maps the current settings to the new ones; runs on the control loop, so that no concurrent change
+     *     is lost
      */
     void change(byte[] bucket, UnaryOperator<BucketSettings> change, Consumer<Edited> onEdited);
 
-    /** Makes these the bucket's settings. */
+    /** Replaces the bucket's settings. */
     default void replace(byte[] bucket, BucketSettings settings, Consumer<Edited> onEdited) {
         change(bucket, before -> settings, onEdited);
     }
 
-    /** Resets everything but {@code siblings}; touches no key. */
+    /** Resets all settings except {@code siblings}. Keys are not affected. */
     void reset(byte[] bucket, Consumer<Edited> onEdited);
 }

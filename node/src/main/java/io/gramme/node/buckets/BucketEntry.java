@@ -6,12 +6,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of a bucket's settings, as a value that merges: of the settings the newest wins, of {@code siblings} the
- * first that was ever set, for it is fixed once set.
+ * The mergeable state of a bucket's settings. The newest settings win, except for {@code siblings}: it is immutable
+ * once set, so the earliest value wins.
  *
- * @param stamp hybrid logical clock of the settings, 0 when none were set
- * @param settings without {@code siblings}
- * @param siblingsStamp hybrid logical clock of {@code siblings}, 0 when it was not set
+ * @param stamp hybrid logical clock timestamp of the settings, or 0 if none were set
+ * @param settings the settings without {@code siblings}
+ * @param siblingsStamp hybrid logical clock timestamp of {@code siblings}, or 0 if it was not set
  */
 record BucketEntry(
         long stamp,
@@ -25,11 +25,11 @@ record BucketEntry(
                 || siblingsStamp < 0
                 || settings.siblings() != null
                 || (siblings == null) != (siblingsStamp == 0)) {
-            throw new IllegalArgumentException("entry of stamps " + stamp + " and " + siblingsStamp);
+            throw new IllegalArgumentException("invalid bucket entry with timestamps " + stamp + " and " + siblingsStamp);
         }
     }
 
-    /** Commutative, associative, idempotent; the order of equal stamps is that of their bytes. */
+    /** Commutative, associative and idempotent. Equal timestamps are ordered by the encoded settings. */
     BucketEntry merge(BucketEntry other) {
         BucketEntry newer = isSettledAfter(other) ? this : other;
         BucketEntry first = isFixedBefore(other) ? this : other;
@@ -52,7 +52,7 @@ record BucketEntry(
                 : siblings.compareTo(other.siblings) < 0;
     }
 
-    /** Whether what was changed from {@code before} to {@code wanted} is so here, whatever else has changed since. */
+    /** Whether this entry reflects every change from {@code before} to {@code wanted}, ignoring other settings. */
     boolean holds(BucketEntry before, BucketEntry wanted) {
         @Nullable Object[] from = BucketCodec.fields(before.settings);
         @Nullable Object[] to = BucketCodec.fields(wanted.settings);
@@ -65,12 +65,12 @@ record BucketEntry(
         return true;
     }
 
-    /** Settings and {@code siblings} together. */
+    /** The settings including {@code siblings}. */
     BucketSettings effective() {
         return with(settings, siblings);
     }
 
-    /** Whether anything is set. */
+    /** Whether any setting is set. */
     boolean isSet() {
         return !effective().equals(BucketSettings.NONE);
     }

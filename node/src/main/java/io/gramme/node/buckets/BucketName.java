@@ -3,8 +3,8 @@ package io.gramme.node.buckets;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** A bucket's bytes, comparable: unsigned byte order. The array is not copied and not to be changed. */
-@SuppressWarnings("ArrayRecordComponent") // equality is by content, below
+/** A bucket name, compared in unsigned byte order. The array is not copied and must not be modified. */
+@SuppressWarnings("ArrayRecordComponent") // equals and hashCode compare the contents
 record BucketName(byte[] bytes) implements Comparable<BucketName> {
     static final int MOST_BYTES = 128;
 

@@ -22,14 +22,14 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of all buckets on this node: edits, and an immutable copy for every shard. A {@link SpreadMap} keeps them
- * and has them at all nodes. Lives on the control loop.
+ * Holds the settings of all buckets: applies edits and publishes an immutable copy to every shard. A {@link SpreadMap}
+ * stores and replicates them. Confined to the control loop.
  */
 public final class BucketRegistry {
-    /** The kind of announcements of bucket settings; frozen. */
+    /** The gossip announcement kind for bucket settings. Must never change. */
     private static final int ANNOUNCEMENT = 0;
 
-    /** From this feature level on every node can read them. */
+    /** The feature level from which every node can decode availability and latency objectives. */
     private static final int OBJECTIVES_LEVEL = 3;
 
     private final int replicas;
@@ -39,9 +39,9 @@ public final class BucketRegistry {
     private final SpreadMap<BucketName, BucketEntry> map;
 
     /**
-     * @param replicas N: the most that r, w, pr and pw may ask
-     * @param level the cluster's feature level now; asked on the control loop
-     * @param stored what the cell held at the start
+     * @param replicas N, the upper bound of r, w, pr and pw
+     * @param level supplies the cluster's current feature level; called on the control loop
+     * @param stored the cell's contents at startup
      */
     public BucketRegistry(SpreadMap.Ports ports, int replicas, IntSupplier level, Optional<byte[]> stored) {
         this.replicas = replicas;
@@ -54,22 +54,22 @@ public final class BucketRegistry {
         shards.forEach(shard -> shard.take(BucketRules.effective(map.entries())));
     }
 
-    /** Reads of a shard, on its loop. */
+    /** Returns a shard's read access, for use on its event loop. */
     public BucketViews views(int shard) {
         return shards.get(shard);
     }
 
-    /** Edits and lists of a shard, on its loop. */
+    /** Returns a shard's editor, for use on its event loop. */
     public BucketEditor editor(int shard) {
         return shards.get(shard);
     }
 
-    /** What goes to all nodes. */
+    /** The replicated metadata map of the bucket settings. */
     public SpreadMap<?, ?> map() {
         return map;
     }
 
-    /** How it does. A node coordinates nothing while it may be behind. */
+    /** Describes how the map is replicated. A node does not coordinate while its settings may be stale. */
     public static Spread.Kind<?> kind(ViewBoard board) {
         return new Spread.Kind<>(
                 ANNOUNCEMENT,
@@ -117,11 +117,11 @@ public final class BucketRegistry {
             return fixed(before.siblings());
         }
         if (!map.entries().containsKey(name) && map.entries().size() >= BucketCodec.MOST_BUCKETS) {
-            return BucketCodec.MOST_BUCKETS + " buckets have settings, which is the most";
+            return BucketCodec.MOST_BUCKETS + " buckets already have settings, which is the limit";
         }
         if (wanted.hasObjective() && level.getAsInt() < OBJECTIVES_LEVEL) {
             return "availability and latency can be set once all nodes run this release and the cluster is at feature level "
-                    + OBJECTIVES_LEVEL + ": gramme cluster upgrade";
+                    + OBJECTIVES_LEVEL + "; run gramme cluster upgrade";
         }
         String count = count("r", wanted.r(), 1);
         count = count == null ? count("w", wanted.w(), 1) : count;
@@ -135,7 +135,7 @@ public final class BucketRegistry {
     }
 
     private static String fixed(@Nullable Siblings siblings) {
-        return "siblings is " + BucketRules.lower(siblings) + " and fixed: merged versions cannot be told apart again";
+        return "siblings is " + BucketRules.lower(siblings) + " and cannot be changed: merged versions cannot be separated again";
     }
 
     private void edit(BucketName name, BucketEntry before, BucketEntry after, Consumer<Edited> onEdited) {
@@ -144,7 +144,7 @@ public final class BucketRegistry {
         map.edit(edited, reach -> onEdited.accept(edited(name, before, after, reach)));
     }
 
-    /** What has become of a change when every live node has it, or the time for that is over. */
+    /** The result of a change after all live nodes have acknowledged it or the wait has timed out. */
     private Edited edited(BucketName name, BucketEntry before, BucketEntry after, SpreadMap.Reach reach) {
         if (reach.waiting()) {
             return new Waiting();
@@ -155,8 +155,8 @@ public final class BucketRegistry {
         }
         return now.holds(before, after)
                 ? new Saved(!before.isSet(), now.effective(), reach.pending())
-                : new Refused("a change that was made at the same time replaced this one;"
-                        + " look at the settings and change them again");
+                : new Refused("a concurrent change replaced this one;"
+                        + " check the settings and retry");
     }
 
     SerialExecutor control() {

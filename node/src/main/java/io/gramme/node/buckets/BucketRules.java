@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** How bucket settings merge, and how they reach the shards. Lives on the control loop. */
+/** Merges bucket settings and publishes them to the shards. Confined to the control loop. */
 final class BucketRules implements SpreadMap.Rules<BucketName, BucketEntry> {
     private final ClusterEvents events;
     private final List<SerialExecutor> loops;
@@ -62,8 +62,8 @@ final class BucketRules implements SpreadMap.Rules<BucketName, BucketEntry> {
                 && mine.siblings() != null
                 && theirs.siblings() != null
                 && mine.siblings() != theirs.siblings()) {
-            events.alarm("bucket " + name + ": siblings was set to keep and to lww on nodes that did not know of each"
-                    + " other; " + lower(both.siblings()) + " was first and stays");
+            events.alarm("bucket " + name + ": siblings was set concurrently to keep and to lww on different"
+                    + " nodes; " + lower(both.siblings()) + " was set first and is kept");
         }
         if (mine == null
                 || mine.stamp() == 0
@@ -72,7 +72,7 @@ final class BucketRules implements SpreadMap.Rules<BucketName, BucketEntry> {
             return;
         }
         BucketSettings loser = both.settings().equals(mine.settings()) ? theirs.settings() : mine.settings();
-        events.tell("bucket " + name + ": " + loser + " gives way to the newer " + both.settings());
+        events.tell("bucket " + name + ": " + loser + " is superseded by the newer " + both.settings());
     }
 
     static String lower(@Nullable Siblings siblings) {

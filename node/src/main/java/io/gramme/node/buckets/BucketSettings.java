@@ -3,19 +3,19 @@ package io.gramme.node.buckets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was set for a bucket; {@code null} means the node's default.
+ * The settings of a bucket; {@code null} means the node's default.
  *
- * @param r replies a read needs, 1..N
- * @param w fsynced acknowledgements a write needs, 1..N
+ * @param r responses that a read needs, 1..N
+ * @param w fsynced acknowledgements that a write needs, 1..N
  * @param pr how many of R must be owners, 0..N
  * @param pw how many of W must be owners, 0..N
- * @param sloppy whether fallbacks may stand in for owners
- * @param siblings what happens to concurrent writes; fixed once set
- * @param ttlMillis life of a value from its write, 0 for ever
- * @param requireContext whether an overwrite or delete must bring a context
- * @param maxValueBytes largest value, 1..8 MiB
- * @param answered requests in 100,000 that are to be answered
- * @param latencyMillis time in which 99 of 100 are to be
+ * @param sloppy whether fallbacks may replace unreachable owners
+ * @param siblings how concurrent writes are resolved; immutable once set
+ * @param ttlMillis the TTL of a value from its write, or 0 for no expiry
+ * @param requireContext whether an overwrite or delete must carry a causal context
+ * @param maxValueBytes maximum value size, 1..8 MiB
+ * @param answered availability objective: requests per 100,000 that must be served
+ * @param latencyMillis latency objective for the 99th percentile
  */
 public record BucketSettings(
         @Nullable Integer r,
@@ -29,10 +29,10 @@ public record BucketSettings(
         @Nullable Integer maxValueBytes,
         @Nullable Integer answered,
         @Nullable Integer latencyMillis) {
-    /** Everything at its default. */
+    /** All settings at their defaults. */
     public static final BucketSettings NONE = new BucketSettings(null, null, null, null, null, null, null, null, null);
 
-    /** Without objectives of its own. */
+    /** Creates settings without availability or latency objectives. */
     public BucketSettings(
             @Nullable Integer r,
             @Nullable Integer w,
@@ -46,16 +46,16 @@ public record BucketSettings(
         this(r, w, pr, pw, sloppy, siblings, ttlMillis, requireContext, maxValueBytes, null, null);
     }
 
-    /** Whether it has an objective of its own. */
+    /** Whether the bucket has its own availability or latency objective. */
     public boolean hasObjective() {
         return answered != null || latencyMillis != null;
     }
 
-    /** What happens to concurrent writes. */
+    /** How concurrent writes are resolved. */
     public enum Siblings {
-        /** All are kept and shown. */
+        /** All concurrent versions are kept and returned. */
         KEEP("keep"),
-        /** The newest by hybrid logical clock is kept, the others are dropped and counted. */
+        /** The version with the highest timestamp is kept; the others are discarded and counted. */
         LWW("lww");
 
         private final String text;
@@ -64,7 +64,7 @@ public record BucketSettings(
             this.text = text;
         }
 
-        /** As the API shows it; frozen. */
+        /** The name in the API. Must never change. */
         public String text() {
             return text;
         }

@@ -1,7 +1,7 @@
 package io.gramme.node.buckets;
 
-/** One shard's source of bucket settings. Called on that shard's loop. */
+/** A shard's read access to bucket settings. Confined to the shard's event loop. */
 public interface BucketViews {
-    /** What was set for a bucket, {@link BucketSettings#NONE} when nothing was. */
+    /** Returns a bucket's settings, or {@link BucketSettings#NONE} if it has none. */
     BucketSettings settings(byte[] bucket);
 }

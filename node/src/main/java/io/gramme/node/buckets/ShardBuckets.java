@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** One shard's copy of the settings, and its way to the registry. Lives on that shard's loop. */
+/** A shard's copy of the bucket settings. Forwards edits to the registry. Confined to the shard's event loop. */
 final class ShardBuckets implements BucketViews, BucketEditor {
     private final BucketRegistry registry;
     private final SerialExecutor loop;

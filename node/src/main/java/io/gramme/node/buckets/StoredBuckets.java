@@ -4,20 +4,20 @@ import io.gramme.node.buckets.BucketSettings.Siblings;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The settings that the disks of several nodes hold together, for who reads those disks without a cluster. */
+/** Merges the bucket settings stored on several nodes' disks, for tools that read them offline. */
 public final class StoredBuckets {
     private final SortedMap<BucketName, BucketEntry> entries = new TreeMap<>();
 
     /**
-     * Takes in one node's.
+     * Merges one node's stored settings.
      *
-     * @throws IllegalArgumentException for bytes that are no settings; nothing is taken in then
+     * @throws IllegalArgumentException if the bytes are malformed; nothing is merged in that case
      */
     public void add(byte[] stored) {
         BucketCodec.decode(stored).forEach((name, entry) -> entries.merge(name, entry, BucketEntry::merge));
     }
 
-    /** Whether a reader of this bucket is shown the newest version only. */
+    /** Whether reads of this bucket return only the newest version. */
     public boolean lastWriterWins(byte[] bucket) {
         return entries.getOrDefault(new BucketName(bucket), BucketEntry.EMPTY).siblings() == Siblings.LWW;
     }

@@ -1,9 +1,11 @@
 /**
- * Bucket settings: a small map that all nodes hold ({@code spread}), one hybrid logical clock stamp a bucket.
+ * Bucket settings, kept in a replicated metadata map and versioned per bucket by a hybrid logical clock timestamp.
  *
- * <p>Invariants: a bucket without settings has the defaults and needs no creation; {@code siblings} is fixed once set.
- * Thread rule: the registry lives on the control loop, {@link io.gramme.node.buckets.BucketSettings} may be read
- * anywhere.
+ * <p>Invariants: a bucket without settings uses the defaults and does not have to be created; {@code siblings} is
+ * immutable once set.
+ *
+ * <p>Thread rule: the registry is confined to the control loop; {@link io.gramme.node.buckets.BucketSettings} may be
+ * read on any thread.
  */
 @NullMarked
 package io.gramme.node.buckets;

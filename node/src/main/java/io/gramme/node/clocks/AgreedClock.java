@@ -4,12 +4,11 @@ import io.gramme.node.clocks.PeerClocks.Bounds;
 import io.gramme.node.runtime.Clock;
 
 /**
- * The time that the cluster agrees on as far as this node knows: the median of its own wall clock and its peers'. Whatever
- * lives or ends by the wall clock uses it, so that a value with five minutes to live has them on every node, also on one
- * whose clock was set wrong or has just jumped. Clocks that differ by less than a second count as equal, and a node that
- * has heard from no peer uses its own.
+ * This node's estimate of the cluster's time: the median of its own wall clock and its peers'. All expiry uses this
+ * clock, so that a TTL of five minutes lasts five minutes on every node, even on one whose clock is wrong or has just
+ * jumped. Differences of less than a second are ignored. A node without peer readings uses its own clock.
  *
- * <p>Read on any thread; what peers say is learned on the control loop.
+ * <p>May be read on any thread; updated on the control loop.
  */
 public final class AgreedClock implements Clock {
     private static final long TOLERANCE_MILLIS = 1_000;

@@ -7,9 +7,9 @@ import io.gramme.node.membership.ViewBoard;
 import io.gramme.node.metrics.MembershipMetrics;
 
 /**
- * Has the node's clock corrected by its peers' ({@link AgreedClock}), and says so when it is far from theirs: to people by an
- * alarm, to peers, where it is ahead, by a flag that gossip carries.
- * The writes themselves are judged where they are stamped. Lives on the control loop.
+ * Feeds the peers' clock readings to {@link AgreedClock} and reports large clock skew. Operators get an alarm; if the
+ * local clock is ahead, peers also see a gossip flag. Individual writes are checked when they are timestamped. Confined
+ * to the control loop.
  */
 public final class ClockWatch {
     private final AgreedClock clock;
@@ -20,7 +20,7 @@ public final class ClockWatch {
     private boolean ahead;
     private boolean behind;
 
-    /** @param peers the clocks that the control loop's shard knows */
+    /** @param peers the peer clocks of the control loop's shard */
     public ClockWatch(
             AgreedClock clock, PeerClocks peers, ViewBoard board, ClusterEvents events, MembershipMetrics metrics) {
         this.clock = clock;
@@ -30,7 +30,6 @@ public final class ClockWatch {
         this.metrics = metrics;
     }
 
-    /** Begins to watch. */
     public void start() {
         peers.onHeard(this::look);
     }
@@ -46,7 +45,7 @@ public final class ClockWatch {
             board.bar(Bar.CLOCK, now);
             if (now) {
                 events.alarm("this node's clock is " + (wall - theirs) / 1_000
-                        + " s ahead of its peers': other nodes coordinate its writes until it is set right");
+                        + " s ahead of its peers'; other nodes coordinate its writes until the clock is corrected");
             } else {
                 events.tell("this node's clock agrees with its peers' again");
             }
@@ -54,7 +53,7 @@ public final class ClockWatch {
         lookBehind(clock.wallMillis() - wall);
     }
 
-    /** A clock that is behind bars nothing, since stamps and lifetimes are given by the time agreed on; people should know. */
+    /** A slow clock only raises an alarm. It blocks nothing, because timestamps and TTLs use the agreed time. */
     private void lookBehind(long lagMillis) {
         boolean now = lagMillis > HybridClock.FAR_AHEAD_MILLIS;
         if (now != behind) {

@@ -17,25 +17,27 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * What the peers' wall clocks say, so that a node whose own is far ahead of them does not stamp writes (a stamp from the
- * future would win in {@code lww} buckets for as long as it is the future). Every few seconds some reachable ring members
- * are asked; an answer is kept as the distance between the peer's wall clock and this node's monotonic one at the middle of
- * the round trip, so it stays right however this node's wall clock jumps. Of the distances not older than a minute the
- * median counts, the later one of two in the middle: one peer that is behind has no effect.
+ * Estimates the peers' wall clocks, so that a node whose clock is far ahead does not timestamp writes. In an
+ * {@code lww} bucket, a future timestamp would win until that time has passed.
  *
- * <p>For the time that all of them agree on ({@link #bounds}) an answer counts for an hour: it drifts by less than a second
- * in that time, and a peer that has died does not leave the clocks of two others with a draw.
+ * <p>Every few seconds, the node queries some reachable ring members. It stores each response as the offset between the
+ * peer's wall clock and the local monotonic clock at the midpoint of the round trip, so jumps of the local wall clock
+ * do not affect it. The estimate is the upper median of the offsets from the last minute; a single slow peer clock
+ * therefore has no effect.
  *
- * <p>One for each shard, on its loop. {@link #wallMillis} adds two numbers.
+ * <p>For the agreed time ({@link #bounds}), a response remains valid for an hour. It drifts by less than a second in
+ * that period, and the death of a peer does not leave two remaining clocks in a tie.
+ *
+ * <p>Each shard has one instance, confined to its event loop. {@link #wallMillis} costs one addition.
  */
 public final class PeerClocks {
-    /** Nothing is known of the peers' clocks. */
+    /** The peers' time is unknown. */
     public static final long UNKNOWN = -1;
 
     private static final int MAX_ASKED = 5;
     private static final int ANSWER_MILLIS = 1_000;
     private static final long PAUSE_MILLIS = 5_000;
-    /** Until a first peer has answered; then longer and longer, for there may be none. */
+    /** The polling interval until the first response. It grows, because there may be no peers. */
     private static final long FIRST_PAUSE_MILLIS = 100;
 
     private static final long ALONE_PAUSE_MILLIS = 500;
@@ -52,23 +54,23 @@ public final class PeerClocks {
     private Runnable onHeard = () -> {};
     private boolean stopped;
 
-    /** What it stands on; all of it is the shard's. */
+    /** The dependencies, all owned by the shard. */
     public record Ports(Clock clock, Timers timers, Transport transport, ClusterViews views, Randomness randomness) {}
 
     /**
-     * One peer's answer.
+     * One peer's clock reading.
      *
-     * @param distanceMillis its wall clock less this node's monotonic clock
+     * @param distanceMillis the peer's wall clock minus this node's monotonic clock
      */
     private record Heard(long distanceMillis, long atMillis) {}
 
     /**
-     * Between which of the peers' clocks the median of all lies, this node's own among them; as distances from this node's
-     * monotonic clock. Of an even number the earlier one in the middle is the median: all choose the same, and no value
-     * ends before its time.
+     * The two peer clocks that bound the median of all clocks, including this node's, as offsets from this node's
+     * monotonic clock. With an even number of clocks, the lower median is used, so all nodes choose the same clock and
+     * no value expires early.
      */
     public record Bounds(long lowMillis, long highMillis) {
-        /** Nothing is known of any peer. */
+        /** The bounds without any peer readings. */
         public static final Bounds NONE = new Bounds(Long.MIN_VALUE, Long.MAX_VALUE);
 
         static Bounds of(long[] ascending) {
@@ -79,10 +81,10 @@ public final class PeerClocks {
         }
 
         /**
-         * The median.
+         * Returns the median of all clocks.
          *
-         * @param wallMillis this node's own wall clock now
-         * @param monotonicMillis its monotonic clock now
+         * @param wallMillis this node's current wall clock time
+         * @param monotonicMillis this node's current monotonic time
          */
         public long median(long wallMillis, long monotonicMillis) {
             long own = wallMillis - monotonicMillis;
@@ -104,32 +106,32 @@ public final class PeerClocks {
         });
     }
 
-    /** Called on this loop whenever answers have come or grown old; before {@link #start}. */
+    /** Sets the listener that runs on this loop when readings arrive or expire. Call before {@link #start}. */
     public void onHeard(Runnable listener) {
         onHeard = listener;
     }
 
-    /** Begins to ask now and then. The first time is as soon as a ring is known, for the node soon serves reads. */
+    /** Starts polling. The first poll runs as soon as a ring is known, because the node is about to serve reads. */
     public void start() {
         ask();
     }
 
-    /** Asks no more. */
+    /** Stops polling. */
     public void stop() {
         stopped = true;
     }
 
-    /** The peers' wall clock now, or {@link #UNKNOWN}. */
+    /** The peers' current wall clock time, or {@link #UNKNOWN}. */
     public long wallMillis() {
         return known ? distanceMillis + ports.clock().monotonicMillis() : UNKNOWN;
     }
 
-    /** What the peers' clocks make of this node's. */
+    /** The bounds to which the peers' clocks clamp this node's clock. */
     public Bounds bounds() {
         return bounds;
     }
 
-    /** The greatest difference between this node's wall clock and one of theirs; 0 when nothing is known. */
+    /** The largest difference between this node's wall clock and a peer's, or 0 without readings. */
     public long greatestSkewMillis() {
         long now = ports.clock().monotonicMillis();
         long wall = ports.clock().ownWallMillis();
@@ -171,8 +173,8 @@ public final class PeerClocks {
     }
 
     /**
-     * Some reachable members, by chance, so that in a large cluster it is not always the same ones; at the start, when nobody
-     * has been heard of yet, any.
+     * Picks random reachable members, so that a large cluster is sampled evenly. Without any readings, as at startup,
+     * every member is a candidate.
      */
     private List<NodeId> chosen() {
         ClusterView view = ports.views().current();

@@ -1,8 +1,9 @@
 /**
- * One time for all nodes: what the peers' wall clocks say, and this node's own corrected by it.
+ * A common time for all nodes: samples the peers' wall clocks and corrects the local clock with them.
  *
- * <p>Invariant: one clock that is wrong, this node's or a peer's, neither ends values nor decides which writer is the last.
- * Thread rule: each shard asks for itself on its loop; the corrected clock may be read anywhere.
+ * <p>Invariant: a single wrong clock, local or remote, neither expires values nor decides which write is the last.
+ *
+ * <p>Thread rule: each shard polls its peers on its own event loop; the corrected clock may be read on any thread.
  */
 @NullMarked
 package io.gramme.node.clocks;

@@ -1,19 +1,19 @@
 package io.gramme.node.membership;
 
-/** A reason why this node does not issue dots at present. */
+/** A reason why this node currently must not coordinate writes (issue dots). */
 public enum Bar {
-    /** No lease of epoch numbers is durable. */
+    /** No counter range is durable yet. */
     LEASE,
-    /** It has not heard from a peer since it started, so its disk might be a restored one. */
+    /** No peer has responded since startup, so the disk might be a restored one. */
     UNANSWERED,
-    /** It runs on a restored disk, and what makes its actors new is not yet in force. */
+    /** The disk was restored, and the new generation is not yet in effect. */
     RESTORED,
-    /** It has no bucket settings yet: it could not tell where the last writer wins. */
+    /** The bucket settings have not arrived, so the node does not know which buckets use LWW. */
     SETTINGS,
-    /** Its store has no room for new values; it goes on to coordinate deletes. */
+    /** The store has no space for new values. The node still coordinates deletes. */
     STORE,
-    /** Its clock is too far ahead of its peers'. */
+    /** The clock is too far ahead of the peers' clocks. */
     CLOCK,
-    /** It stops. */
+    /** The node is draining. */
     DRAINING
 }

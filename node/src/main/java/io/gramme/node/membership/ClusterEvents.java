@@ -10,13 +10,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What happened to this node's view of the cluster, for people: the newest {@link #KEPT} events, each also a log line.
- * Lives on the control loop.
+ * The operator-facing history of cluster events seen by this node. Keeps the newest {@link #KEPT} events and logs each
+ * one. Confined to the control loop.
  */
 public final class ClusterEvents {
-    /** Events kept. */
+    /** The number of events retained. */
     public static final int KEPT = 1_000;
-    /** Followers at once. */
+    /** Maximum number of concurrent followers. */
     public static final int MOST_FOLLOWERS = 64;
 
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.cluster");
@@ -26,34 +26,34 @@ public final class ClusterEvents {
     private final List<Consumer<Event>> followers = new ArrayList<>();
     private long sequence;
 
-    /** Numbers begin at the wall clock's milliseconds, far more than there are events: they go on rising after a restart. */
+    /** Starts the sequence at the wall clock's milliseconds, so that it keeps rising across restarts. */
     public ClusterEvents(Clock clock) {
         this.clock = clock;
         this.sequence = clock.wallMillis();
     }
 
     /**
-     * One event.
+     * A cluster event.
      *
-     * @param sequence rises by one; also from one process of a node to the next, with a gap
-     * @param wallMillis when, since the Unix epoch
-     * @param alarm whether a person has to look
+     * @param sequence increases by one per event, and by more across a restart
+     * @param wallMillis the time since the Unix epoch
+     * @param alarm whether the event needs an operator's attention
      */
     public record Event(long sequence, long wallMillis, boolean alarm, String text) {}
 
-    /** Something that is as it should be. */
+    /** Records a normal event. */
     public void tell(String text) {
         add(false, text);
         LOG.info("{}", text);
     }
 
-    /** Something that a person has to look at. */
+    /** Records an event that needs an operator's attention. */
     public void alarm(String text) {
         add(true, text);
         LOG.warn("{}", text);
     }
 
-    /** A member is something else than before. Somebody has to look after one that died, and not after one that was stopped. */
+    /** Records a change of a member's liveness. A death raises an alarm; a graceful stop does not. */
     void member(String name, Liveness now) {
         String text = name + " is " + now.text();
         if (now == Liveness.DEAD) {
@@ -73,22 +73,22 @@ public final class ClusterEvents {
     }
 
     /**
-     * Tells someone of every event from now on, until {@link #unfollow}.
+     * Delivers all future events to the follower, until {@link #unfollow}.
      *
-     * @return {@code false} when too many follow already
+     * @return {@code false} if the follower limit is reached
      */
     public boolean follow(Consumer<Event> follower) {
         return followers.size() < MOST_FOLLOWERS && followers.add(follower);
     }
 
-    /** Tells them no more. */
+    /** Stops delivering events to the follower. */
     public void unfollow(Consumer<Event> follower) {
         followers.remove(follower);
     }
 
     /**
-     * Those with a higher sequence, oldest first; earlier ones may have been dropped. All for a number that is yet to come:
-     * it is of a process whose clock was ahead.
+     * Returns the retained events with a higher sequence number, oldest first. A number from the future returns all
+     * events, because it comes from an earlier process whose clock was ahead.
      */
     public List<Event> since(long sequenceSeen) {
         long afterSequence = sequenceSeen > sequence ? 0 : sequenceSeen;

@@ -10,11 +10,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node knows of its cluster at one moment. Immutable; a shard takes one at the start of a request and may take a
- * newer one at any turn.
+ * An immutable snapshot of this node's knowledge of the cluster. A shard takes one at the start of a request and may
+ * switch to a newer one at any turn of its event loop.
  */
 public final class ClusterView {
-    /** The node index of a node without a seat in the ring. */
+    /** The node index of a node that has not joined the ring. */
     public static final int NO_SEAT = -1;
 
     private final @Nullable Ring ring;
@@ -24,16 +24,17 @@ public final class ClusterView {
     private final Self itself;
 
     /**
-     * @param ring the newest known ring version, or {@code null} before founding or joining
+     * @param ring the newest known ring version, or {@code null} before bootstrap or joining
      * @param self this node's identity
-     * @param peers what is known of other ring members, by node index
-     * @param mayCoordinate whether this node may issue dots: its lease holds, its disk is its own, its store takes writes
+     * @param peers the state of the other ring members, by node index
+     * @param mayCoordinate whether this node may issue dots: it has a counter range, its disk is not a restored one,
+     *     and its store accepts writes
      */
     public ClusterView(@Nullable Ring ring, NodeId self, Map<Integer, PeerView> peers, boolean mayCoordinate) {
         this(ring, self, peers, new Self(mayCoordinate, true, "", List.of()));
     }
 
-    /** What a node knows of itself; see the methods of these names. */
+    /** This node's own state; see the methods of the same names. */
     record Self(boolean mayCoordinate, boolean isDiskConfirmed, String lostMajority, List<String> unheard) {}
 
     ClusterView(@Nullable Ring ring, NodeId self, Map<Integer, PeerView> peers, Self itself) {
@@ -49,29 +50,29 @@ public final class ClusterView {
     }
 
     /**
-     * What is known of one ring member.
+     * The state of one ring member.
      *
      * @param liveness the failure detector's verdict
-     * @param reachable whether requests may be expected to arrive: not dead, and no attempt failed within the last
-     *     second without a later success. Fast and per peer, for ordering candidates only
-     * @param conditions what it last said of itself, for people; empty when all is well, or when it is gone
-     * @param troubles what this node finds wrong with it, for people too
+     * @param reachable whether requests are expected to arrive: the member is not dead, and no request has failed in
+     *     the last second without a later success. Reacts quickly, and is used only to order candidates
+     * @param conditions the conditions that the member last reported, for display; empty if it is healthy or gone
+     * @param troubles the problems that this node has detected with the member, for display
      */
     public record PeerView(Liveness liveness, boolean reachable, Set<Condition> conditions, Set<PeerTrouble> troubles) {
         public static final PeerView UNKNOWN = new PeerView(Liveness.UNKNOWN, true);
 
-        /** One that all is well with. */
+        /** Creates the view of a member without conditions or problems. */
         public PeerView(Liveness liveness, boolean reachable) {
             this(liveness, reachable, Set.of(), Set.of());
         }
     }
 
-    /** The newest known ring version, or {@code null} before founding or joining. */
+    /** The newest known ring version, or {@code null} before bootstrap or joining. */
     public @Nullable Ring ring() {
         return ring;
     }
 
-    /** The ring's epoch, {@link Epoch#NONE} without a ring. */
+    /** The ring's epoch, or {@link Epoch#NONE} without a ring. */
     public Epoch epoch() {
         return ring == null ? Epoch.NONE : ring.epoch();
     }
@@ -92,30 +93,31 @@ public final class ClusterView {
     }
 
     /**
-     * Whether it is known that no peer has seen more on this node's disk than is there: what is missing was never here. Not
-     * so between a start and two rounds of probes after a peer's first answer, and while a restored disk gets its new generation.
+     * Whether this node knows that its disk is not older than any peer remembers, so that a missing key was never
+     * stored here. False from startup until two probe rounds after the first peer response, and while a restored disk
+     * gets its new generation.
      */
     public boolean isDiskConfirmed() {
         return itself.isDiskConfirmed;
     }
 
-    /** That this node hears no majority of the members, in words with their names; empty when it does. */
+    /** A message that names the missing members if this node cannot reach a majority; otherwise empty. */
     public String lostMajority() {
         return itself.lostMajority;
     }
 
-    /** The names of the members that this node does not hear, while it hears no majority; for people, who need not ask them. */
+    /** The names of the unreachable members while there is no majority, so that operators need not query them. */
     public List<String> unheard() {
         return itself.unheard;
     }
 
-    /** What is known of another member, {@link PeerView#UNKNOWN} when nothing is. */
+    /** Returns the state of another member, or {@link PeerView#UNKNOWN}. */
     public PeerView peer(int nodeIndex) {
         PeerView view = nodeIndex < peers.length ? peers[nodeIndex] : null;
         return view == null ? PeerView.UNKNOWN : view;
     }
 
-    /** The node's name for messages: its own, or its index when the ring does not know it. */
+    /** Returns a node's name for messages, or its index if the ring does not list it. */
     public String name(int nodeIndex) {
         Member member = ring == null ? null : ring.member(nodeIndex);
         return member == null ? "#" + nodeIndex : member.name();

@@ -6,25 +6,25 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** What a member says of itself beyond being alive; the names are {@link MemberFlag}'s, which gossip carries. */
+/** A condition that a member reports about itself. The names match the {@link MemberFlag}s that gossip carries. */
 public enum Condition {
-    /** Refuses writes by order of an operator. */
+    /** An operator has disabled writes. */
     READ_ONLY("read-only", MemberFlag.READ_ONLY),
-    /** Its store refuses writes. */
+    /** The store refuses writes. */
     DISK_FULL("disk-full", MemberFlag.DISK_FULL),
-    /** A shard loop or the log writer has not turned for a second. */
+    /** An event loop or the log writer has stalled for a second. */
     SHARD_STUCK("shard-stuck", MemberFlag.SHARD_STUCK),
-    /** Serves no clients: it is drained, or about to stop. */
+    /** The node serves no clients because it is drained or about to stop. */
     DRAINING("draining", MemberFlag.DRAINING),
-    /** Runs on a restored or copied disk and does not coordinate or vote yet. */
+    /** The node runs on a restored or copied disk and does not coordinate or vote yet. */
     RESTORED("restored", MemberFlag.RESTORED),
-    /** Its clock is too far ahead to stamp versions. */
+    /** The clock is too far ahead to timestamp versions. */
     CLOCK_AHEAD("clock-ahead", MemberFlag.CLOCK_AHEAD),
-    /** Holds keys and has no seat in the ring: they are not served. */
+    /** The node stores keys but is not a ring member, so they are not served. */
     SEATLESS_DATA("seatless-data", MemberFlag.SEATLESS_DATA),
-    /** The files of its TLS settings cannot be used, so it shows clients the certificate it had before. */
+    /** The configured TLS files are unusable, so the node still presents its previous certificate to clients. */
     CERTIFICATE_FILES("certificate-files", MemberFlag.CERTIFICATE_FILES),
-    /** The certificate that it shows clients ends soon, or has. */
+    /** The certificate presented to clients expires soon or has expired. */
     CERTIFICATE_ENDS("certificate-ends", MemberFlag.CERTIFICATE_ENDS);
 
     private final String text;
@@ -35,12 +35,12 @@ public enum Condition {
         this.flag = flag;
     }
 
-    /** As the API shows it; frozen. */
+    /** The name in the API. Must never change. */
     public String text() {
         return text;
     }
 
-    /** These reasons as they are gossiped, as masks of {@link MemberFlag}; those of a start are no condition. */
+    /** Converts write blocks to a gossiped {@link MemberFlag} mask. The normal startup blocks are not reported. */
     static int flags(Set<Bar> bars) {
         int flags = 0;
         for (Bar bar : bars) {
@@ -59,7 +59,7 @@ public enum Condition {
         return flag.mask();
     }
 
-    /** What a member says of itself. That it has no vote is none of these: the next ring names it again. */
+    /** Returns a member's conditions. Having no vote is not one, because the next ring restores the vote. */
     static Set<Condition> of(Meta meta) {
         Set<Condition> conditions = EnumSet.noneOf(Condition.class);
         for (Condition condition : values()) {

@@ -4,22 +4,23 @@ import io.gramme.ring.NodeId;
 import java.nio.ByteBuffer;
 
 /**
- * Who a data directory says it is; durable before it is announced.
+ * The identity stored in a data directory. It is made durable before it is announced.
  *
- * @param node made with the directory, never changed
- * @param bootCounter starts so far, this one included, from 1; also raised when the node finds out that it is restored
- * @param generation counts restores, clones and corruption, 0..4095; part of every actor
- * @param run counts starts, and generations raised; ends the ownership markers written before: a copy of the disk has them too
- * @param leaseEnd epoch numbers of actors below this may have been used in this generation
- * @param votesAfter packed ring epoch: after a restore the node decides on rings only where an epoch above this names it;
- *     0 when it was never restored, {@link #VOTES_OPEN} until it has heard from others which epochs there are
+ * @param node the node id, created with the directory and never changed
+ * @param bootCounter the number of starts including this one, from 1; also raised when the node detects a restore
+ * @param generation counts restores, clones and corruptions, 0..4095; part of every actor
+ * @param run the start number, which rises with each start and each new generation. It invalidates earlier actor
+ *     markers, because a copy of the disk has them too
+ * @param leaseEnd the end of the counter range: lower actor numbers may have been used in this generation
+ * @param votesAfter a packed ring epoch. After a restore, the node votes only if a later ring version names it as a
+ *     voter. 0 if never restored; {@link #VOTES_OPEN} until peers have reported their epochs
  */
 public record DiskIdentity(NodeId node, long bootCounter, int generation, long run, long leaseEnd, long votesAfter) {
-    /** Generations are below this: they are 12 bits of an actor. */
+    /** The exclusive upper bound of the generation, which occupies 12 bits of an actor. */
     public static final int GENERATIONS = 4096;
-    /** Above every epoch. */
+    /** Higher than every epoch. */
     public static final long VOTES_OPEN = Long.MAX_VALUE;
-    /** A generation's epoch numbers run low: half of them, which are 40 bits of an actor, are behind it. */
+    /** Half of a generation's 40-bit actor numbers; from here on they are running low. */
     static final long LOW_FROM = 1L << 39;
 
     private static final byte VERSION = 1;
@@ -32,17 +33,20 @@ public record DiskIdentity(NodeId node, long bootCounter, int generation, long r
                 || run < 0
                 || leaseEnd < 0
                 || votesAfter < 0) {
-            throw new IllegalArgumentException("identity of " + node + ": boot " + bootCounter + ", generation "
-                    + generation + ", run " + run + ", lease " + leaseEnd + ", votes after " + votesAfter);
+            throw new IllegalArgumentException("invalid identity of " + node + ": boot " + bootCounter + ", generation "
+                    + generation + ", start number " + run + ", counter range end " + leaseEnd + ", votes after " + votesAfter);
         }
     }
 
-    /** Of a new directory, in its first run. */
+    /** Returns the identity of a new directory at its first start. */
     static DiskIdentity fresh(NodeId node) {
         return new DiskIdentity(node, 1, 0, 0, 0, 0);
     }
 
-    /** At the next start. Where a generation's numbers run low, which is after some hundred starts, the next one begins. */
+    /**
+     * Returns the identity for the next start. If the actor numbers are running low, which happens after some hundred
+     * starts, a new generation begins.
+     */
     DiskIdentity restarted() {
         boolean low = leaseEnd >= LOW_FROM && generation + 1 < GENERATIONS;
         return new DiskIdentity(
@@ -50,33 +54,33 @@ public record DiskIdentity(NodeId node, long bootCounter, int generation, long r
     }
 
     /**
-     * After a restore: above everything that anybody knows of this node.
+     * Returns the identity after a restore, with counters above all values known to the cluster.
      *
-     * @throws IllegalStateException when the generations are used up: the node needs a new index
+     * @throws IllegalStateException if the generations are exhausted; the node then needs a new index
      */
     DiskIdentity raised(long greatestBoot, long greatestGeneration, long newestEpoch) {
         long next = Math.max(generation, greatestGeneration) + 1;
         if (next >= GENERATIONS) {
             throw new IllegalStateException("the " + GENERATIONS + " generations of node " + node
-                    + " are used up: replace the node, so that it gets a new index");
+                    + " are exhausted; replace the node so that it gets a new index");
         }
         long boot = Math.max(bootCounter, greatestBoot) + 1;
         return new DiskIdentity(node, boot, (int) next, run + 1, 0, Math.max(votesAfter, newestEpoch));
     }
 
-    /** The newest epoch that others know is known here: those after it are decided with this node as it is now. */
+    /** Records the newest epoch known to the peers. This node may vote again in later epochs. */
     DiskIdentity heard(long newestEpoch) {
         return votesAfter == VOTES_OPEN
                 ? new DiskIdentity(node, bootCounter, generation, run, leaseEnd, newestEpoch)
                 : this;
     }
 
-    /** Whether this node decides nothing about the ring that follows one of that packed epoch, for it may have done so before. */
+    /** Whether this node must abstain on the successor of that packed epoch, because it may have voted before. */
     public boolean isSilentAfter(long epoch) {
         return epoch <= votesAfter;
     }
 
-    /** With a longer lease of epoch numbers. */
+    /** Returns the identity with an extended counter range. */
     public DiskIdentity withLeaseEnd(long end) {
         return new DiskIdentity(node, bootCounter, generation, run, end, votesAfter);
     }
@@ -94,7 +98,7 @@ public record DiskIdentity(NodeId node, long bootCounter, int generation, long r
                 .array();
     }
 
-    /** Throws {@link IllegalArgumentException} for what {@link #encode} did not make. */
+    /** Throws {@link IllegalArgumentException} if the bytes were not produced by {@link #encode}. */
     static DiskIdentity decode(byte[] bytes) {
         if (bytes.length != BYTES || bytes[0] != VERSION) {
             throw new IllegalArgumentException("not an identity of version " + VERSION);

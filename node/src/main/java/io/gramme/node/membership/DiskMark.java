@@ -3,12 +3,13 @@ package io.gramme.node.membership;
 import java.util.function.LongSupplier;
 
 /**
- * How far this disk's log has come, as announced to peers. It stays where the log ended when it was opened until a peer has
- * answered, and a while longer: the first segment of a run begins beyond the end, so telling of it at once would hide from
- * peers, who remember how far this log had come, that the disk is an older copy. Lives on the control loop.
+ * The log position that this node announces to its peers, which use it to detect a restored disk. It stays at the
+ * position found at startup until some time after the first peer response. The first segment after a start begins
+ * beyond the old end, so announcing it immediately could hide that the disk is an older copy. Confined to the control
+ * loop.
  */
 final class DiskMark {
-    /** Time for whoever remembers more of this disk to say so. */
+    /** Time for a peer that remembers a later position to report it. */
     static final long HEARING_MILLIS = 30_000;
 
     private static final long UNANSWERED = -1;
@@ -22,7 +23,7 @@ final class DiskMark {
         this.synced = synced;
     }
 
-    /** A peer has answered. */
+    /** Records a response from a peer. */
     void onAnswer(long nowMillis) {
         if (answeredMillis == UNANSWERED) {
             answeredMillis = nowMillis;

@@ -11,15 +11,15 @@ import java.util.Deque;
 import java.util.function.Consumer;
 
 /**
- * Keeps the lease of actors' epoch numbers ahead of what the shards use, durable before it is used. While none is durable
- * the node does not coordinate. Lives on the control loop.
+ * Reserves the counter range of actor numbers ahead of the shards' demand, and makes it durable before use. The node
+ * does not coordinate without a durable range. Confined to the control loop.
  *
- * <p>Only the first run of a directory begins where its lease ends. A later one may run on a copy of a disk whose other copy
- * runs, too, with nobody in reach who knows of both; so it leaves out a number of numbers that it draws itself, and with a
- * raised generation, which both may raise to the same, it does so again.
+ * <p>Only a directory's first start continues exactly at the end of its range. A later start might run on a cloned disk
+ * while the original also runs, with no reachable peer that knows both. It therefore skips a random count of numbers.
+ * It skips again after raising the generation, because both copies may choose the same one.
  */
 public final class EpochLease {
-    /** Numbers a shard gets at a time; a key that is new to a run takes one. */
+    /** Actor numbers granted to a shard at a time. The first write to a key after a start uses one. */
     private static final int RANGE = (int) (ActorLease.LEASE_SIZE / 5);
 
     private final LocalIdentity identity;
@@ -30,10 +30,10 @@ public final class EpochLease {
     private ActorLease lease;
 
     /**
-     * Before any loop runs.
+     * Call before any event loop runs.
      *
-     * @param skips fresh at each start
-     * @param onDurable called when a longer lease is durable
+     * @param skips randomness that differs at each start
+     * @param onDurable called when an extended range is durable
      */
     public EpochLease(LocalIdentity identity, ViewBoard board, Randomness skips, Runnable onDurable) {
         this.identity = identity;
@@ -51,7 +51,7 @@ public final class EpochLease {
         extend();
     }
 
-    /** The generation was raised: its numbers start anew, and what was handed out before is void. */
+    /** Restarts the numbering for a new generation and voids all earlier grants. */
     public void onIdentityRaised() {
         waiting.clear();
         lease = begun();
@@ -59,7 +59,10 @@ public final class EpochLease {
         extend();
     }
 
-    /** Asks for a range; {@code onGranted} is called on this loop, at once or when more is durable. Each shard asks once. */
+    /**
+     * Requests a block of actor numbers. {@code onGranted} runs on this loop, immediately or once the extended range is
+     * durable. Each shard has at most one request pending.
+     */
     public void take(Consumer<Granted> onGranted) {
         Granted granted = waiting.isEmpty() ? lease.take(RANGE) : null;
         if (granted == null) {
@@ -78,7 +81,7 @@ public final class EpochLease {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // a lease that was replaced meanwhile is void
+    @SuppressWarnings("ReferenceEquality") // ignores a range that has since been replaced
     private void onPersisted(ActorLease asking, PersistLeaseEnd wanted) {
         if (asking != lease) {
             return;

@@ -3,7 +3,7 @@ package io.gramme.node.membership;
 import io.gramme.gossip.Counters;
 import io.gramme.node.metrics.MembershipMetrics;
 
-/** Brings what the gossip machine has counted into the metrics, by differences. Lives on the control loop. */
+/** Adds the increments of the gossip state machine's counters to the metrics. Confined to the control loop. */
 final class GossipCounts {
     private final MembershipMetrics metrics;
     private long refused;

@@ -21,13 +21,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gossip machine on the transport and the timers: packets, exchanges of state and probes. What concerns more than
- * sending goes to {@link Membership}. Lives on the control loop.
+ * Connects the gossip state machine to the transport and timers, for packets, state exchanges and probes. All other
+ * effects go to {@link Membership}. Confined to the control loop.
  */
 final class GossipDriver {
     private static final int EXCHANGE_MILLIS = 3_000;
     private static final int PING_MILLIS = 1_000;
-    /** Founders start together: who is reached too early, or while it closes the connections of strangers, is soon there. */
+    /**
+     * Failed exchanges are retried for this long after startup. Initial members start together, so a peer that is not
+     * listening yet, or still rejects unknown nodes, will be ready soon.
+     */
     private static final int STARTING_MILLIS = 2_000;
 
     private static final int AGAIN_MILLIS = 50;
@@ -44,13 +47,13 @@ final class GossipDriver {
     private boolean able = true;
     private boolean stopped;
 
-    /** An event for the machine. */
+    /** An input to the gossip state machine. */
     @FunctionalInterface
     interface Event {
         Step apply(Gossip machine, long now);
     }
 
-    /** @param others takes the effects that are not about sending */
+    /** @param others receives the effects that do not send anything */
     GossipDriver(ViewBoard.Ports view, NodeTransport transport, LocalIdentity identity, Consumer<Effect> others) {
         this.view = view;
         this.transport = transport;
@@ -78,19 +81,19 @@ final class GossipDriver {
         }
     }
 
-    /** The machine, {@code null} before the cluster is known. */
+    /** The state machine, or {@code null} before the cluster is known. */
     @Nullable
     Gossip machine() {
         return machine;
     }
 
-    /** Whether nothing has come from any member for some seconds. */
+    /** Whether no packet has arrived from any member for several seconds. */
     boolean hearsNobody() {
         Gossip running = machine;
         return running != null && running.hearsNobody(view.clock().monotonicMillis());
     }
 
-    /** Gives the machine an event; before the start and after the stop nothing happens. */
+    /** Feeds an event to the state machine. Ignored before start and after stop. */
     void on(Event event) {
         Gossip running = machine;
         if (running != null && !stopped) {
@@ -98,13 +101,13 @@ final class GossipDriver {
         }
     }
 
-    /** Whether all loops turn: only then does this process answer probes. */
+    /** Records whether all event loops are responsive. The process replies to probes only while they are. */
     void onHealth(boolean healthy) {
         able = healthy;
         on((gossip, now) -> gossip.onHealth(now, healthy));
     }
 
-    /** Effects may bring further steps, whose effects come after those that are under way; the last step's wake counts. */
+    /** Runs a step's effects. Steps that they cause are queued behind it; the last step sets the wake-up time. */
     private void carryOut(Step step) {
         steps.add(step);
         if (steps.size() > 1) {
@@ -131,7 +134,7 @@ final class GossipDriver {
             }
             case EXCHANGE_STATE -> exchange((Effect.ExchangeState) effect);
             case REPLY_STATE -> {
-                Responder responder = Invariants.present(asking, "a reply of state without a request");
+                Responder responder = Invariants.present(asking, "state reply without a request");
                 asking = null;
                 responder.reply(new PushPullReply(((Effect.ReplyState) effect).bytes()));
             }

@@ -15,7 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The gossip module's words for what the node names by its own types, and back. */
+/** Converts between the gossip module's types and the node's types. */
 final class GossipNames {
     private GossipNames() {}
 
@@ -61,14 +61,14 @@ final class GossipNames {
         return new io.gramme.gossip.RingStamp(epoch.term(), epoch.number(), hash);
     }
 
-    /** The epoch of a peer's stamp; {@link Epoch#NONE} when it is none. */
+    /** Returns the epoch of a peer's ring stamp, or {@link Epoch#NONE} if it is not a valid epoch. */
     static Epoch epoch(io.gramme.gossip.RingStamp stamp) {
         boolean none = stamp.term() < 1 || stamp.term() > Epoch.MAX_TERM;
         boolean outside = stamp.number() < 1 || stamp.number() > Epoch.MAX_NUMBER;
         return none || outside ? Epoch.NONE : new Epoch((int) stamp.term(), stamp.number());
     }
 
-    /** Where the live ones listen, as they say themselves. */
+    /** Returns the addresses that the live members advertise. */
     static Map<NodeId, Addresses> addresses(List<MemberView> members) {
         Map<NodeId, Addresses> live = new HashMap<>();
         for (MemberView member : members) {
@@ -79,7 +79,7 @@ final class GossipNames {
         return live;
     }
 
-    /** Names of the live ones that say something of themselves. */
+    /** Returns the names of the live members that report this flag. */
     static List<String> saying(List<MemberView> members, MemberFlag flag) {
         return members.stream()
                 .filter(one -> one.state() == MemberState.ALIVE && one.meta().has(flag))

@@ -6,14 +6,14 @@ import io.gramme.ring.Epoch;
 import io.gramme.ring.Ring;
 import org.jspecify.annotations.Nullable;
 
-/** What a node says of itself to each peer it greets. */
+/** Builds the {@link Hello} that this node sends in each peer handshake. */
 public final class Greeting {
     private Greeting() {}
 
     /**
-     * Before any loop runs.
+     * Builds the initial hello, before any event loop runs.
      *
-     * @param ring found on disk, or {@code null}
+     * @param ring the ring found on disk, or {@code null}
      */
     public static Hello first(@Nullable Ring ring, LocalIdentity identity) {
         ClusterId cluster = ring == null ? null : ring.shape().cluster();
@@ -22,7 +22,7 @@ public final class Greeting {
         return new Hello(cluster, identity.process(), marks, new Hello.RingState(Epoch.NONE, 0), 0);
     }
 
-    /** Under a ring, on the control loop. */
+    /** Builds the hello for a known ring. Call on the control loop. */
     public static Hello under(KnownRing known, LocalIdentity identity, Membership membership) {
         Hello.RingState ring = new Hello.RingState(known.ring().epoch(), known.hash());
         return new Hello(known.ring().shape().cluster(), identity.process(), membership.disk(), ring, 0);

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Whether every loop of this node, and its log writer, has turned within the last second: only then does it answer
- * probes, so that a stuck process is suspected though its kernel still answers. Lives on the control loop.
+ * Checks that every event loop and the log writer have run a task within the last second. The node replies to probes
+ * only if they have, so peers suspect a stalled process even though its kernel still responds. Confined to the control
+ * loop.
  */
 final class HealthGate {
     static final long STUCK_MILLIS = 1_000;
@@ -25,7 +26,7 @@ final class HealthGate {
     private boolean healthy = true;
     private boolean stopped;
 
-    /** @param watched the executors that must turn */
+    /** @param watched the executors that must stay responsive */
     HealthGate(ViewBoard.Ports ports, List<SerialExecutor> watched, Consumer<Boolean> onHealth) {
         this.clock = ports.clock();
         this.timers = ports.timers();

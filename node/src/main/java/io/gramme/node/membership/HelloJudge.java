@@ -10,10 +10,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which connections this node accepts: none of a member that was removed or given up as lost, and none of an older process where
- * a newer one lives. Of two processes with one identity gossip refuses the second, and says so over the very
- * connections that it must be able to make for that; here it is let in. So is an older one where the newer is dead: it is
- * what an older disk starts as, and learns from the state of a peer that it counts as restored. Lives on the control loop.
+ * Decides which peer connections this node accepts. It rejects members that were removed or declared lost, and an older
+ * process of a node whose newer process is alive. Confined to the control loop.
+ *
+ * <p>A second process with the same identity is accepted, because gossip needs the connection to refuse it. An older
+ * process is also accepted if the newer one is dead: it runs on an older disk, and must learn from a peer's state that
+ * it counts as restored.
  */
 public final class HelloJudge implements HelloPolicy {
     private final NodeId self;
@@ -23,7 +25,7 @@ public final class HelloJudge implements HelloPolicy {
         this.self = self;
     }
 
-    /** Who knows the members; before that everybody is taken. */
+    /** Sets the source of member state. Until then, every connection is accepted. */
     void knows(Membership service) {
         membership = service;
     }
@@ -33,7 +35,7 @@ public final class HelloJudge implements HelloPolicy {
         Membership known = membership;
         NodeId node = peer.process().node();
         if (known == null || node.equals(self)) {
-            // A second process of this very identity: requests never go there.
+            // A second process with this node's identity never receives requests from here.
             return Verdict.ACCEPTED;
         }
         Ring ring = known.ring();

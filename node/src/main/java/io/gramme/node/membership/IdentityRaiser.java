@@ -5,12 +5,12 @@ import io.gramme.node.runtime.FatalHandler;
 import java.util.function.Consumer;
 
 /**
- * What this node does when a peer knows more of it than its own disk: the disk was restored. It stops coordinating at
- * once, takes a generation above all that is known, and speaks under it only when it is durable. The same where the
- * directory itself says that it comes from a snapshot. Lives on the control loop.
+ * Gives this node a new generation after a restore. A restore is detected if a peer knows a later state than the disk
+ * holds, or if the directory is marked as coming from a snapshot. The node stops coordinating immediately, picks a
+ * generation above all known ones, and announces it only once it is durable. Confined to the control loop.
  */
 final class IdentityRaiser {
-    /** From the first other member that is heard: time for the news of all of them. */
+    /** How long to collect the members' epochs after the first other member is seen. */
     private static final long HEARING_MILLIS = 2_000;
 
     private final Membership.Parts parts;
@@ -26,31 +26,32 @@ final class IdentityRaiser {
     }
 
     /**
-     * A peer knows more of this disk than it holds.
+     * Handles a peer's report of a later state than this disk holds.
      *
-     * @param known what the peer knows; its own marks when only the boot counter is in doubt
-     * @param newestEpoch packed; this node votes again where a later one names it
+     * @param known the marks that the peer knows, or this node's own if only the boot counter differs
+     * @param newestEpoch a packed epoch; this node votes again once a later ring version names it as a voter
      */
     void onTold(long boot, Marks known, Marks own, long newestEpoch) {
         raise(
                 new Greatest(boot, known.generation(), newestEpoch),
-                "a peer knows a later state of this node than its disk (boot " + boot + ", " + known + "; here boot "
+                "a peer knows a later state of this node than its disk holds (boot " + boot + ", " + known + "; here boot "
                         + parts.identity().current().bootCounter() + ", " + own + "): the disk was restored");
     }
 
     /**
-     * The directory was made from a snapshot. It has forgotten what it promised about rings since, and only others know which
-     * rings there are; one that was never in a cluster has promised nothing.
+     * Handles a directory restored from a snapshot. It has lost its later promises about rings, and only peers know the
+     * current epochs. A directory that was never in a cluster has made no promises.
      */
     void onSnapshot() {
         DiskIdentity now = parts.identity().current();
         boolean isNew = now.bootCounter() == 1;
         raise(
                 new Greatest(now.bootCounter(), now.generation(), isNew ? 0 : DiskIdentity.VOTES_OPEN),
-                "this data directory was restored from a snapshot: it is compared with the other owners' copies");
+                "this data directory was restored from a snapshot and will be compared with the other"
+ + " owners' replicas");
     }
 
-    /** The greatest that is known of this node, and the epoch from which on it votes. */
+    /** The highest known counters of this node, and the epoch after which it may vote. */
     private record Greatest(long boot, long generation, long votesAfter) {}
 
     private void raise(Greatest known, String why) {
@@ -68,11 +69,11 @@ final class IdentityRaiser {
     }
 
     /**
-     * Once in a while.
+     * Called periodically.
      *
-     * @param company whether another member is there, or there is none
-     * @param newestEpoch packed, of all that are known to members
-     * @param onHeard called when this node knows from which epoch on it votes
+     * @param company whether another member is alive or this node is the only member
+     * @param newestEpoch the newest packed epoch known to any member
+     * @param onHeard called once this node knows after which epoch it may vote
      */
     void onTick(long nowMillis, boolean company, long newestEpoch, Runnable onHeard) {
         if (!company || parts.identity().current().votesAfter() != DiskIdentity.VOTES_OPEN) {
@@ -85,9 +86,9 @@ final class IdentityRaiser {
     }
 
     /**
-     * The others are given up: no one else can say which epochs there are.
+     * Stops waiting for epochs from the other members, because they have been declared lost.
      *
-     * @param onKnown called when this node knows from which epoch on it votes, within the call if it does already
+     * @param onKnown called once this node knows after which epoch it may vote; synchronously if it already does
      */
     void onAlone(long newestEpoch, Runnable onKnown) {
         if (parts.identity().current().votesAfter() == DiskIdentity.VOTES_OPEN) {

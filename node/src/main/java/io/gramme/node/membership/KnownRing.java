@@ -3,8 +3,8 @@ package io.gramme.node.membership;
 import io.gramme.ring.Ring;
 
 /**
- * A ring version as this node holds it: decided, and durable here.
+ * A ring version that is decided and durable on this node.
  *
- * @param hash of its encoding; two hashes for one epoch are an alarm
+ * @param hash the hash of its encoding; two different hashes for one epoch raise an alarm
  */
 public record KnownRing(Ring ring, long hash) {}

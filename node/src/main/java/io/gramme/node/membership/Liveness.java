@@ -2,17 +2,17 @@ package io.gramme.node.membership;
 
 import io.gramme.gossip.MemberState;
 
-/** What this node believes of another one. */
+/** The failure detector's verdict on another node. */
 public enum Liveness {
-    /** Answers probes. */
+    /** Responds to probes. */
     ALIVE("alive"),
-    /** Did not answer lately; may still refute. */
+    /** Has not responded recently, but may still refute the suspicion. */
     SUSPECT("suspect"),
-    /** Believed gone until it refutes. */
+    /** Considered down until it refutes. */
     DEAD("dead"),
-    /** Said that it stops. */
+    /** Announced a graceful stop. */
     LEFT("left"),
-    /** In the ring, never heard of since this node started. */
+    /** A ring member that has not been seen since this node started. */
     UNKNOWN("unknown");
 
     private final String text;
@@ -30,17 +30,17 @@ public enum Liveness {
         };
     }
 
-    /** Known to be dead or stopped. Any other state counts as alive: the member has to answer, or to be found dead. */
+    /** Whether the member is dead or stopped. In any other state, it must respond or be declared dead. */
     public boolean isGone() {
         return this == DEAD || this == LEFT;
     }
 
-    /** Whether it is there, as far as anybody can say. */
+    /** Whether the member is alive or only suspected. */
     public boolean isPresent() {
         return this == ALIVE || this == SUSPECT;
     }
 
-    /** As the API shows it; frozen. */
+    /** The name in the API. Must never change. */
     public String text() {
         return text;
     }

@@ -9,14 +9,14 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** This process's identity: the directory's, and the nonce of this run. Lives on the control loop. */
+/** This process's identity: the data directory's identity plus a nonce. Confined to the control loop. */
 public final class LocalIdentity {
     private final long nonce;
     private final CellWriter writer;
     private DiskIdentity asked;
     private DiskIdentity durable;
 
-    /** @param durable what {@link #open} returned */
+    /** @param durable the result of {@link #open} */
     public LocalIdentity(DiskIdentity durable, long nonce, CellWriter writer) {
         this.durable = durable;
         this.asked = durable;
@@ -25,10 +25,11 @@ public final class LocalIdentity {
     }
 
     /**
-     * Begins a run: a new directory gets an id, a known one a higher boot counter. Durable on return; blocks.
+     * Records a start: a new directory gets an id, and an existing one a higher boot counter. Blocks until the identity
+     * is durable.
      *
-     * @param randomness fresh at each start, or two nodes may get one id
-     * @throws IOException when the disk fails or the cell is damaged: the directory must then be restored or emptied
+     * @param randomness must differ at each start, or two nodes could get the same id
+     * @throws IOException if the disk fails or the cell is corrupt; the directory must then be restored or emptied
      */
     public static DiskIdentity open(DurableCell cell, Randomness randomness) throws IOException {
         Optional<byte[]> bytes = cell.read();
@@ -44,12 +45,12 @@ public final class LocalIdentity {
         return identity;
     }
 
-    /** What may be sent to others: it is durable. */
+    /** The durable identity, which is safe to send to peers. */
     public DiskIdentity current() {
         return durable;
     }
 
-    /** Random in each run. */
+    /** A random number that differs at each start. */
     public long nonce() {
         return nonce;
     }
@@ -59,7 +60,7 @@ public final class LocalIdentity {
         return new Hello.ProcessId(durable.node(), durable.bootCounter(), nonce);
     }
 
-    /** Changes the directory's identity; {@code onDurable} runs on this loop, after which {@link #current} has it. */
+    /** Changes the directory's identity. {@code onDurable} runs on this loop once {@link #current} returns it. */
     public void change(UnaryOperator<DiskIdentity> change, Runnable onDurable) {
         DiskIdentity next = change.apply(asked);
         asked = next;

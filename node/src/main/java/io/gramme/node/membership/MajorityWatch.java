@@ -5,40 +5,41 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices that this node hears so few others that they and it are no majority of the ring's members. Asked some times a second.
- * A node that stood still itself has to hear again before it says anything of others. Pure; lives on the control loop.
+ * Detects that this node and the peers it can reach are not a majority of the ring members. It is polled several times
+ * per second. After a process pause, it waits for new packets before it reports anything. A pure state machine,
+ * confined to the control loop.
  */
 final class MajorityWatch {
-    /** Who is doubted may answer within this time. Silence on all sides has lasted for some seconds before it is called so. */
+    /** Grace period for suspected members to respond. Total silence skips it, having already lasted for seconds. */
     static final long LASTING_MILLIS = 1_000;
-    /** Time for a node that stood still to hear again. */
+    /** Time for a node to receive packets again after a process pause. */
     static final long HEARING_MILLIS = 2_000;
-    /** A look that comes later than this after the last one shows that this process had no processor. */
+    /** A gap longer than this between two checks indicates a process pause. */
     static final long LATE_MILLIS = 2_000;
-    /** Whom nobody has heard of yet may still be starting. */
+    /** For this long, a member that has never been seen is assumed to be starting. */
     static final long STARTING_MILLIS = 10_000;
 
     private static final int NAMED = 5;
 
     private long firstMillis = -1;
     private long lookedMillis;
-    /** Since when there is no majority. */
+    /** The time at which the majority was lost. */
     private long withoutMillis;
 
     private boolean without;
-    /** Not before then is anything said. */
+    /** Nothing is reported before this time. */
     private long patientMillis;
 
     private String lost = "";
     private List<String> unheard = List.of();
 
     /**
-     * One look.
+     * Performs one check.
      *
      * @param self this node's name
      * @param others the failure detector's verdict on each other member, by name
-     * @param silent whether nothing comes from any of them
-     * @return what to tell people, from when it has lasted to the end; empty while there is a majority
+     * @param silent whether no packets arrive from any of them
+     * @return a message for operators once the loss has outlasted the grace period; empty while there is a majority
      */
     String look(String self, SortedMap<String, Liveness> others, boolean silent, long nowMillis) {
         if (firstMillis < 0) {
@@ -70,7 +71,7 @@ final class MajorityWatch {
         return lost;
     }
 
-    /** The names of all that this node does not hear, while it hears no majority. */
+    /** The names of the unreachable members while there is no majority. */
     List<String> unheard() {
         return unheard;
     }
@@ -82,7 +83,7 @@ final class MajorityWatch {
     private static String text(String self, List<String> unheard) {
         String names = String.join(", ", unheard.subList(0, Math.min(NAMED, unheard.size())));
         String more = unheard.size() > NAMED ? " and " + (unheard.size() - NAMED) + " more" : "";
-        return self + " hears no majority of the nodes, not " + names + more + ": they are down, or the network cuts "
+        return self + " cannot reach a majority of the nodes: no contact with " + names + more + "; either they are down or the network has cut "
                 + self + " off";
     }
 }

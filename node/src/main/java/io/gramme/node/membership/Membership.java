@@ -35,8 +35,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node tells of itself by gossip, and what it makes of what the others tell. It starts once the cluster is known;
- * until then it only answers TCP pings. Lives on the control loop.
+ * Publishes this node's state by gossip and applies its peers' updates. Gossip starts once the cluster is known; until
+ * then the node only replies to TCP pings. Confined to the control loop.
  */
 public final class Membership {
     private static final long TICK_MILLIS = 1_000;
@@ -55,16 +55,16 @@ public final class Membership {
     private @Nullable NodeProfile card;
     private final DiskMark diskMark;
     private boolean stopped;
-    /** Masks of the conditions that hold, beside those that keep it from serving. */
+    /** Bit mask of the active conditions, excluding those derived from write blocks. */
     private int conditions;
 
     /**
-     * What it stands on.
+     * The external dependencies.
      *
-     * @param view the clock, the control loop's timers and the shards' loops
-     * @param watched executors that have to turn for this node to be healthy
-     * @param opened where the value log ended when it was opened, on the control loop
-     * @param synced last fsynced sequence of the value log, on the control loop
+     * @param view the clock, the control loop's timers and the shards' event loops
+     * @param watched the executors that must stay responsive for this node to be healthy
+     * @param opened the end of the value log at startup; called on the control loop
+     * @param synced the last fsynced sequence of the value log; called on the control loop
      */
     public record Ports(
             ViewBoard.Ports view,
@@ -77,30 +77,30 @@ public final class Membership {
             FatalHandler fatal) {}
 
     /**
-     * What it works with.
+     * The collaborating components.
      *
-     * @param remembered where ring members are kept across restarts
+     * @param remembered persists the known ring members across restarts
      */
     public record Parts(
             LocalIdentity identity, HelloJudge judge, ViewBoard board, ClusterEvents events, CellWriter remembered) {}
 
-    /** Who wants to know what gossip brings. Called on the control loop. */
+    /** Receives updates from gossip. Called on the control loop. */
     public interface Listener {
-        /** A member says that it holds a ring of that epoch and hash. */
+        /** A member reported that it has a ring with this epoch and hash. */
         default void onRingHeard(NodeId member, Epoch epoch, long hash) {}
 
-        /** An announcement of another member won. */
+        /** Another member's announcement superseded the known one. */
         default void onAnnouncement(Announcement announcement, NodeId from) {}
 
-        /** This directory counts as restored; the identity says the new generation, durable by now. */
+        /** This directory counts as restored. The identity holds the new generation, which is already durable. */
         default void onIdentityRaised(DiskIdentity identity) {}
     }
 
     /**
-     * How to join the cluster's gossip.
+     * The parameters for joining the cluster's gossip.
      *
-     * @param seeds addresses from the configuration
-     * @param rememberedPeers what {@link Parts#remembered} held at the start, or nothing
+     * @param seeds the configured seed addresses
+     * @param rememberedPeers the contents of {@link Parts#remembered} at startup, if any
      */
     public record Joining(
             GossipConfig config, Secrets secrets, List<PeerAddress> seeds, Optional<byte[]> rememberedPeers) {}
@@ -121,18 +121,18 @@ public final class Membership {
         parts.board().onBars(this::tellMeta);
     }
 
-    /** Sets who is told; before anything starts. */
+    /** Sets the listener. Call before starting. */
     public void listener(Listener wanted) {
         listener = wanted;
     }
 
-    /** Starts the watch over the loops. */
+    /** Starts monitoring the event loops. */
     public void start(NodeProfile own) {
         card = own;
         health.start();
     }
 
-    /** The first known ring: joins the gossip of its cluster. */
+    /** Joins the cluster's gossip once the first ring is known. */
     public void join(KnownRing first, Joining joining) {
         List<Remembered> remembered = memory.recall(joining.rememberedPeers());
         known = first;
@@ -164,7 +164,7 @@ public final class Membership {
         tick();
     }
 
-    /** A newer ring is known here. */
+    /** Applies a newer ring. */
     public void onRing(KnownRing newer) {
         known = newer;
         peers.ring(newer.ring());
@@ -190,22 +190,22 @@ public final class Membership {
                         .toList()));
     }
 
-    /** The disk lost data that it had made durable: it counts as restored. */
+    /** Treats the disk as restored because it has lost durable data. */
     public void onDamage() {
         raiser.onTold(parts.identity().current().bootCounter(), marks(), marks(), newestEpoch());
     }
 
-    /** The disk was made from a snapshot. */
+    /** Handles a data directory that was restored from a snapshot. */
     public void onSnapshotRestored() {
         raiser.onSnapshot();
     }
 
-    /** A ring of a new term is made here without the others; {@code make} runs when this node knows that it votes under it. */
+    /** Prepares a recovery without the other members. Runs {@code make} once this node may vote in the new term. */
     public void onRecovery(Runnable make) {
         raiser.onAlone(newestEpoch(), make);
     }
 
-    /** Whether a condition holds that this node tells the others, beside those that keep it from serving. */
+    /** Sets or clears a gossiped condition that is not derived from a write block. */
     public void onCondition(Condition condition, boolean holds) {
         int changed = holds ? conditions | condition.mask() : conditions & ~condition.mask();
         if (conditions != changed) {
@@ -215,64 +215,63 @@ public final class Membership {
         }
     }
 
-    /** Nodes that say so, by name. */
+    /** Returns the names of the live nodes that store keys but are not ring members. */
     public List<String> seatlessData() {
         return GossipNames.saying(members(), MemberFlag.SEATLESS_DATA);
     }
 
-    /** Announces to the cluster. */
+    /** Gossips an announcement to the cluster. */
     public void announce(Announcement announcement) {
         driver.on((gossip, now) -> gossip.onAnnounce(now, announcement));
     }
 
-    /** Says good-bye; keep the node going for about a second so that it spreads. */
+    /** Announces a graceful stop. Keep the node running for about a second so that the message spreads. */
     public void leave() {
         driver.on((gossip, now) -> gossip.onLeave(now));
     }
 
-    /** Says and hears nothing more. */
+    /** Stops sending and receiving gossip. */
     public void stop() {
         stopped = true;
         health.stop();
         driver.stop();
     }
 
-    /** Every known member by ascending id, this node included; empty before the cluster is known. */
+    /** Returns all known members, including this node, by ascending id; empty before the cluster is known. */
     public List<MemberView> members() {
         Gossip machine = driver.machine();
         return machine == null ? List.of() : machine.members();
     }
 
-    /** One of them. */
     public Optional<MemberView> member(NodeId node) {
         Gossip machine = driver.machine();
         return machine == null ? Optional.empty() : machine.member(GossipNames.gossip(node));
     }
 
-    /** The ring in force here, or {@code null} before the cluster is known. */
+    /** The current ring on this node, or {@code null} before the cluster is known. */
     public @Nullable Ring ring() {
         return known == null ? null : known.ring();
     }
 
-    /** What the failure detector holds of a node. */
+    /** Returns the failure detector's verdict on a node. */
     public Liveness liveness(NodeId node) {
         return member(node).map(one -> Liveness.of(one.state())).orElse(Liveness.UNKNOWN);
     }
 
-    /** Whether a node says that it runs on a restored disk. */
+    /** Whether a node reports that it runs on a restored disk. */
     public boolean isRestored(NodeId node) {
         return member(node).map(one -> one.meta().has(MemberFlag.RESTORED)).orElse(false);
     }
 
-    /** A member that says it holds the ring of an epoch. */
+    /** A member and the ring epoch that it reports. */
     public record RingHolder(NodeId node, Epoch epoch) {}
 
-    /** Whether a node says that it takes no part in deciding the next ring, since its disk was restored. */
+    /** Whether a node reports that it cannot vote on the next ring because its disk was restored. */
     public boolean isWithoutVote(NodeId node) {
         return member(node).map(one -> one.meta().has(MemberFlag.NO_VOTE)).orElse(false);
     }
 
-    /** The live members that say they hold a newer ring than that, by ascending id. */
+    /** Returns the live members that report a newer epoch, by ascending id. */
     public List<RingHolder> holdersAfter(Epoch epoch) {
         return members().stream()
                 .filter(member ->
@@ -281,22 +280,22 @@ public final class Membership {
                 .toList();
     }
 
-    /** Where the live members listen, as they say themselves. */
+    /** Returns the addresses that the live members advertise. */
     public Map<NodeId, Addresses> addresses() {
         return GossipNames.addresses(members());
     }
 
-    /** The epoch that a member says it holds. */
+    /** Returns the epoch that a member reports. */
     public static Epoch epochOf(MemberView member) {
         return GossipNames.epoch(member.meta().ring());
     }
 
-    /** A member's identity in the ring's terms. */
+    /** Converts a member's id to the ring module's type. */
     public static NodeId idOf(MemberView member) {
         return GossipNames.ring(member.node());
     }
 
-    /** The name under which this node is shown: its own, unless a ring member already has it. */
+    /** This node's display name: its configured name, unless a ring member already has that name. */
     public String shownName() {
         NodeProfile own = Invariants.present(card, "not started");
         KnownRing ring = known;
@@ -310,13 +309,13 @@ public final class Membership {
                 .orElseGet(() -> SeatNews.nameWithoutSeat(ring.ring().members(), self(), own.name()));
     }
 
-    /** How far this disk has come. */
+    /** This disk's generation, counter range end and log position. */
     public Hello.Disk disk() {
         Marks marks = marks();
         return new Hello.Disk(marks.generation(), marks.leaseEnd(), marks.logSequence());
     }
 
-    /** Takes in the newest durable lease end and log sequence; they ride on every packet from now on. */
+    /** Passes the latest durable counter range end and log sequence to gossip, which adds them to every packet. */
     public void onMarks() {
         driver.on((gossip, now) -> gossip.onMarks(now, marks()));
     }
@@ -332,7 +331,7 @@ public final class Membership {
         ports.view().timers().schedule(TICK_MILLIS, this::tick);
     }
 
-    /** Whether another member is there, or this is the only one. */
+    /** Whether another member is alive or this node is the only member. */
     private boolean hasCompany() {
         return addresses().size() > 1
                 || (known != null && known.ring().members().all().size() == 1);
@@ -352,7 +351,7 @@ public final class Membership {
         ports.metrics().epoch(known == null ? 0 : known.ring().epoch().number());
     }
 
-    /** Keeps what is known of ring members; call before a stop too. */
+    /** Persists the known state of the ring members. Also call this before stopping. */
     public void remember() {
         memory.keep();
     }
@@ -395,7 +394,7 @@ public final class Membership {
 
     private void onHealth(boolean healthy) {
         if (!healthy) {
-            parts.events().alarm("a shard loop or the log writer has not turned for a second; no probes are answered");
+            parts.events().alarm("event loop or log writer stalled for 1 s; not responding to probes");
         }
         driver.onHealth(healthy);
     }
@@ -412,14 +411,14 @@ public final class Membership {
                 parts.events()
                         .alarm("two processes run as node " + conflict.known().node() + ": " + conflict.known()
                                 + " and "
-                                + conflict.newcomer() + ", which is told " + conflict.verdict()
+                                + conflict.newcomer() + ", which receives the verdict " + conflict.verdict()
                                 + "; a data directory was copied");
             }
             case OTHER_CLUSTER_MET -> {
                 Effect.OtherClusterMet met = (Effect.OtherClusterMet) effect;
                 parts.events()
-                        .alarm("packets of another cluster, " + met.cluster() + ", arrive from " + met.from()
-                                + ": check the seeds of both; nothing in them is believed");
+                        .alarm("ignoring packets of another cluster, " + met.cluster() + ", from " + met.from()
+                                + "; check the seeds of both clusters");
             }
             case MEMBER_CHANGED -> onMemberChanged((Effect.MemberChanged) effect);
             case MEMBER_FORGOTTEN -> onForgotten(((Effect.MemberForgotten) effect).last());
@@ -427,7 +426,7 @@ public final class Membership {
                 Effect.AnnouncementChanged changed = (Effect.AnnouncementChanged) effect;
                 listener.onAnnouncement(changed.announcement(), GossipNames.ring(changed.from()));
             }
-            default -> throw new IllegalStateException("the driver carries out " + effect.kind());
+            default -> throw new IllegalStateException("effect must be handled by the driver: " + effect.kind());
         }
     }
 
@@ -439,7 +438,7 @@ public final class Membership {
         ports.fatal()
                 .onFatal(
                         "another process, " + refused.known() + ", runs as this node: the data directory is a copy;"
-                                + " empty it, so that this node gets an identity of its own",
+                                + " empty it so that this node gets its own identity",
                         new IllegalStateException("refused by " + refused.by()));
     }
 
@@ -474,7 +473,7 @@ public final class Membership {
         boolean left = ring != null && ring.ring().members().hasDeparted(GossipNames.ring(last.node()));
         parts.events()
                 .tell(last.meta().name()
-                        + (left ? " has left the ring" : " was away for so long that it is forgotten"));
+                        + (left ? " has left the ring" : " was removed from the member list after a long absence"));
     }
 
     private void onRaised(DiskIdentity identity) {
@@ -487,7 +486,7 @@ public final class Membership {
         return members().stream().mapToLong(member -> epochOf(member).packed()).reduce(own, Math::max);
     }
 
-    /** This node. */
+    /** This node's id. */
     public NodeId self() {
         return parts.identity().current().node();
     }

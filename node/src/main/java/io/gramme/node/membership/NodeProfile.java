@@ -4,14 +4,14 @@ import io.gramme.ring.Addresses;
 import io.gramme.ring.FeatureLevel;
 
 /**
- * What this node announces about itself, from its configuration.
+ * The configured properties that this node announces.
  *
- * @param cluster what it calls its cluster
- * @param name as configured; the ring may hold it under another until a plan renames it
- * @param zone failure zone
- * @param weight share of the partitions relative to others, 1..65535
- * @param addresses the addresses it advertises
- * @param speaks the highest feature level that this release speaks
+ * @param cluster the cluster name
+ * @param name the configured node name; the ring may use another until a plan renames the node
+ * @param zone the failure zone
+ * @param weight the node's relative share of the partitions, 1..65535
+ * @param addresses the advertised addresses
+ * @param speaks the highest feature level that this release supports
  */
 public record NodeProfile(
         String cluster, String name, String zone, int weight, Addresses addresses, FeatureLevel speaks) {}

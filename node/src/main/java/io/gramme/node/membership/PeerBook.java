@@ -12,8 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The addresses of each node: from gossip, else from the ring. At most as many as the ring and gossip hold. Every
- * change is published to the transport. Lives on the control loop.
+ * Tracks each peer's address, preferring gossip to the ring, and publishes every change to the transport. Holds only
+ * nodes that the ring or gossip lists. Confined to the control loop.
  */
 final class PeerBook {
     private final NodeId self;

@@ -15,12 +15,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps ring members across this node's restarts: where they were, and how far their disks had come. A new run, generation
- * or lease of a peer is kept at once: whoever hears it and dies would let an older copy of that disk issue the same dots
- * again. One write is under way at a time, so that many members that change at once cost a few. Lives on the control loop.
+ * Persists the ring members' addresses and disk marks across this node's restarts. A peer's new boot counter,
+ * generation or counter range is written immediately: if this node crashed and forgot it, an older copy of that peer's
+ * disk could issue the same dots again. Only one write is in flight at a time, so concurrent changes are batched.
+ * Confined to the control loop.
  */
 final class PeerMemory {
-    /** How often what is known of logs is kept. */
+    /** The interval at which the peers' log positions are persisted. */
     private static final long LOGS_MILLIS = 30_000;
 
     private final NodeId self;
@@ -28,17 +29,17 @@ final class PeerMemory {
     private final ClusterEvents events;
     private final Supplier<@Nullable Known> known;
     private byte[] kept = {};
-    /** What was kept of each member but its log, which moves all the time. */
+    /** The last persisted state of each member, without the constantly changing log position. */
     private List<Remembered> runs = List.of();
 
     private long keptMillis;
     private boolean writing;
     private boolean isDue;
 
-    /** What there is to keep, of ring members and others. */
+    /** The current state of all known nodes, whether or not they are ring members. */
     record Known(Ring ring, List<Greatest> greatest, PeerBook peers) {}
 
-    /** @param known gives nothing before gossip has begun and after it has ended */
+    /** @param known supplies {@code null} before gossip starts and after it stops */
     PeerMemory(NodeId self, CellWriter cell, ClusterEvents events, Supplier<@Nullable Known> known) {
         this.self = self;
         this.cell = cell;
@@ -46,17 +47,17 @@ final class PeerMemory {
         this.known = known;
     }
 
-    /** What an earlier process kept; what cannot be read is made anew. */
+    /** Returns the peers that an earlier process stored. An unreadable list is discarded and rebuilt. */
     List<Remembered> recall(Optional<byte[]> stored) {
         try {
             return stored.map(RememberedPeers::decode).orElse(List.of());
         } catch (IllegalArgumentException foreign) {
-            events.alarm("the list of known peers cannot be read and is made anew: " + foreign.getMessage());
+            events.alarm("the list of known peers is unreadable and will be rebuilt: " + foreign.getMessage());
             return List.of();
         }
     }
 
-    /** Gossip has begun: from now on there is something to keep. */
+    /** Starts the persistence interval when gossip starts. */
     void begin(long nowMillis) {
         keptMillis = nowMillis;
     }
@@ -70,7 +71,7 @@ final class PeerMemory {
         }
     }
 
-    /** Keeps the ring members among those known, where that is news. */
+    /** Persists the known ring members if anything has changed. */
     void keep() {
         Known now = known.get();
         if (now != null) {
@@ -81,7 +82,7 @@ final class PeerMemory {
         }
     }
 
-    /** The same, unless nothing but logs has moved. */
+    /** Persists the known ring members if anything other than log positions has changed. */
     void keepRuns() {
         Known now = known.get();
         if (writing || now == null) {

@@ -3,25 +3,28 @@ package io.gramme.node.membership;
 import io.gramme.gossip.LinkState;
 import java.util.Set;
 
-/** What this node finds wrong with a peer that is there, beside the {@link Condition}s that the peer tells itself. */
+/** A problem that this node detects with a live peer, as opposed to a {@link Condition} that the peer reports. */
 public enum PeerTrouble {
-    /** It is taken for suspect again and again, and says each time that it is alive. */
+    /** The peer is repeatedly suspected and refutes the suspicion each time. */
     FLAPPING(
             "flapping",
-            "is taken for dead again and again and comes back each time: its host name, the network or an overload"),
-    /** Gossip hears it, and connections to it fail. */
+            "is repeatedly suspected and recovers each time; check its host name, its load and the network"),
+    /** Gossip from the peer arrives, but connections to it fail. */
     UNCONNECTED(
             "unconnected",
-            "is heard by gossip, but TCP connections to it fail: its host name, its listen.advertise or a firewall"),
-    /** It answers by TCP, and by UDP never. */
+            "is alive in gossip, but TCP connections to it fail; check its host name, its"
+ + " listen.advertise and firewalls"),
+    /** The peer responds over TCP, but never over UDP. */
     NO_DATAGRAMS(
-            "no-datagrams", "answers by TCP, but never by UDP: a firewall, or a port that is forwarded for TCP alone"),
-    /** Some packets between it and this node get lost. */
-    LOSSY("lossy", "is there, but packets between it and %s get lost: the network between them"),
-    /** Others hear it, and this node does not. */
-    UNHEARD("unheard", "is heard by other nodes, but not by %s: the network, or a firewall, on the way from it"),
-    /** This node hears it, and it does not hear this node. */
-    DEAF("deaf", "is heard, but does not hear %s: the network, or a firewall, on the way to it");
+            "no-datagrams", "responds over TCP, but never over UDP; check for a firewall or a port that is forwarded"
+ + " for TCP only"),
+    /** Some packets between the peer and this node are lost. */
+    LOSSY("lossy", "is alive, but packets between it and %s are being lost; check the network between them"),
+    /** The peer's packets reach other nodes, but not this node. */
+    UNHEARD("unheard", "reaches other nodes, but its packets do not reach %s; check the network and firewalls in"
+ + " that direction"),
+    /** The peer's packets reach this node, but this node's packets do not reach the peer. */
+    DEAF("deaf", "is alive, but receives no packets from %s; check the network and firewalls in that direction");
 
     private final String text;
     private final String meaning;
@@ -31,12 +34,12 @@ public enum PeerTrouble {
         this.meaning = meaning;
     }
 
-    /** As the API shows it; frozen. */
+    /** The name in the API. Must never change. */
     public String text() {
         return text;
     }
 
-    /** How packets fare between a peer and this node, by the failure detector's pings. */
+    /** Maps the link state measured by the failure detector's pings to problems. */
     static Set<PeerTrouble> of(LinkState link) {
         return switch (link) {
             case GOOD -> Set.of();
@@ -48,9 +51,9 @@ public enum PeerTrouble {
     }
 
     /**
-     * What goes after the peer's name, for people, with the places to look at.
+     * Returns the description and advice that follow the peer's name in a message.
      *
-     * @param self the name of the node that finds it
+     * @param self the name of the node that detected the problem
      */
     public String meaning(String self) {
         return meaning.replace("%s", self);

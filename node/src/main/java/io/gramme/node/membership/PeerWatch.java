@@ -10,25 +10,24 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Notices peers that are neither well nor gone: the failure detector takes them for suspect again and again, or gossip
- * hears them while every connection to them fails. Such a peer looks alive whenever somebody looks, and serves nothing.
- * A state machine; lives on the control loop.
+ * Detects peers that look alive but serve nothing: the failure detector suspects them repeatedly, or their gossip
+ * arrives while every connection to them fails. A state machine, confined to the control loop.
  */
 final class PeerWatch {
-    /** So many suspicions within {@link #FLAPPING_MILLIS} are no chance. */
+    /** This many suspicions within {@link #FLAPPING_MILLIS} count as flapping. */
     static final int FLAPS = 4;
 
     static final long FLAPPING_MILLIS = 120_000;
-    /** Connections that fail for so long, while gossip hears the peer, do not come from a restart. */
+    /** A restart cannot explain connections that fail for this long while the peer's gossip arrives. */
     static final long UNCONNECTED_MILLIS = 10_000;
-    /** After this time without a try the state of the connection counts as unknown. */
+    /** After this long without an attempt, the connection state is unknown again. */
     static final long FORGET_MILLIS = 30_000;
 
     private final Map<NodeId, Seen> seen = new HashMap<>();
 
     private static final class Seen {
         private Liveness liveness = Liveness.UNKNOWN;
-        /** When it became suspect, the newest {@link #FLAPS} times. */
+        /** The times of the last {@link #FLAPS} suspicions. */
         private final Deque<Long> suspectedMillis = new ArrayDeque<>();
 
         private long failingSinceMillis;
@@ -36,7 +35,7 @@ final class PeerWatch {
         private boolean failing;
     }
 
-    /** The failure detector's verdict; also when it has not changed. */
+    /** Records the failure detector's verdict, whether or not it has changed. */
     void onLiveness(NodeId peer, Liveness now, long nowMillis) {
         Seen one = seen.computeIfAbsent(peer, first -> new Seen());
         if (one.liveness == Liveness.ALIVE && now == Liveness.SUSPECT) {
@@ -51,7 +50,7 @@ final class PeerWatch {
         one.liveness = now;
     }
 
-    /** A request to the peer did not arrive. */
+    /** Records that a request did not reach the peer. */
     void onFailed(NodeId peer, long nowMillis) {
         Seen one = seen.computeIfAbsent(peer, first -> new Seen());
         if (!one.failing || nowMillis - one.failedMillis > FORGET_MILLIS) {
@@ -61,7 +60,7 @@ final class PeerWatch {
         one.failedMillis = nowMillis;
     }
 
-    /** A request to the peer arrived. */
+    /** Records that a request reached the peer. */
     void onArrived(NodeId peer) {
         Seen one = seen.get(peer);
         if (one != null) {
@@ -69,12 +68,12 @@ final class PeerWatch {
         }
     }
 
-    /** Forgets all others. */
+    /** Forgets all peers except these. */
     void keep(Collection<NodeId> peers) {
         seen.keySet().retainAll(peers);
     }
 
-    /** What is wrong with the peer, beside what it says of itself. */
+    /** Returns the problems detected with the peer. */
     Set<PeerTrouble> of(NodeId peer, long nowMillis) {
         Set<PeerTrouble> found = EnumSet.noneOf(PeerTrouble.class);
         Seen one = seen.get(peer);

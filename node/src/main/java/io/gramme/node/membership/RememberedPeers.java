@@ -11,11 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What this node keeps of ring members across its own restarts: where it last reached them and how far their disks had
- * come, so that a restored one is found out even when everybody was down.
+ * Encodes the ring members' last addresses and disk marks. They survive restarts, so that a restored disk is detected
+ * even after the whole cluster was down.
  *
- * <p>Version 1: version byte; count (4 bytes); for each the address (length in 2 bytes, UTF-8), node id (16), boot counter,
- * generation, lease end, log sequence (8 each). Big-endian.
+ * <p>Version 1 is big-endian: version (1 byte), count (4); then per member the address (2-byte length, UTF-8), node id
+ * (16), and boot counter, generation, counter range end and log sequence (8 each).
  */
 final class RememberedPeers {
     private static final byte VERSION = 1;
@@ -45,12 +45,12 @@ final class RememberedPeers {
         return out.array();
     }
 
-    /** Throws {@link IllegalArgumentException} for what {@link #encode} did not make. */
+    /** Throws {@link IllegalArgumentException} if the bytes were not produced by {@link #encode}. */
     static List<Remembered> decode(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         try {
             if (in.get() != VERSION) {
-                throw new IllegalArgumentException("not peers of version " + VERSION);
+                throw new IllegalArgumentException("not a peer list of version " + VERSION);
             }
             int count = in.getInt();
             List<Remembered> peers = new ArrayList<>();
@@ -59,7 +59,7 @@ final class RememberedPeers {
             }
             return peers;
         } catch (BufferUnderflowException cut) {
-            throw new IllegalArgumentException("peers cut short", cut);
+            throw new IllegalArgumentException("truncated peer list", cut);
         }
     }
 

@@ -5,9 +5,9 @@ import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
 
 /**
- * Notifies a shard's transport when the failure detector hears a member again. Without it a member that is back stays
- * unreachable until the pause between two dials ends, up to seconds in which the death of another one would cost quorums.
- * Lives on that shard's loop.
+ * Notifies a shard's transport when the failure detector sees a member alive again. Otherwise the member would stay
+ * unreachable until the reconnect backoff ends, and a second failure during those seconds would cost quorums. Confined
+ * to the shard's event loop.
  */
 public final class ReturnWatch implements ClusterViews.Listener {
     private final Transport transport;

@@ -11,11 +11,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last few rings, to tell peers what has changed since theirs. Neighbouring rings share their rows, so keeping them
- * costs little; an encoded delta is kept until the next ring. One loop owns it.
+ * Keeps the most recent rings, so that a peer with an older one can be sent a delta. Consecutive rings share their
+ * replica sets, so this costs little memory. Encoded deltas are cached until the next ring. Confined to one event loop.
  */
 public final class RingDeltas {
-    /** A peer that is further behind pulls the whole ring. */
+    /** A peer that is further behind fetches the whole ring. */
     private static final int KEPT = 32;
 
     private static final byte[] NONE = {};
@@ -23,7 +23,7 @@ public final class RingDeltas {
     private final Deque<Ring> rings = new ArrayDeque<>();
     private final Map<Epoch, byte[]> encoded = new HashMap<>();
 
-    /** A newer ring is known. */
+    /** Adds a ring if it is newer than all retained ones. */
     public void add(Ring ring) {
         Ring newest = rings.peekLast();
         if (newest != null && !ring.epoch().isAfter(newest.epoch())) {
@@ -36,7 +36,7 @@ public final class RingDeltas {
         }
     }
 
-    /** What leads from the ring of that epoch to the newest, encoded; empty when that ring is not known any more. */
+    /** Returns the encoded delta from that epoch to the newest ring; empty if that ring is no longer retained. */
     public byte[] since(Epoch epoch) {
         Ring from = find(epoch);
         Ring newest = rings.peekLast();

@@ -6,11 +6,11 @@ import io.gramme.ring.NodeId;
 import io.gramme.ring.SeatNames;
 import java.util.Optional;
 
-/** What a person has to do where a node has no seat in the ring, or has one under another name. */
+/** Notifies the operator if this node has not joined the ring, or is a member under another name. */
 final class SeatNews {
     private SeatNews() {}
 
-    /** @param name in the node's configuration */
+    /** @param name the configured node name */
     static void tell(ClusterEvents events, Members members, NodeId self, String name) {
         Optional<Member> seat = members.byId(self);
         String shown = nameWithoutSeat(members, self, name);
@@ -20,14 +20,14 @@ final class SeatNews {
                         + " in its configuration; the ring's name is in use");
             }
         } else if (members.byName(name).isPresent()) {
-            events.alarm("the ring has a node " + name + " with another identity, so this one is " + shown
-                    + " and has no seat; if it takes that one's place: gramme plan replace " + name + " " + shown);
+            events.alarm("the ring has a node " + name + " with another identity, so this node is named " + shown
+                    + " and has not joined the ring; to replace that node, run gramme plan replace " + name + " " + shown);
         } else {
-            events.tell("this node has no seat in the ring: gramme plan join " + name);
+            events.tell("this node has not joined the ring; to add it, run gramme plan join " + name);
         }
     }
 
-    /** A node's own name, unless a ring member already has it. */
+    /** Returns the node's configured name, or a derived name if a ring member already has it. */
     static String nameWithoutSeat(Members members, NodeId self, String name) {
         return members.byName(name).isPresent() ? SeatNames.waiting(name, self) : name;
     }

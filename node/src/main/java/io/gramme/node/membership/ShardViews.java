@@ -8,16 +8,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The views of one shard, as {@link ViewBoard} gives them. Lives on that shard's loop. */
+/** Holds the view that {@link ViewBoard} last published to one shard. Confined to the shard's event loop. */
 final class ShardViews implements ClusterViews {
-    /** A failure is passed on at most so often. */
+    /** The minimum interval between failure reports for one peer. */
     private static final long QUIET_MILLIS = 200;
 
     private final ViewBoard board;
     private final List<Listener> listeners = new ArrayList<>();
     private final Map<NodeId, Long> failedAtMillis = new HashMap<>();
     private ClusterView current;
-    /** The newest epoch that a delta was passed on for: many requests meet the same refusal. */
+    /** The last epoch for which a delta was forwarded. Avoids duplicates when many requests get the same refusal. */
     private Epoch offered = Epoch.NONE;
 
     ShardViews(ViewBoard board, ClusterView first) {
@@ -58,7 +58,7 @@ final class ShardViews implements ClusterViews {
         }
     }
 
-    /** Filters nearly all reports: successes of peers that never failed, and failures that were just passed on. */
+    /** Drops most reports: successes of peers that have not failed, and failures that were just reported. */
     @Override
     public void peerOutcome(NodeId peer, boolean arrived) {
         if (arrived) {

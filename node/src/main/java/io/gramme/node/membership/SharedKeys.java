@@ -22,15 +22,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a node has the keys from under which all replicas hash. Founders derive them from the secret; whoever joins later asks
- * the members, since the secret may have been replaced meanwhile. Lives on the control loop.
+ * Obtains the hash keys that all replicas share. Initial members derive them from the cluster secret. A node that joins
+ * later requests them from the members, because the secret may have been rotated since. Confined to the control loop.
  */
 public final class SharedKeys {
     private static final int ASK_MILLIS = 2_000;
     private static final long AGAIN_MILLIS = 500;
     /**
-     * So often those that may know are waited for, where others run an earlier release: that one has no way to tell its keys, and
-     * whoever is silent may be gone for good.
+     * How many rounds to wait for a member that has the keys if others run an earlier release. That release cannot send
+     * its keys, and a member that does not respond may be gone permanently.
      */
     private static final int OLDER_ROUNDS = 5;
 
@@ -43,9 +43,9 @@ public final class SharedKeys {
     private boolean stopped;
 
     /**
-     * Answers whoever asks from now on.
+     * Starts serving key requests from peers.
      *
-     * @param self this node, which asks the other members
+     * @param self this node's id
      * @param kept the keys on this node's disk, if any
      */
     public SharedKeys(ClusterSecret secret, Transport control, Timers timers, NodeId self, Optional<byte[]> kept) {
@@ -66,8 +66,8 @@ public final class SharedKeys {
     }
 
     /**
-     * Hands over the keys of a ring's cluster, once, as soon as they are known. While they are not, it is to be called with every
-     * newer ring: who has left it need not answer.
+     * Passes the cluster's keys to {@code onFound} once, as soon as they are known. Until then, call this with every
+     * newer ring, so that the search does not wait for members that have left.
      */
     public void find(Ring ring, Consumer<byte[]> onFound) {
         Search begun = search;
@@ -79,17 +79,17 @@ public final class SharedKeys {
         }
     }
 
-    /** No keys are handed over any more. */
+    /** Cancels the search. */
     public void stop() {
         stopped = true;
     }
 
-    /** Asks all members again and again; the first that has the keys decides. */
+    /** Queries all members repeatedly and uses the first keys that it receives. */
     private final class Search {
         private final boolean amongFounders;
         private final Consumer<byte[]> onFound;
         private Ring ring;
-        /** Rounds in which a member did not know the question: it runs an earlier release. */
+        /** The number of rounds in which a member did not understand the request because it runs an earlier release. */
         private int notUnderstood;
 
         Search(Ring ring, Consumer<byte[]> onFound) {
@@ -124,7 +124,7 @@ public final class SharedKeys {
             }
         }
 
-        /** Why a member that answered has no keys to give; empty when it did not answer, or had them. */
+        /** Returns the reason for a member's refusal; empty if it sent the keys or did not respond. */
         private Optional<Reason> refusal(Outcome outcome) {
             if (outcome instanceof KeysAre keys) {
                 found(keys.keys());
@@ -134,7 +134,7 @@ public final class SharedKeys {
                             ? Optional.of(not.reason())
                             : Optional.empty();
             if (amongFounders && reason.equals(Optional.of(Reason.NOT_READY))) {
-                // Founders together: nobody has to wait for one that is down.
+                // Initial members can derive the keys, so they need not wait for one that is down.
                 derive();
             }
             return reason;

@@ -8,7 +8,7 @@ import io.gramme.ring.Ring;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the releases of all nodes speak, by what each last said of itself. On the control loop. */
+/** Reports the feature level that each node last announced as supported. Confined to the control loop. */
 public final class SpokenLevels {
     private final Membership membership;
 
@@ -17,20 +17,20 @@ public final class SpokenLevels {
     }
 
     /**
-     * One node.
+     * One node's supported feature level.
      *
-     * @param speaks the highest feature level that its release speaks, 0 when nothing was heard of it
+     * @param speaks the highest feature level that its release supports, or 0 if the node has not been seen
      */
     public record Speaker(String name, Liveness liveness, int speaks) {
-        /** For people, where it is less than wanted. */
+        /** Explains to an operator why this node holds back an upgrade. */
         public String text() {
             return speaks == 0
-                    ? name + " has not been heard of since this node started"
-                    : name + " (" + liveness.text() + ") runs a release that speaks no more than " + speaks;
+                    ? name + " has not been seen since this node started"
+                    : name + " (" + liveness.text() + ") runs a release that supports only feature level " + speaks;
         }
     }
 
-    /** Every member of a ring that is not given up, dead or alive, and live nodes without a seat. */
+    /** Returns all ring members that are not lost, dead or alive, and all live nodes that have not joined. */
     public List<Speaker> all(Ring ring) {
         List<Speaker> all = new ArrayList<>();
         for (Member member : ring.members().all()) {

@@ -17,8 +17,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * What is wrong between this node and others: with single peers, and with its own place among them. Both begin and end with the
- * time, without any event, so somebody has to look. Tells people as it changes. Lives on the control loop.
+ * Tracks connectivity problems with individual peers and the loss of a majority, and reports changes as cluster events.
+ * These problems begin and end with the passage of time, so this class must be polled. Confined to the control loop.
  */
 final class Troubles {
     private final Function<NodeId, Optional<MemberView>> members;
@@ -29,10 +29,8 @@ final class Troubles {
     private String lostMajority = "";
 
     /**
-     * Knows of nothing yet.
-     *
-     * @param members what gossip knows of a node
-     * @param silence whether nothing comes from any
+     * @param members supplies a node's gossip state
+     * @param silence whether no packets arrive from any member
      */
     Troubles(Function<NodeId, Optional<MemberView>> members, BooleanSupplier silence, ClusterEvents events) {
         this.members = members;
@@ -41,15 +39,15 @@ final class Troubles {
     }
 
     /**
-     * Looks at all members.
+     * Checks all members.
      *
-     * @param watch what else was noticed of them
+     * @param watch the source of flapping and connection problems
      * @return whether anything has changed
      */
     boolean look(ClusterView view, PeerWatch watch, long nowMillis) {
         Ring ring = view.ring();
         if (ring == null) {
-            // The first view with one comes on its own turn of the loop, which a loop that stood still takes later.
+            // The first view with a ring arrives in a separate task, which may run late after a process pause.
             return false;
         }
         boolean changed = lookForMajority(view, ring, nowMillis);
@@ -69,17 +67,17 @@ final class Troubles {
         return changed;
     }
 
-    /** That this node hears no majority, in words; empty when it does. */
+    /** A message if this node cannot reach a majority; otherwise empty. */
     String lostMajority() {
         return lostMajority;
     }
 
-    /** The names of those that it does not hear then. */
+    /** The names of the unreachable members while there is no majority. */
     List<String> unheard() {
         return majority.unheard();
     }
 
-    /** What is wrong with a peer. */
+    /** Returns the current problems with a peer. */
     Set<PeerTrouble> of(NodeId peer) {
         return known.getOrDefault(peer, Set.of());
     }
@@ -90,12 +88,12 @@ final class Troubles {
             if (now.contains(trouble) && !before.contains(trouble)) {
                 events.alarm(text);
             } else if (before.contains(trouble) && !now.contains(trouble)) {
-                events.tell("over: " + text);
+                events.tell("resolved: " + text);
             }
         }
     }
 
-    /** A member that has just left a ping without any answer is doubted here before the failure detector has its word on it. */
+    /** Treats a member that has just missed a ping as suspect, even before the failure detector does. */
     private Liveness heard(Member member, ClusterView view) {
         Liveness verdict = view.peer(member.index()).liveness();
         boolean silent = members.apply(member.id()).map(MemberView::silent).orElse(false);
@@ -114,7 +112,7 @@ final class Troubles {
         if (before.isEmpty() && !lostMajority.isEmpty()) {
             events.alarm(lostMajority);
         } else if (!before.isEmpty() && lostMajority.isEmpty()) {
-            events.tell("over: " + before);
+            events.tell("resolved: " + before);
         }
         return !before.equals(lostMajority);
     }

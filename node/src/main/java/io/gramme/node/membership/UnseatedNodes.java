@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Nodes that gossip knows and the ring does not seat: those that may join it, for their release speaks the cluster's feature
- * level. On the control loop.
+ * Finds the nodes that may join the ring: gossip knows them, they are not ring members, and their release supports the
+ * cluster's feature level. Confined to the control loop.
  */
 public final class UnseatedNodes {
     private final Membership membership;
@@ -20,7 +20,7 @@ public final class UnseatedNodes {
         this.membership = membership;
     }
 
-    /** The node of that name or id, dead or alive; {@code null} when there is none without a seat. */
+    /** Returns the candidate with this name or id, dead or alive, or {@code null} if there is none. */
     public @Nullable Newcomer find(String name) {
         return members()
                 .map(UnseatedNodes::newcomer)
@@ -29,7 +29,7 @@ public final class UnseatedNodes {
                 .orElse(null);
     }
 
-    /** Those that are alive. */
+    /** Returns the live candidates. */
     public List<Newcomer> live() {
         return members()
                 .filter(member -> member.state() == MemberState.ALIVE)

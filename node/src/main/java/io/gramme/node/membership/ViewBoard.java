@@ -23,8 +23,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts together what this node knows of its cluster and hands an immutable {@link ClusterView} to every shard. Lives on
- * the control loop; changes of one turn make one view.
+ * Assembles this node's knowledge of the cluster and publishes it to every shard as an immutable {@link ClusterView}.
+ * Changes within one event loop turn produce one view. Confined to the control loop.
  */
 public final class ViewBoard {
     /** How long a failed request counts against a peer. */
@@ -32,7 +32,7 @@ public final class ViewBoard {
 
     private static final long TROUBLE_MILLIS = 500;
 
-    /** From the first answer on, for peers that remember more of this disk to say so: two rounds of probes. */
+    /** Two probe rounds after the first response, in which peers can report a later state of this disk. */
     private static final long HEARING_MILLIS = 2_000;
 
     private final Ports ports;
@@ -52,9 +52,9 @@ public final class ViewBoard {
     private boolean publishing;
 
     /**
-     * What it stands on.
+     * The dependencies.
      *
-     * @param loops the shards' loops; the first is the control loop
+     * @param loops the shards' event loops; the first is the control loop
      */
     public record Ports(Clock clock, Timers timers, List<SerialExecutor> loops) {
         SerialExecutor control() {
@@ -62,7 +62,7 @@ public final class ViewBoard {
         }
     }
 
-    /** @param newDisk the disk never ran before, so no peer can know a later state of it */
+    /** @param newDisk the data directory has never been started, so no peer can know a later state of it */
     public ViewBoard(Ports ports, NodeId self, boolean newDisk) {
         this.ports = ports;
         this.self = self;
@@ -71,48 +71,48 @@ public final class ViewBoard {
         ports.loops().forEach(loop -> shards.add(new ShardViews(this, first)));
     }
 
-    /** The views of a shard, for its loop. */
+    /** Returns a shard's views, for use on its event loop. */
     public ClusterViews views(int shard) {
         return shards.get(shard);
     }
 
-    /** The views of the control loop, for that loop. */
+    /** Returns the control loop's views, for use on that loop. */
     public ClusterViews controlViews() {
         return views(0);
     }
 
-    /** The newest view that the control loop was given, for that loop. */
+    /** Returns the newest view that the control loop has received. Call on that loop. */
     public ClusterView current() {
         return controlViews().current();
     }
 
-    /** Who says what the failure detector holds of a node. */
+    /** Sets the source of the failure detector's verdicts. */
     void livenessFrom(Function<NodeId, Liveness> source) {
         liveness = source;
     }
 
     /**
-     * Who knows what members, this one included, say of themselves.
+     * Sets the source of the members' gossip state, including this node's.
      *
-     * @param silence whether nothing comes from any of them
-     * @param news gets the problems with peers, as they begin and end
+     * @param silence whether no packets arrive from any member
+     * @param news receives an event when a problem with a peer begins or ends
      */
     void membersFrom(Function<NodeId, Optional<MemberView>> source, BooleanSupplier silence, ClusterEvents news) {
         members = source;
         troubles = new Troubles(source, silence, news);
     }
 
-    /** Called when a peer named a newer ring. */
+    /** Sets the listener that is called when a peer reports a newer ring. */
     public void onRingWanted(BiConsumer<Epoch, NodeId> listener) {
         onRingWanted = listener;
     }
 
-    /** Called after every change of {@link #bars()}. */
+    /** Sets the listener that is called after every change of {@link #bars()}. */
     void onBars(Runnable listener) {
         onBars = listener;
     }
 
-    /** A newer ring is known. */
+    /** Publishes a newer ring. */
     public void ring(Ring newest) {
         boolean first = ring == null;
         ring = newest;
@@ -123,11 +123,11 @@ public final class ViewBoard {
         publish();
     }
 
-    /** Sets or lifts a reason not to coordinate. */
+    /** Sets or clears a write block. */
     public void bar(Bar bar, boolean set) {
         if (set ? bars.add(bar) : bars.remove(bar)) {
             if (bar == Bar.UNANSWERED && !set) {
-                // Who is heard first need not be who remembers more of this disk.
+                // The first peer to respond may not be the one that remembers a later state of this disk.
                 ports.timers().schedule(HEARING_MILLIS, this::confirmDisk);
             }
             publish();
@@ -142,12 +142,12 @@ public final class ViewBoard {
         }
     }
 
-    /** Why this node does not coordinate now, or, for {@link Bar#STORE}, no new values; empty when all is well. */
+    /** The active write blocks; empty on a healthy node. {@link Bar#STORE} blocks only new values. */
     public Set<Bar> bars() {
         return Collections.unmodifiableSet(EnumSet.copyOf(bars));
     }
 
-    /** Something about a member has changed. Every shard has a new view soon. */
+    /** Schedules the publication of a new view to every shard. */
     void publish() {
         if (!publishing) {
             publishing = true;
@@ -169,7 +169,7 @@ public final class ViewBoard {
         }
     }
 
-    /** A full store is announced to others, but this node goes on: it takes deletes, and refuses what it has no room for itself. */
+    /** A full store is gossiped but does not stop coordination: the node accepts deletes and refuses other writes. */
     private boolean mayCoordinate() {
         return bars.stream().allMatch(bar -> bar == Bar.STORE);
     }
@@ -206,28 +206,28 @@ public final class ViewBoard {
         return ports.clock().monotonicMillis();
     }
 
-    /** Who takes what peers sent of newer rings. */
+    /** Sets the listener for ring deltas sent by peers. */
     public void onRingOffered(RingOffers listener) {
         onRingOffered = listener;
     }
 
-    /** Takes a delta to a newer ring. */
+    /** Receives a delta that leads to a newer ring. */
     @FunctionalInterface
     public interface RingOffers {
         void offer(Epoch epoch, byte[] delta, NodeId from);
     }
 
-    /** From any shard's loop. */
+    /** May be called on any shard's event loop. */
     void onRingOffered(Epoch epoch, byte[] delta, NodeId from) {
         ports.control().execute(() -> onRingOffered.offer(epoch, delta, from));
     }
 
-    /** From any shard's loop. */
+    /** May be called on any shard's event loop. */
     void onRingWanted(Epoch epoch, NodeId from) {
         ports.control().execute(() -> onRingWanted.accept(epoch, from));
     }
 
-    /** From any shard's loop. */
+    /** May be called on any shard's event loop. */
     void onPeerOutcome(NodeId peer, boolean arrived) {
         ports.control().execute(() -> {
             if (arrived) {

@@ -1,9 +1,10 @@
 /**
- * Who is in the cluster and who answers: drives the gossip core and publishes immutable snapshots to every shard.
+ * Cluster membership and liveness: drives the gossip core and publishes immutable snapshots to every shard.
  *
- * <p>Invariant: liveness orders candidates and counts what is missing; it never changes who owns a partition. Thread
- * rule: the service lives on the control loop (shard 0), a {@link io.gramme.node.membership.ClusterView} may be read
- * anywhere.
+ * <p>Invariant: liveness orders candidates and counts missing replicas; it never changes the owners of a partition.
+ *
+ * <p>Thread rule: the service is confined to the control loop (shard 0); a
+ * {@link io.gramme.node.membership.ClusterView} may be read on any thread.
  */
 @NullMarked
 package io.gramme.node.membership;

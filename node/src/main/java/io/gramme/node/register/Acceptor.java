@@ -12,22 +12,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The acceptor's side (CASPaxos §2.2) as a function from state and request to state and effects.
+ * The CASPaxos acceptor (§2.2), as a pure function from a state and a request to a new state and effects.
  *
- * <p>A ballot belongs to one attempt of one proposer (see {@link Ballot}), so answering a doubled request again is safe:
- * a promise may be repeated, and an accept under an accepted ballot carries the same value.
+ * <p>A ballot belongs to one attempt of one proposer (see {@link Ballot}), so duplicate requests are safe: a promise
+ * may be repeated, and a repeated accept for a ballot carries the same value.
  */
 public final class Acceptor {
     private Acceptor() {}
 
-    /** The state after a request, and what is to be done, in order. */
+    /** The state after a request, and the effects to run in order. */
     public record Step(AcceptorState state, List<AcceptorEffect> effects) {}
 
     /**
      * Handles one request.
      *
-     * @param mayVote false when this node is not in the register's group, or has lost data since it was named: it then
-     *     answers what it knows to be decided but takes no part
+     * @param mayVote false if this node is not one of the register's acceptors, or has lost data since it became one.
+     *     It then reports known decisions but does not vote
      */
     public static Step step(AcceptorState state, Request request, boolean mayVote) {
         if (request instanceof Learn learn) {

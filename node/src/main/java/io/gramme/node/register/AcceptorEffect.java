@@ -1,13 +1,13 @@
 package io.gramme.node.register;
 
 /**
- * What an acceptor wants done. <b>Order: persist before reply.</b> An answer leaves only when every {@link Persist} given
- * out before it, by this step or an earlier one, is durable; if one fails, the answers behind it never leave.
+ * An effect requested by an acceptor. <b>Persist before replying:</b> a reply may be sent only after every earlier
+ * {@link Persist}, from this step or a previous one, is durable. If one fails, the later replies are never sent.
  */
 public sealed interface AcceptorEffect {
-    /** Make this state durable, replacing the former one atomically. */
+    /** Make this state durable, replacing the previous one atomically. */
     record Persist(AcceptorState state) implements AcceptorEffect {}
 
-    /** Answer the proposer whose request was given in. */
+    /** Reply to the proposer of the current request. */
     record Answer(Reply reply) implements AcceptorEffect {}
 }

@@ -8,20 +8,20 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything an acceptor must not forget, as a value: the newest decision it knows and its part in registers that are
- * still open. At most {@link #MAX_OPEN} are open; a decision closes every register of the cluster up to its own id.
+ * An acceptor's durable state: the newest known decision and its votes in undecided (open) registers. At most
+ * {@link #MAX_OPEN} are open. A decision closes every register of its cluster up to its own id.
  *
  * @param newest the latest decision, or {@code null} before the first
  * @param open promises and accepted values of undecided registers, by id; unmodifiable
  */
 public record AcceptorState(@Nullable Decision newest, SortedMap<RegisterId, Part> open) {
-    /** Open registers an acceptor takes part in. One is the rule; more come from foundings and recoveries that failed. */
+    /** Maximum number of open registers. One is normal; failed bootstraps and recoveries leave more. */
     public static final int MAX_OPEN = 8;
 
-    /** An acceptor that has taken part in nothing. */
+    /** The state of an acceptor that has never voted. */
     public static final AcceptorState EMPTY = new AcceptorState(null, new TreeMap<>());
 
-    /** @throws IllegalArgumentException when more than {@link #MAX_OPEN} registers are open, or a settled one is */
+    /** @throws IllegalArgumentException if more than {@link #MAX_OPEN} registers are open, or a settled one is open */
     public AcceptorState {
         if (open.size() > MAX_OPEN) {
             throw new IllegalArgumentException(open.size() + " open registers exceed " + MAX_OPEN);
@@ -35,15 +35,15 @@ public record AcceptorState(@Nullable Decision newest, SortedMap<RegisterId, Par
     }
 
     /**
-     * An acceptor's part in one register.
+     * An acceptor's state in one register.
      *
-     * @param promised no ballot below this one gets a vote any more
-     * @param accepted the value accepted under the highest ballot, or {@code null}
+     * @param promised ballots below this one are rejected
+     * @param accepted the value accepted with the highest ballot, or {@code null}
      */
     public record Part(Ballot promised, @Nullable Vote accepted) {
         static final Part NONE = new Part(Ballot.NONE, null);
 
-        /** @throws IllegalArgumentException when something was accepted above the promise */
+        /** @throws IllegalArgumentException if the accepted ballot is above the promised one */
         public Part {
             if (accepted != null && accepted.ballot().isAbove(promised)) {
                 throw new IllegalArgumentException("accepted " + accepted.ballot() + " above promised " + promised);
@@ -61,7 +61,7 @@ public record AcceptorState(@Nullable Decision newest, SortedMap<RegisterId, Par
         return new AcceptorState(newest, parts);
     }
 
-    /** This state after a decision became known; registers that it settles are dropped. */
+    /** Returns the state after learning a decision, without the registers that it settles. */
     AcceptorState settledBy(Decision decision) {
         SortedMap<RegisterId, Part> left = new TreeMap<>();
         for (Map.Entry<RegisterId, Part> entry : open.entrySet()) {

@@ -9,9 +9,10 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
- * The bytes of an acceptor's state on disk, big-endian: version (1 byte, 1), newest decision (presence byte, id, value),
- * number of open registers (1 byte), each as id, promised ballot, accepted vote, and a CRC32C of all before it (4 bytes);
- * the shapes are those of {@link RegisterBytes}. A state is at most {@link AcceptorState#MAX_OPEN} + 1 values long, about 9 MiB.
+ * Encodes an acceptor's state for the disk. The format is big-endian: version (1 byte, 1); newest decision (presence
+ * byte, id, value); number of open registers (1 byte); id, promised ballot and accepted vote of each; and a CRC32C of
+ * all preceding bytes (4 bytes). {@link RegisterBytes} defines the fields. A state holds at most
+ * {@link AcceptorState#MAX_OPEN} + 1 values, about 9 MiB.
  */
 public final class AcceptorStateCodec {
     private static final byte VERSION = 1;
@@ -19,7 +20,7 @@ public final class AcceptorStateCodec {
 
     private AcceptorStateCodec() {}
 
-    /** The state as bytes; equal states have equal bytes. */
+    /** Encodes a state. Equal states have equal encodings. */
     public static byte[] encode(AcceptorState state) {
         ByteBuffer out = ByteBuffer.allocate(length(state)).put(VERSION);
         Decision newest = state.newest();
@@ -37,10 +38,10 @@ public final class AcceptorStateCodec {
     }
 
     /**
-     * The state in these bytes.
+     * Decodes a state.
      *
-     * @throws IllegalArgumentException when they are not exactly one intact state, with the reason. The acceptor has then
-     *     lost data and must not vote
+     * @throws IllegalArgumentException if the bytes are not exactly one intact state. The acceptor has then lost data
+     *     and must not vote
      */
     public static AcceptorState decode(byte[] bytes) {
         int end = bytes.length - CRC_BYTES;
@@ -54,11 +55,11 @@ public final class AcceptorStateCodec {
         try {
             AcceptorState state = state(in);
             if (in.hasRemaining()) {
-                throw new IllegalArgumentException(in.remaining() + " bytes behind the acceptor state");
+                throw new IllegalArgumentException(in.remaining() + " trailing bytes after the acceptor state");
             }
             return state;
         } catch (BufferUnderflowException tooShort) {
-            throw new IllegalArgumentException("acceptor state cut short", tooShort);
+            throw new IllegalArgumentException("truncated acceptor state", tooShort);
         }
     }
 

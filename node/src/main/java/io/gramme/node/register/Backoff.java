@@ -1,6 +1,6 @@
 package io.gramme.node.register;
 
-/** Waiting times between attempts: 10 ms doubling to 500 ms, of which a proposer waits a random part (full jitter). */
+/** Exponential backoff with full jitter between attempts. The ceiling doubles from 10 ms to 500 ms. */
 final class Backoff {
     private static final long FIRST_MILLIS = 10;
     private static final long LAST_MILLIS = 500;
@@ -8,7 +8,7 @@ final class Backoff {
     private long ceilingMillis = FIRST_MILLIS;
 
     /**
-     * The next waiting time in milliseconds, 0 to the ceiling, which doubles.
+     * Returns the next delay in milliseconds, between 0 and the ceiling, and doubles the ceiling.
      *
      * @param draw a random number, 0 (inclusive) to 1 (exclusive)
      */

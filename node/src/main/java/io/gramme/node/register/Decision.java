@@ -1,8 +1,8 @@
 package io.gramme.node.register;
 
-/** A fact: this register has decided this value, for ever. */
+/** The value that a register has decided. A decision is final. */
 public record Decision(RegisterId id, Value value) {
-    /** True if this decision makes the register with that id the past: the same cluster, and not later than this. */
+    /** Whether this decision closes that register: it belongs to the same cluster and its id is not higher. */
     boolean settles(RegisterId other) {
         return id.sameCluster(other) && other.compareTo(id) <= 0;
     }

@@ -7,11 +7,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The bytes of requests and replies between nodes: kind (1 byte), then the parts in the order of the records, in the
- * shapes of {@link RegisterBytes}. Kinds and the codes of {@link Reason} are frozen.
+ * Encodes requests and replies for the wire: the kind (1 byte), then the record components in order, as defined by
+ * {@link RegisterBytes}. The kinds and the {@link Reason} codes must never change.
  */
 public final class MessageCodec {
-    /** Longest message: a settled reply, which holds a ballot, two ids and a value. */
+    /** The size of the longest message, a settled reply with a ballot, two ids and a value. */
     public static final int MAX_BYTES =
             1 + 2 * RegisterBytes.ID_BYTES + 2 * RegisterBytes.BALLOT_BYTES + 5 + Value.MAX_BYTES;
 
@@ -26,7 +26,6 @@ public final class MessageCodec {
 
     private MessageCodec() {}
 
-    /** A request as bytes. */
     public static byte[] encode(Request request) {
         if (request instanceof Request.Prepare prepare) {
             return message(PREPARE, prepare.id(), prepare.ballot(), 0, out -> {});
@@ -42,7 +41,6 @@ public final class MessageCodec {
         return bytes;
     }
 
-    /** A reply as bytes. */
     public static byte[] encode(Reply reply) {
         RegisterId id = reply.id();
         Ballot ballot = reply.ballot();
@@ -66,18 +64,18 @@ public final class MessageCodec {
     }
 
     /**
-     * The request in these bytes.
+     * Decodes a request.
      *
-     * @throws IllegalArgumentException when they are not exactly one request
+     * @throws IllegalArgumentException if the bytes are not exactly one request
      */
     public static Request decodeRequest(byte[] bytes) {
         return whole(bytes, MessageCodec::request);
     }
 
     /**
-     * The reply in these bytes.
+     * Decodes a reply.
      *
-     * @throws IllegalArgumentException when they are not exactly one reply
+     * @throws IllegalArgumentException if the bytes are not exactly one reply
      */
     public static Reply decodeReply(byte[] bytes) {
         return whole(bytes, MessageCodec::reply);
@@ -93,7 +91,7 @@ public final class MessageCodec {
         return switch (kind) {
             case PREPARE -> new Request.Prepare(id, ballot);
             case ACCEPT -> new Request.Accept(id, ballot, RegisterBytes.value(in));
-            default -> throw new IllegalArgumentException("no request of kind " + kind);
+            default -> throw new IllegalArgumentException("unknown request kind " + kind);
         };
     }
 
@@ -107,7 +105,7 @@ public final class MessageCodec {
             case OUTBID -> new Reply.Outbid(id, ballot, RegisterBytes.ballot(in));
             case SETTLED -> new Reply.Settled(id, ballot, RegisterBytes.decision(in));
             case ABSTAINED -> new Reply.Abstained(id, ballot, Reason.of(in.get()));
-            default -> throw new IllegalArgumentException("no reply of kind " + kind);
+            default -> throw new IllegalArgumentException("unknown reply kind " + kind);
         };
     }
 
@@ -116,11 +114,11 @@ public final class MessageCodec {
         try {
             T message = read.apply(in);
             if (in.hasRemaining()) {
-                throw new IllegalArgumentException(in.remaining() + " bytes behind the message");
+                throw new IllegalArgumentException(in.remaining() + " trailing bytes after the message");
             }
             return message;
         } catch (BufferUnderflowException tooShort) {
-            throw new IllegalArgumentException("message cut short", tooShort);
+            throw new IllegalArgumentException("truncated message", tooShort);
         }
     }
 

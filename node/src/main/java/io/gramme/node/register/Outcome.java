@@ -1,21 +1,21 @@
 package io.gramme.node.register;
 
-/** How a proposal or a read of a register ended. */
+/** The result of a proposal or a register read. */
 public sealed interface Outcome {
-    /** The register has decided this value; a proposer compares it with its own. */
+    /** The register has decided this value, which may differ from the proposer's. */
     record Decided(Value value) implements Outcome {}
 
-    /** Only of a read: when it ran, nothing had been decided. */
+    /** The read found that nothing had been decided. Only reads end this way. */
     record Undecided() implements Outcome {}
 
-    /** A later register of the cluster has decided, so this one has too; what it decided is no longer kept. */
+    /** A later register of the cluster has decided. This one has therefore decided too, but its value is gone. */
     record Superseded(Decision newest) implements Outcome {}
 
     /**
-     * The budget ended without a majority.
+     * The time budget ran out without a majority.
      *
-     * @param mayTakeEffect true if the proposal's own value was sent to an acceptor, so it may yet be decided; false if
-     *     this proposal certainly had no effect
+     * @param mayTakeEffect true if the proposal's own value was sent to an acceptor and may still be decided; false if
+     *     the proposal certainly had no effect
      */
     record Unknown(boolean mayTakeEffect) implements Outcome {}
 }

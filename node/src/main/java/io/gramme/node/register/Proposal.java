@@ -12,14 +12,17 @@ import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One proposer's work on one register, from the first prepare to an outcome: a state machine of one loop.
+ * The proposer's state machine for one register, from the first prepare to an outcome. Confined to one event loop.
  *
- * <p>An attempt prepares a ballot at all acceptors; with a majority of promises it takes the value accepted under the
- * highest ballot, or its own if there is none, and asks all to accept it; with a majority of those the register has
- * decided and all acceptors learn it. A read has no value of its own: where it finds one it finishes it, so that two reads
- * never disagree about a value that only a minority had accepted (the fault of CASSANDRA-12126). A lost attempt is
- * repeated under a higher ballot after a back-off, until the budget ends. One that met nothing but silence may have met slow
- * disks: from then on the proposer is twice as patient.
+ * <p>An attempt sends a prepare to all acceptors. After a majority of promises, it asks them to accept the value with
+ * the highest accepted ballot, or its own value if there is none. Once a majority has accepted, the register has
+ * decided and all acceptors are notified.
+ *
+ * <p>A read proposes no value, but completes any value that it finds. Two reads therefore never disagree about a value
+ * that only a minority had accepted (the bug in CASSANDRA-12126).
+ *
+ * <p>A failed attempt is retried with a higher ballot after a backoff, until the time budget runs out. A phase that
+ * times out without any refusal doubles the phase timeout, because the cause may be slow disks.
  */
 public final class Proposal {
     private enum Phase {
@@ -47,10 +50,10 @@ public final class Proposal {
     private boolean ownValueSent;
 
     /**
-     * A proposal that has not started.
+     * Creates a proposal without starting it.
      *
-     * @param jitter random numbers, 0 (inclusive) to 1 (exclusive), for the back-off
-     * @param nowMillis the loop's monotonic time; the budget counts from here
+     * @param jitter random numbers, 0 (inclusive) to 1 (exclusive), for the backoff
+     * @param nowMillis the loop's monotonic time, from which the budget counts
      */
     public Proposal(ProposalPlan plan, DoubleSupplier jitter, long nowMillis) {
         this.plan = plan;
@@ -65,7 +68,7 @@ public final class Proposal {
         return drain();
     }
 
-    /** Handles an answer. Late, doubled and foreign answers do nothing. */
+    /** Handles a reply. Late, duplicate and unrelated replies are ignored. */
     public List<ProposalEffect> onReply(int acceptor, Reply reply, long nowMillis) {
         if (phase != Phase.ENDED
                 && reply.id().equals(plan.id())
@@ -79,7 +82,7 @@ public final class Proposal {
         return drain();
     }
 
-    /** Handles the passing of time; early and doubled calls do nothing. */
+    /** Handles a timer. Early and duplicate calls are ignored. */
     public List<ProposalEffect> onTimer(long nowMillis) {
         if (phase != Phase.ENDED && nowMillis >= deadlineMillis) {
             finish(new Outcome.Unknown(ownValueSent));
@@ -136,7 +139,7 @@ public final class Proposal {
         }
     }
 
-    /** A majority that can no longer be reached ends the attempt at once; else its timer does. */
+    /** Ends the attempt immediately if a majority has become impossible; otherwise its timer ends it. */
     private void onRefused(int acceptor, long nowMillis) {
         boolean running = phase == Phase.PREPARING || phase == Phase.ACCEPTING;
         if (running && !votes.contains(acceptor) && refusals.add(acceptor)) {

@@ -4,15 +4,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a proposal is to do.
+ * The parameters of a proposal.
  *
  * @param id the register
- * @param acceptors numbers of the register's group, 1 to {@link #MAX_ACCEPTORS}, distinct
- * @param value what to propose, or {@code null} to read: an identity round that finishes what it finds
- * @param node number of the proposer's node
- * @param nonce random number, new for every proposal
- * @param budgetMillis time after which it gives up, 1 or more
- * @param phaseMillis how long a phase of the first attempt waits for a majority, 1 or more
+ * @param acceptors the distinct numbers of the register's acceptors, 1 to {@link #MAX_ACCEPTORS} of them
+ * @param value the value to propose, or {@code null} for a read: an identity round that completes any value it finds
+ * @param node the proposer's node number
+ * @param nonce a random number, new for every proposal
+ * @param budgetMillis the time after which the proposal gives up, at least 1
+ * @param phaseMillis how long a phase of the first attempt waits for a majority, at least 1
  */
 public record ProposalPlan(
         RegisterId id,
@@ -22,20 +22,20 @@ public record ProposalPlan(
         long nonce,
         long budgetMillis,
         long phaseMillis) {
-    /** Largest group; rings name 1, 3 or 5, a founding list may be longer. */
+    /** Maximum number of acceptors. Rings name 1, 3 or 5, but the list of initial members may be longer. */
     public static final int MAX_ACCEPTORS = 64;
 
-    /** @throws IllegalArgumentException when the group is empty, too large or names an acceptor twice, or a time is 0 */
+    /** @throws IllegalArgumentException if the acceptors are empty, too many or not distinct, or a duration is 0 */
     public ProposalPlan {
         acceptors = List.copyOf(acceptors);
         if (acceptors.isEmpty() || acceptors.size() > MAX_ACCEPTORS) {
-            throw new IllegalArgumentException("a group of " + acceptors.size() + " acceptors");
+            throw new IllegalArgumentException("invalid group of " + acceptors.size() + " acceptors");
         }
         if (acceptors.stream().distinct().count() != acceptors.size()) {
-            throw new IllegalArgumentException("an acceptor twice in " + acceptors);
+            throw new IllegalArgumentException("duplicate acceptor in " + acceptors);
         }
         if (budgetMillis < 1 || phaseMillis < 1) {
-            throw new IllegalArgumentException("budget " + budgetMillis + " ms, phase " + phaseMillis + " ms");
+            throw new IllegalArgumentException("durations must be positive: budget " + budgetMillis + " ms, phase " + phaseMillis + " ms");
         }
     }
 

@@ -5,9 +5,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shapes that messages and stored state share, big-endian: an id is four longs; a ballot long, int and long; a value
- * its length in 4 bytes and its bytes; a vote a presence byte (0 or 1), then ballot and value. Readers throw
- * {@link IllegalArgumentException} or {@link java.nio.BufferUnderflowException} on bytes that are none of these.
+ * The big-endian field encodings shared by messages and stored state. An id is four longs. A ballot is a long, an int
+ * and a long. A value is a 4-byte length and its bytes. A vote is a presence byte (0 or 1), then a ballot and a value.
+ * Readers throw {@link IllegalArgumentException} or {@link java.nio.BufferUnderflowException} on malformed input.
  */
 final class RegisterBytes {
     static final int ID_BYTES = 32;
@@ -57,7 +57,7 @@ final class RegisterBytes {
     static Value value(ByteBuffer in) {
         int length = in.getInt();
         if (length < 0 || length > in.remaining()) {
-            throw new IllegalArgumentException("value length " + length);
+            throw new IllegalArgumentException("invalid value length " + length);
         }
         byte[] bytes = new byte[length];
         in.get(bytes);

@@ -3,13 +3,13 @@ package io.gramme.node.register;
 import java.util.Comparator;
 
 /**
- * Names one write-once register: the one that decides ring version {@code epoch} of {@code term} in a cluster. Its order
- * is total; within a cluster a higher term is later than any epoch of a lower one.
+ * Identifies the write-once register that decides ring version ({@code term}, {@code epoch}) of a cluster. Ids are
+ * totally ordered; within a cluster, a higher term outranks any epoch of a lower one.
  *
- * @param clusterHigh first half of the cluster's 128-bit id
- * @param clusterLow second half
- * @param term 0 or more; raised only when a group is formed anew after its majority was lost
- * @param epoch 0 or more; the ring version that is decided
+ * @param clusterHigh the first half of the cluster's 128-bit id
+ * @param clusterLow the second half
+ * @param term 0 or more; raised only when new voters are chosen after their majority was lost
+ * @param epoch 0 or more; the number of the ring version to decide
  */
 public record RegisterId(long clusterHigh, long clusterLow, long term, long epoch) implements Comparable<RegisterId> {
     private static final Comparator<RegisterId> ORDER = Comparator.comparingLong(RegisterId::clusterHigh)
@@ -17,14 +17,14 @@ public record RegisterId(long clusterHigh, long clusterLow, long term, long epoc
             .thenComparingLong(RegisterId::term)
             .thenComparingLong(RegisterId::epoch);
 
-    /** @throws IllegalArgumentException when term or epoch is negative */
+    /** @throws IllegalArgumentException if the term or epoch is negative */
     public RegisterId {
         if (term < 0 || epoch < 0) {
             throw new IllegalArgumentException("negative term " + term + " or epoch " + epoch);
         }
     }
 
-    /** True if both belong to one cluster; only then do they have a before and an after. */
+    /** Whether both ids belong to the same cluster. Only then is their order meaningful. */
     public boolean sameCluster(RegisterId other) {
         return clusterHigh == other.clusterHigh && clusterLow == other.clusterLow;
     }

@@ -2,34 +2,34 @@ package io.gramme.node.register;
 
 import org.jspecify.annotations.Nullable;
 
-/** What an acceptor answers. Each names the register and the ballot of the request it answers. */
+/** An acceptor's reply. It carries the register and ballot of its request. */
 public sealed interface Reply {
     RegisterId id();
 
     Ballot ballot();
 
-    /** A vote in phase 1. {@code accepted} is the value accepted under the highest ballot so far, if any. */
+    /** A vote in phase 1. {@code accepted} is the value accepted with the highest ballot so far, if any. */
     record Promised(RegisterId id, Ballot ballot, @Nullable Vote accepted) implements Reply {}
 
     /** A vote in phase 2. */
     record Accepted(RegisterId id, Ballot ballot) implements Reply {}
 
-    /** No vote: a higher ballot, {@code promised}, was promised. Try again above it. */
+    /** A rejection: the acceptor has promised the higher ballot {@code promised}. Retry above it. */
     record Outbid(RegisterId id, Ballot ballot, Ballot promised) implements Reply {}
 
-    /** No vote, and none is needed: this register, or a later one of the cluster, has decided. */
+    /** No vote is needed: this register, or a later one of the cluster, has decided. */
     record Settled(RegisterId id, Ballot ballot, Decision decision) implements Reply {}
 
-    /** No vote, and a retry at this acceptor is useless until its state changes. */
+    /** An abstention. Retrying at this acceptor is useless until its state changes. */
     record Abstained(RegisterId id, Ballot ballot, Reason reason) implements Reply {}
 
-    /** Why an acceptor abstains. */
+    /** The reason for an abstention. */
     enum Reason {
-        /** Not a member of the register's group, or its disk lost data and it has not been named again since. */
+        /** The node is not an acceptor of this register, or it lost data and has not been made a voter again. */
         MAY_NOT_VOTE(0),
-        /** The register belongs to another cluster than the decisions this acceptor knows. */
+        /** The register belongs to a different cluster than the acceptor's known decisions. */
         OTHER_CLUSTER(1),
-        /** It takes part in as many undecided registers as it may; forgetting one of them would be unsafe. */
+        /** The acceptor has reached its limit of undecided registers, and forgetting one would be unsafe. */
         TOO_MANY_OPEN(2);
 
         private final int code;
@@ -38,7 +38,7 @@ public sealed interface Reply {
             this.code = code;
         }
 
-        /** What stands for it on the wire, 0..255. */
+        /** The wire code, 0..255. */
         public int code() {
             return code;
         }
@@ -49,10 +49,10 @@ public sealed interface Reply {
                     return reason;
                 }
             }
-            throw new IllegalArgumentException("no reason of code " + code);
+            throw new IllegalArgumentException("unknown reason code " + code);
         }
     }
 
-    /** A value accepted under a ballot. */
+    /** An accepted value and its ballot. */
     record Vote(Ballot ballot, Value value) {}
 }

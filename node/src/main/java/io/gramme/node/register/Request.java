@@ -1,16 +1,16 @@
 package io.gramme.node.register;
 
-/** What a proposer asks of an acceptor. Requests may be lost, doubled and reordered. */
+/** A proposer's request to an acceptor. Requests may be lost, duplicated and reordered. */
 public sealed interface Request {
     RegisterId id();
 
-    /** Phase 1: promise to take part in no ballot below this one, and say what has been accepted. */
+    /** Phase 1: promise to reject lower ballots, and return any accepted value. */
     record Prepare(RegisterId id, Ballot ballot) implements Request {}
 
-    /** Phase 2: accept this value under this ballot. */
+    /** Phase 2: accept this value with this ballot. */
     record Accept(RegisterId id, Ballot ballot, Value value) implements Request {}
 
-    /** The register has decided; there is no answer. */
+    /** Announces that the register has decided. There is no reply. */
     record Learn(Decision decision) implements Request {
         @Override
         public RegisterId id() {

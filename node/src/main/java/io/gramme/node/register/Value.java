@@ -3,9 +3,9 @@ package io.gramme.node.register;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** What a register decides: opaque bytes, at most {@link #MAX_BYTES}, equal by content. Immutable. */
+/** An immutable register value: at most {@link #MAX_BYTES} opaque bytes, compared by content. */
 public final class Value {
-    /** 1 MiB: a ring version of 4 096 partitions and 1 000 members is a tenth of it. */
+    /** 1 MiB, ten times the size of a ring version with 4,096 partitions and 1,000 members. */
     public static final int MAX_BYTES = 1 << 20;
 
     private final byte[] bytes;
@@ -15,9 +15,9 @@ public final class Value {
     }
 
     /**
-     * A value with a copy of these bytes.
+     * Creates a value from a copy of these bytes.
      *
-     * @throws IllegalArgumentException when there are more than {@link #MAX_BYTES}
+     * @throws IllegalArgumentException if there are more than {@link #MAX_BYTES}
      */
     public static Value of(byte[] bytes) {
         if (bytes.length > MAX_BYTES) {
@@ -31,7 +31,7 @@ public final class Value {
         return bytes.clone();
     }
 
-    /** Number of bytes. */
+    /** The size in bytes. */
     public int size() {
         return bytes.length;
     }

@@ -1,14 +1,14 @@
 /**
- * The register that decides ring versions: CASPaxos (Rystsov 2018, arXiv 1802.07000), consensus without a leader, cut
- * down to write-once registers. Each {@link io.gramme.node.register.RegisterId} is an independent register with its own
- * fixed group of acceptors, so no register ever changes its members.
+ * The register that decides ring versions: CASPaxos (Rystsov 2018, arXiv 1802.07000), a leaderless consensus protocol,
+ * reduced to write-once registers. Each {@link io.gramme.node.register.RegisterId} is an independent register with a
+ * fixed set of acceptors, so no register needs reconfiguration.
  *
- * <p>Invariants: at most one value is ever decided for an id; an acceptor's answer leaves only after the state it speaks
- * of is durable; an acceptor that lost data does not vote. Nothing here reads a clock, draws a random number, waits or
- * touches a disk: time and jitter are arguments and everything to be done comes out as effect records.
+ * <p>Invariants: at most one value is decided per id; an acceptor replies only after the state that it reports is
+ * durable; an acceptor that has lost data does not vote. This package reads no clock, draws no random numbers, never
+ * blocks and does no I/O: time and jitter are arguments, and all actions are returned as effects.
  *
- * <p>Thread rule: {@link io.gramme.node.register.AcceptorState} is a value; a
- * {@link io.gramme.node.register.Proposal} belongs to one loop.
+ * <p>Thread rule: {@link io.gramme.node.register.AcceptorState} is immutable; a
+ * {@link io.gramme.node.register.Proposal} is confined to one event loop.
  */
 @NullMarked
 package io.gramme.node.register;

@@ -16,12 +16,12 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * One edit of a map on its way to every other node, straight to each. It is told when all that live have it, or after a
- * bounded time, with the names of those that have not; these are tried on while they live, until a later edit takes over.
- * Whoever is dead gets the map when it is back. Lives on the control loop.
+ * Pushes one edit of a replicated metadata map directly to every other node. It reports when all live nodes have the
+ * edit, or after a timeout with the names of those that do not. It keeps retrying those nodes while they are alive,
+ * until a later edit takes over. A dead node receives the map when it returns. Confined to the control loop.
  */
 final class Rollout {
-    /** The longest that an edit waits for a node which is alive and does not answer. */
+    /** The longest that an edit waits for a live node that does not respond. */
     static final long PATIENCE_MILLIS = 1_500;
 
     private static final long RETRY_MILLIS = 100;
@@ -37,17 +37,17 @@ final class Rollout {
     private boolean answered;
     private boolean over;
 
-    /** What came of giving a node the map. */
+    /** The result of pushing the map to one node. */
     enum Given {
-        /** It goes by it. */
+        /** The node has applied it. */
         HELD,
-        /** No answer, or not yet. */
+        /** The node did not respond or is not ready. */
         NOT_YET,
-        /** Its release does not know such a map. */
+        /** The node's release does not support this map. */
         UNKNOWN_THERE
     }
 
-    /** Sends a node the whole map. */
+    /** Sends the whole map to a node. */
     interface Push {
         void to(NodeId node, Consumer<Given> onGiven);
     }
@@ -78,7 +78,7 @@ final class Rollout {
         answerWhenDone();
     }
 
-    /** A later edit brings all that this one would. */
+    /** Ends the retries, because a later edit includes this one. */
     void end() {
         over = true;
     }

@@ -32,13 +32,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Spreads a {@link SpreadMap}. An edit goes straight to every live node ({@link Rollout}), in an exchange of the whole map
- * both ways. For those it did not reach, gossip announces the newest stamp and a digest, and whoever holds something else
- * exchanges; so do two nodes of which one was held for dead, and every node with a random one twice a minute.
+ * Replicates a {@link SpreadMap}. An edit is pushed directly to every live node ({@link Rollout}) in a two-way exchange
+ * of the whole map. To reach the remaining nodes, gossip announces the newest timestamp and a digest, and a node with a
+ * different digest starts an exchange. A node also exchanges with a peer that returns after being dead, and with a
+ * random peer twice a minute.
  *
- * <p>A node that starts asks others at once, and is behind until one has answered: the map on its disk may have changed
- * meanwhile. It goes on without an answer when none comes in two seconds, but never where it has had no map at all. Lives on
- * the control loop.
+ * <p>At startup, a node queries its peers immediately and counts as stale until one responds, because the map may have
+ * changed while it was down. It continues after two seconds without a response, unless it has never had the map.
+ * Confined to the control loop.
  */
 public final class Spread {
     private static final int EXCHANGE_MILLIS = 3_000;
@@ -46,7 +47,7 @@ public final class Spread {
     private static final long FIRST_ASK_MILLIS = 100;
     private static final long ASK_MILLIS = 500;
     private static final int MOST_ASKED = 5;
-    /** As long as a node waits for a first answer of any peer. */
+    /** How long a starting node waits for the first response from any peer. */
     private static final long ALONE_MILLIS = 2_000;
 
     private final SpreadMap<?, ?> map;
@@ -58,16 +59,17 @@ public final class Spread {
     private boolean upToDate;
     private boolean stopped;
 
-    /** What it stands on. */
+    /** The dependencies. */
     public record Ports(
             Transport control, Timers timers, Randomness randomness, ClusterEvents events, ViewBoard board) {}
 
     /**
-     * How nodes talk of one map.
+     * The messages and callbacks that replicate one map.
      *
-     * @param announcement the kind of its announcements; frozen
-     * @param push the message that brings a map, and asks for the receiver's
-     * @param onBehind told {@code true} at a start while the map here may be an old one, {@code false} when it is in force
+     * @param announcement the gossip announcement kind; must never change
+     * @param push the message that carries a map and requests the receiver's
+     * @param onBehind receives {@code true} at startup while the local map may be stale, and {@code false} once it is
+     *     current and in effect
      */
     public record Kind<P extends MapMessage.Push>(
             int announcement,
@@ -101,7 +103,7 @@ public final class Spread {
         ports.timers().schedule(ROUND_MILLIS, this::round);
     }
 
-    /** The other members of the ring, be they dead or alive. */
+    /** The other ring members, dead or alive. */
     private List<NodeId> others() {
         Ring ring = membership.ring();
         return ring == null
@@ -112,7 +114,7 @@ public final class Spread {
                         .toList();
     }
 
-    /** What is here is as new as can be known: with it in force, this node may go by it. */
+    /** Marks the local map as current. The node may rely on it once it is in effect. */
     private void onUpToDate() {
         upToDate = true;
         map.whenInForce(this::tellInForce);
@@ -134,7 +136,7 @@ public final class Spread {
         rollout.start();
     }
 
-    /** Whoever was held for dead, or held this node for dead, may have missed edits, and may have made some. */
+    /** Exchanges with a peer that returns after being dead, because either side may have missed edits. */
     private void onView(ClusterView before, ClusterView after) {
         Ring ring = after.ring();
         if (stopped || ring == null || !upToDate) {
@@ -149,7 +151,7 @@ public final class Spread {
         }
     }
 
-    /** Before the first ring there was nothing to hold. */
+    /** Whether this node is an initial member. No map existed before the first ring. */
     private boolean isFounder() {
         Ring ring = membership.ring();
         return ring != null
@@ -168,7 +170,7 @@ public final class Spread {
         }
     }
 
-    /** A node that has no map either, and waits for one; where all members do, as after a restore of all, there is none. */
+    /** Records a peer that also has no map. If no member has one, as after a full restore, the map is empty. */
     private void onWaiting(NodeId peer) {
         waiting.add(peer);
         if (waiting.containsAll(others())) {
@@ -176,7 +178,7 @@ public final class Spread {
         }
     }
 
-    /** The map is durable, and the shards have it. */
+    /** Called once a changed map is durable and published to the shards. */
     private void onMap() {
         announce();
         tellInForce();
@@ -193,7 +195,7 @@ public final class Spread {
         }
     }
 
-    /** Hears of every announcement, its own kind's or another's. */
+    /** Handles a gossip announcement, ignoring those of other maps. */
     public void onAnnouncement(Announcement announcement, NodeId from) {
         if (announcement.kind() == kind.announcement() && !Arrays.equals(announcement.payload(), map.digest())) {
             exchange(from, given -> {});
@@ -232,7 +234,7 @@ public final class Spread {
             return Given.HELD;
         }
         if (outcome instanceof Failure.Refused refused && refused.refusal() instanceof NotServed not) {
-            // What a release cannot even read it calls malformed.
+            // An earlier release refuses an unknown message as malformed.
             boolean older = not.reason() == Reason.MALFORMED;
             if (older || not.reason() == Reason.NOT_READY) {
                 onWaiting(peer);
@@ -242,7 +244,7 @@ public final class Spread {
         return Given.NOT_YET;
     }
 
-    /** An answer says that this node goes by what was pushed; one of the first release says it some milliseconds early. */
+    /** Replies once the pushed map is in effect here. The first release replies a few milliseconds before that. */
     private void onPush(MapMessage.Push push, Responder responder) {
         if (!map.isInformed()) {
             responder.refuse(new NotServed(Reason.NOT_READY));
@@ -253,7 +255,7 @@ public final class Spread {
         }
     }
 
-    /** Whether the bytes were such a map. */
+    /** Merges a peer's map, and returns {@code false} if it is malformed. */
     private boolean merge(byte[] encoded) {
         try {
             map.merge(encoded);

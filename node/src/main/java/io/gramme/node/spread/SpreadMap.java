@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * One node's copy of a small map that all nodes hold: edits, merges with what others have, durable before an edit is
- * confirmed. {@link Spread} brings it to the others. Lives on the control loop.
+ * This node's copy of a replicated metadata map. It applies edits, merges peers' copies, and makes an edit durable
+ * before confirming it. {@link Spread} replicates it. Confined to the control loop.
  */
 public final class SpreadMap<K, V> {
     private final Ports ports;
@@ -29,45 +29,46 @@ public final class SpreadMap<K, V> {
     private boolean informed;
 
     /**
-     * What it stands on.
+     * The dependencies.
      *
-     * @param cell where the map is kept
-     * @param loops the shards' loops; the first is the control loop
+     * @param cell persists the map
+     * @param loops the shards' event loops; the first is the control loop
      */
     public record Ports(Clock clock, CellWriter cell, ClusterEvents events, List<SerialExecutor> loops) {}
 
-    /** What makes one map differ from another. */
+    /** Defines how one kind of map is encoded, merged and published. */
     public interface Rules<K, V> {
-        /** For people, as in "the bucket settings". */
+        /** The name in messages, such as "bucket settings". */
         String name();
 
         byte[] encode(SortedMap<K, V> entries);
 
-        /** Throws {@link IllegalArgumentException} for bytes that are no such map. */
+        /** Throws {@link IllegalArgumentException} if the bytes are malformed. */
         SortedMap<K, V> decode(byte[] bytes);
 
-        /** Both copies as one; the same whichever is whose, and however often. */
+        /** Merges two copies. Must be commutative and idempotent. */
         SortedMap<K, V> merge(SortedMap<K, V> mine, SortedMap<K, V> theirs);
 
-        /** The newest stamp in an entry, 0 for none. */
+        /** The newest timestamp in an entry, or 0 if it has none. */
         long newestStamp(V entry);
 
-        /** Hands the map to the shards, by {@link SerialExecutor#execute} on each one's loop. */
+        /** Publishes the map to the shards, using {@link SerialExecutor#execute} on each shard's event loop. */
         void publish(SortedMap<K, V> entries);
 
-        /** Whether the shards go by an edit before it is durable, for a disk may be full. */
+        /** Whether the shards apply an edit before it is durable, so that a full disk cannot delay it. */
         default boolean isPublishedAtOnce() {
             return false;
         }
     }
 
     /**
-     * How far an edit has come.
+     * The replication result of an edit.
      *
-     * @param waiting this node's disk is full: it is in force nowhere, and will be once there is room
-     * @param pending names of nodes that have not got it yet: dead, out of reach, or too slow to say so
-     * @param older names of nodes whose release does not know such a map
-     * @param majority most members of the ring have given what they had: nothing that a majority once knew is missing here
+     * @param waiting this node's disk is full; the edit is not in effect anywhere until space is available
+     * @param pending names of the nodes that have not acknowledged the edit: dead, unreachable or slow
+     * @param older names of the nodes whose release does not support this map
+     * @param majority the copies of a majority of the ring members have been merged, so this node has every entry that
+     *     a majority ever had
      */
     public record Reach(boolean waiting, List<String> pending, List<String> older, boolean majority) {
         static final Reach ALL = new Reach(false, List.of(), List.of(), true);
@@ -79,13 +80,13 @@ public final class SpreadMap<K, V> {
         }
     }
 
-    /** Brings what this node has to every other one. */
+    /** Sends the local copy to all other nodes. */
     interface Spreading {
-        /** @param onReach told on the control loop, after a bounded time */
+        /** @param onReach called on the control loop within a bounded time */
         void toAll(Consumer<Reach> onReach);
     }
 
-    /** @param stored what the cell held at the start */
+    /** @param stored the cell's contents at startup */
     public SpreadMap(Ports ports, Rules<K, V> rules, Optional<byte[]> stored) {
         this.ports = ports;
         this.rules = rules;
@@ -99,12 +100,12 @@ public final class SpreadMap<K, V> {
             informed = true;
         } catch (IllegalArgumentException foreign) {
             ports.events()
-                    .alarm("the " + rules.name() + " on disk cannot be read and are fetched anew: "
+                    .alarm("the " + rules.name() + " on disk are unreadable and will be fetched from peers: "
                             + foreign.getMessage());
         }
     }
 
-    /** What is here now, not to be changed. */
+    /** The current entries. The caller must not modify them. */
     public SortedMap<K, V> entries() {
         return entries;
     }
@@ -113,17 +114,17 @@ public final class SpreadMap<K, V> {
         return rules.name();
     }
 
-    /** Told on the control loop when the map is not what it was. */
+    /** Sets the listener that runs on the control loop after the map has changed. */
     void onEdit(Runnable listener) {
         onEdit = listener;
     }
 
-    /** Who takes edits to others; without one this node is alone. */
+    /** Sets the replication mechanism. Without one, edits stay local. */
     void spreadBy(Spreading way) {
         spreading = way;
     }
 
-    /** Runs a task on the control loop once all that is known now is durable and every shard goes by it. */
+    /** Runs a task on the control loop once the current entries are durable and every shard has applied them. */
     public void whenInForce(Runnable task) {
         ports.cell().afterWrites(() -> passThrough(0, task));
     }
@@ -136,22 +137,22 @@ public final class SpreadMap<K, V> {
         }
     }
 
-    /** All of it, for another node. */
+    /** Encodes the whole map for a peer. */
     byte[] encoded() {
         return rules.encode(entries);
     }
 
-    /** The newest stamp of any entry, 0 when there is none. */
+    /** The newest timestamp of any entry, or 0 if there is none. */
     long newestStamp() {
         return entries.values().stream().mapToLong(rules::newestStamp).max().orElse(0);
     }
 
-    /** Whether this disk has ever held the cluster's map, be it empty: it was merged with another node's. */
+    /** Whether this disk has ever held the cluster's map, even an empty one, by merging with a peer's copy. */
     public boolean isInformed() {
         return informed;
     }
 
-    /** What this node has, be it nothing, is all there is: it founded the cluster, or nobody else has any. */
+    /** Declares the local copy complete, even if empty: this node is an initial member, or no peer has the map. */
     void inform() {
         if (!informed) {
             informed = true;
@@ -159,20 +160,20 @@ public final class SpreadMap<K, V> {
         }
     }
 
-    /** 8 bytes that are equal where the maps are. */
+    /** An 8-byte digest for comparing copies. */
     byte[] digest() {
         try {
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(encoded());
             return ByteBuffer.allocate(Long.BYTES).put(hash, 0, Long.BYTES).array();
         } catch (NoSuchAlgorithmException missing) {
-            throw new IllegalStateException("every Java platform has SHA-256", missing);
+            throw new IllegalStateException("SHA-256 is not available", missing);
         }
     }
 
     /**
-     * Takes in another node's copy.
+     * Merges another node's copy.
      *
-     * @throws IllegalArgumentException for bytes that are no such map; nothing is changed then
+     * @throws IllegalArgumentException if the bytes are malformed; the map is then unchanged
      */
     void merge(byte[] encoded) {
         SortedMap<K, V> merged = rules.merge(entries, rules.decode(encoded));
@@ -183,16 +184,17 @@ public final class SpreadMap<K, V> {
         }
     }
 
-    /** A copy of the map, to be changed and given to {@link #edit}. */
+    /** Returns a mutable copy to modify and pass to {@link #edit}. */
     public SortedMap<K, V> copy() {
         return new TreeMap<>(entries);
     }
 
     /**
-     * Makes this the map, here and everywhere. What is here already, given back as it is, is brought to all once more, and so
-     * this node hears what they have.
+     * Replaces the map and replicates it. Passing the current entries unchanged forces an exchange with all nodes,
+     * which merges their copies into this one.
      *
-     * @param onReach told once: when every live node has it or the time for that is over, or that it waits for room
+     * @param onReach called once: when all live nodes have the map, when the wait times out, or if the local disk is
+     *     full
      */
     public void edit(SortedMap<K, V> next, Consumer<Reach> onReach) {
         AtomicBoolean answered = new AtomicBoolean();
@@ -222,7 +224,7 @@ public final class SpreadMap<K, V> {
         });
     }
 
-    /** A hybrid logical clock stamp: wall milliseconds in the upper 48 bits, above every stamp seen. */
+    /** Returns a hybrid logical clock timestamp above all seen so far, with wall milliseconds in its upper 48 bits. */
     public long stamp() {
         lastStamp = Math.max(lastStamp + 1, ports.clock().wallMillis() << 16);
         return lastStamp;

@@ -1,8 +1,10 @@
 /**
- * Small maps that every node of a cluster holds whole: bucket settings, tokens.
+ * Replicated metadata maps: small maps, such as bucket settings and access tokens, that every node stores in full.
  *
- * <p>Invariants: an edit is durable here before it goes to others, and is answered when every live node goes by it or
- * is named; a merge of two copies is the same whichever came first. Thread rule: the control loop.
+ * <p>Invariants: an edit is durable locally before it is sent to peers; it is confirmed only when every live node has
+ * applied it or is reported as pending; merging is commutative.
+ *
+ * <p>Thread rule: confined to the control loop.
  */
 @NullMarked
 package io.gramme.node.spread;

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What a server shows and proves: its certificate, those of its issuers, and the private key.
+ * A server's TLS identity: its certificate chain and private key.
  *
- * @param chain the server's own certificate first, each followed by its issuer's
+ * @param chain the server's own certificate first, each certificate followed by its issuer's
  */
 public record Credentials(List<X509Certificate> chain, PrivateKey key) {
     private static final String FOR_SERVERS = "1.3.6.1.5.5.7.3.1";
@@ -30,21 +30,21 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
     }
 
     /**
-     * Credentials that a server can use.
+     * Validates that a server can use this chain and key.
      *
-     * @throws PemFault when they do not belong together; its words are about the certificates' file
+     * @throws PemFault if they do not match; the message describes the certificate file
      */
     public static Credentials of(List<X509Certificate> chain, PrivateKey key) throws PemFault {
         X509Certificate own = chain.get(0);
         if (!belong(own, key)) {
             for (int at = 1; at < chain.size(); at++) {
                 if (belong(chain.get(at), key)) {
-                    throw new PemFault("has its certificates in the wrong order: the one of the node's key is number "
-                            + (at + 1) + "; it comes first, its issuer's next");
+                    throw new PemFault("has its certificates in the wrong order: the certificate for the node's key is number "
+                            + (at + 1) + "; put it first, followed by its issuer's");
                 }
             }
             throw new PemFault("does not belong to the private key: it is the certificate of " + name(own)
-                    + ", and the key is another's");
+                    + ", which has a different key");
         }
         checkOrder(chain);
         checkUse(own);
@@ -59,8 +59,8 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
             }
             for (X509Certificate other : chain) {
                 if (isIssuer(other, below)) {
-                    throw new PemFault("has its certificates in the wrong order: after the one of " + name(below)
-                            + " comes its issuer's, " + name(other));
+                    throw new PemFault("has its certificates in the wrong order: the certificate of " + name(below)
+                            + " must be followed by that of its issuer, " + name(other));
                 }
             }
         }
@@ -75,14 +75,14 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
             List<String> uses = own.getExtendedKeyUsage();
             if (uses != null && !uses.contains(FOR_SERVERS) && !uses.contains(FOR_ANYTHING)) {
                 throw new PemFault(
-                        "is the certificate of a client (" + name(own) + "): clients would not take it from a server");
+                        "is a client certificate (" + name(own) + "); clients would reject it from a server");
             }
         } catch (CertificateParsingException broken) {
-            throw new PemFault("is broken: " + broken.getMessage());
+            throw new PemFault("is malformed: " + broken.getMessage());
         }
     }
 
-    /** Whether what the key signs is good by the certificate. */
+    /** Whether the certificate verifies a signature made with the key. */
     private static boolean belong(X509Certificate certificate, PrivateKey key) throws PemFault {
         String algorithm = switch (key.getAlgorithm()) {
             case "RSA" -> "SHA256withRSA";
@@ -110,32 +110,32 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
         }
     }
 
-    /** Whose certificate it is, for people. */
+    /** The certificate's subject, for messages. */
     public static String name(X509Certificate certificate) {
         return certificate.getSubjectX500Principal().getName();
     }
 
-    /** The certificate that clients see. */
+    /** The server's own certificate. */
     public X509Certificate own() {
         return chain.get(0);
     }
 
-    /** The moment at which the certificate ends. */
+    /** The end of the certificate's validity. */
     public Instant end() {
         return own().getNotAfter().toInstant();
     }
 
-    /** The moment from which it is good. */
+    /** The start of the certificate's validity. */
     public Instant begin() {
         return own().getNotBefore().toInstant();
     }
 
-    /** Whether clients that reach the server by this name or address find it in the certificate (RFC 6125). */
+    /** Whether the certificate is valid for this host name or address (RFC 6125). */
     public boolean isFor(String host) {
         return names().stream().anyMatch(name -> covers(name, host.toLowerCase(Locale.ROOT)));
     }
 
-    /** Host names and addresses that the certificate is good for. */
+    /** The host names and addresses for which the certificate is valid. */
     public List<String> names() {
         List<String> names = new ArrayList<>();
         try {
@@ -159,7 +159,7 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
         return name.equals(host) || (host.indexOf(':') >= 0 && name.indexOf(':') >= 0 && sameAddress(name, host));
     }
 
-    /** Of two IPv6 addresses, which can be written in many ways; no name is looked up for them. */
+    /** Compares two IPv6 literals, which have many spellings. No DNS lookup takes place. */
     private static boolean sameAddress(String one, String other) {
         try {
             return InetAddress.getByName(one).equals(InetAddress.getByName(other));

@@ -16,11 +16,11 @@ import java.security.spec.ECGenParameterSpec;
 import java.util.HexFormat;
 
 /**
- * The key and certificate by which a process encrypts what its peers send it. Made at start, kept in memory alone, signed by
- * nobody else and valid for ever: peers ask only whether both ends of a connection see the same one.
+ * The key and self-signed certificate that a process uses to encrypt peer connections. They are generated at startup,
+ * kept only in memory and never expire. Peers check only that both ends of a connection see the same certificate.
  *
- * <p>Nothing in it varies but key and signature, so it is put together here: a library for certificates would triple the
- * processor time, and nodes are to start in a moment.
+ * <p>Only the key and signature vary, so this class encodes the certificate itself. A certificate library would triple
+ * the CPU time and slow down startup.
  */
 public final class PeerCertificate {
     private static final int SEQUENCE = 0x30;
@@ -41,7 +41,7 @@ public final class PeerCertificate {
         this.certificate = certificate;
     }
 
-    /** A new one, of a new P-256 key. */
+    /** Generates a certificate with a new P-256 key. */
     public static PeerCertificate make() {
         try {
             KeyPairGenerator keys = KeyPairGenerator.getInstance("EC");
@@ -51,11 +51,11 @@ public final class PeerCertificate {
             ByteArrayInputStream encoded = new ByteArrayInputStream(encode(pair));
             return new PeerCertificate(pair.getPrivate(), (X509Certificate) certificates.generateCertificate(encoded));
         } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException("every Java platform has P-256 and SHA-256", missing);
+            throw new IllegalStateException("P-256 or SHA-256 is not available", missing);
         }
     }
 
-    /** RFC 5280 §4.1, version 1: what is signed, how, and the signature. */
+    /** Encodes a version 1 certificate (RFC 5280 §4.1): the signed part, the algorithm and the signature. */
     private static byte[] encode(KeyPair pair) throws GeneralSecurityException {
         byte[] name = der(SEQUENCE, der(SET, der(SEQUENCE, COMMON_NAME, text(TEXT, "gramme peer"))));
         byte[] always = der(SEQUENCE, text(TIME, "19700101000000Z"), text(TIME, "99991231235959Z"));
@@ -77,7 +77,7 @@ public final class PeerCertificate {
         return der(tag, text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** A value of the distinguished encoding rules: tag, length, parts; of at most 65,535 bytes. */
+    /** Encodes a DER value of at most 65,535 bytes: tag, length and parts. */
     private static byte[] der(int tag, byte[]... parts) {
         int length = 0;
         for (byte[] part : parts) {
@@ -106,12 +106,12 @@ public final class PeerCertificate {
         return certificate;
     }
 
-    /** SHA-256 of a certificate; 32 bytes. */
+    /** Returns the 32-byte SHA-256 hash of a certificate. */
     public static byte[] fingerprint(Certificate certificate) {
         try {
             return MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded());
         } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException("every Java platform has SHA-256", missing);
+            throw new IllegalStateException("SHA-256 is not available", missing);
         }
     }
 }

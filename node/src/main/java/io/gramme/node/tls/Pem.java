@@ -20,23 +20,24 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads PEM texts as tools write them (RFC 7468): any text around the blocks, keys as PKCS#8, PKCS#1 or SEC1. By the JDK alone,
- * which knows no key but PKCS#8; the older two are what that wraps, so the wrapping is put around them. Bouncy Castle reads all
- * of them, and takes half a second of processor time at each start to get ready.
+ * Parses PEM files (RFC 7468). Text around the blocks is ignored, and keys may be PKCS#8, PKCS#1 or SEC1. The JDK reads
+ * only PKCS#8, so this class wraps the two older formats in it. Bouncy Castle reads all three, but costs half a second
+ * of CPU time at each start.
  */
 public final class Pem {
-    /** What is wrong with a file that is none. */
-    public static final String NO_TEXT = "is no PEM text (-----BEGIN ...): a file in DER is turned into one by"
-            + " openssl x509 -inform der, or openssl pkey -inform der for a key, a PKCS#12 file by openssl pkcs12 -nodes";
+    /** The error message for a file that is not PEM. */
+    public static final String NO_TEXT = "is not in PEM format (-----BEGIN ...); convert a DER certificate with"
+            + " openssl x509 -inform der, a DER key with openssl pkey -inform der, or a PKCS#12 file"
+ + " with openssl pkcs12 -nodes";
 
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----\\s(.*?)-----END \\1-----", Pattern.DOTALL);
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----");
     private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA", "RSASSA-PSS");
 
-    /** {@code INTEGER 0, SEQUENCE {rsaEncryption, NULL}}: the begin of a PKCS#8 key that holds a PKCS#1 one. */
+    /** {@code INTEGER 0, SEQUENCE {rsaEncryption, NULL}}: the prefix of a PKCS#8 key that wraps a PKCS#1 key. */
     private static final byte[] RSA = HexFormat.of().parseHex("020100300d06092a864886f70d0101010500");
-    /** {@code ecPublicKey}, after which the curve's name stands. */
+    /** {@code ecPublicKey}, which precedes the curve's name. */
     private static final byte[] EC = HexFormat.of().parseHex("06072a8648ce3d0201");
 
     private static final byte[] VERSION = {2, 1, 0};
@@ -62,7 +63,7 @@ public final class Pem {
         return blocks;
     }
 
-    /** Every certificate, in order; at least one. */
+    /** Returns all certificates in file order; there must be at least one. */
     public static List<X509Certificate> certificates(String text) throws PemFault {
         List<X509Certificate> certificates = new ArrayList<>();
         try {
@@ -74,7 +75,7 @@ public final class Pem {
                 }
             }
         } catch (CertificateException | IllegalArgumentException broken) {
-            throw new PemFault("holds a certificate that is broken: " + broken.getMessage());
+            throw new PemFault("contains a malformed certificate: " + broken.getMessage());
         }
         if (certificates.isEmpty() || isCutOff(text)) {
             throw missing(text, "certificate");
@@ -87,8 +88,8 @@ public final class Pem {
         for (Block block : blocks(text)) {
             if (block.label.endsWith("PRIVATE KEY")) {
                 if (block.label.startsWith("ENCRYPTED") || block.text.contains("ENCRYPTED")) {
-                    throw new PemFault("is encrypted, and a node cannot ask for the password: write it without one by"
-                            + " openssl pkey -in KEY -out NEW, readable by the node's user alone");
+                    throw new PemFault("is encrypted, and a node cannot prompt for a password; decrypt it with"
+                            + " openssl pkey -in KEY -out NEW and make it readable only by the node's user");
                 }
                 return key(block);
             }
@@ -96,7 +97,7 @@ public final class Pem {
         throw missing(text, "private key");
     }
 
-    /** Nothing of the fault's cause is told: it may hold parts of the key. */
+    /** Parses a key. Errors omit their cause, because it may contain key material. */
     private static PrivateKey key(Block block) throws PemFault {
         byte[] encoded;
         try {
@@ -106,7 +107,7 @@ public final class Pem {
                 default -> block.bytes();
             };
         } catch (IllegalArgumentException | BufferUnderflowException broken) {
-            throw new PemFault("holds a private key that is broken");
+            throw new PemFault("contains a malformed private key");
         }
         for (String algorithm : ALGORITHMS) {
             PrivateKey key = key(algorithm, encoded);
@@ -114,11 +115,11 @@ public final class Pem {
                 return key;
             }
         }
-        throw new PemFault("holds a private key that is broken, or of a kind that Java does not know: use RSA, or EC"
+        throw new PemFault("contains a private key that is malformed or of a type that Java does not support: use RSA, or EC"
                 + " with the curve P-256 or P-384");
     }
 
-    /** {@code null} for a key of another algorithm. */
+    /** Returns {@code null} if the key uses another algorithm. */
     private static @Nullable PrivateKey key(String algorithm, byte[] encoded) {
         try {
             return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));
@@ -144,10 +145,10 @@ public final class Pem {
             }
             in.position(in.position() + length);
         }
-        throw new IllegalArgumentException("it names no curve");
+        throw new IllegalArgumentException("the key has no named curve");
     }
 
-    /** The length of a DER element, after its tag. */
+    /** Reads the length of a DER element, after its tag. */
     private static int length(ByteBuffer in) {
         int first = in.get() & 0xff;
         if (first < 0x80) {
@@ -164,7 +165,7 @@ public final class Pem {
         int length = content.size();
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.write(tag);
-        // As short as it can be: Java takes no other.
+        // Java accepts only the shortest length encoding.
         if (length >= 0x100) {
             out.write(0x82);
             out.write(length >> 8);
@@ -191,7 +192,7 @@ public final class Pem {
         }
         return new PemFault(
                 isCutOff(text)
-                        ? "is broken or not yet written to its end: a -----BEGIN has no -----END"
-                        : "holds no " + what + ", only " + String.join(", ", labels));
+                        ? "is truncated or still being written: a -----BEGIN has no -----END"
+                        : "contains no " + what + ", only " + String.join(", ", labels));
     }
 }

@@ -1,6 +1,6 @@
 package io.gramme.node.tls;
 
-/** Why a PEM text cannot be used: what is wrong and what to do, for people, to be said after the name of its file. */
+/** An unusable PEM file. The message gives the problem and the remedy, and is meant to follow the file's name. */
 public final class PemFault extends Exception {
     private static final long serialVersionUID = 1;
 

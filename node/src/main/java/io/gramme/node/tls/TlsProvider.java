@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who does the cryptography of every TLS connection of this process: BoringSSL where its library loads, else the JDK.
- * The system property {@value #PROPERTY} ({@code native} or {@code jdk}) decides otherwise.
+ * The TLS implementation for all connections of this process: BoringSSL if its library loads, otherwise the JDK. The
+ * system property {@value #PROPERTY} ({@code native} or {@code jdk}) overrides the choice.
  */
 public enum TlsProvider {
     NATIVE,
@@ -21,27 +21,27 @@ public enum TlsProvider {
     static final String PROPERTY = "gramme.tls.provider";
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.tls");
 
-    /** Looked for at the first connection that needs it: loading the library takes its time. */
+    /** Defers the choice to the first TLS connection, because loading the native library is slow. */
     private static final class Chosen {
         static final TlsProvider PROVIDER = choose(System.getProperty(PROPERTY));
 
         private Chosen() {}
     }
 
-    /** The one that this process uses; said in the log when it is first asked for. */
+    /** Returns this process's provider, and logs it on the first call. */
     public static TlsProvider get() {
         return Chosen.PROVIDER;
     }
 
     private static TlsProvider choose(@Nullable String wanted) {
         TlsProvider provider = of(wanted, OpenSsl::isAvailable);
-        LOG.info("TLS is done by {}", provider == NATIVE ? OpenSsl.versionString() : "the JDK");
+        LOG.info("TLS is provided by {}", provider == NATIVE ? OpenSsl.versionString() : "the JDK");
         return provider;
     }
 
     /**
-     * @param wanted what the system property says
-     * @param loads whether the native library does
+     * @param wanted the value of the system property
+     * @param loads whether the native library loads
      */
     static TlsProvider of(@Nullable String wanted, BooleanSupplier loads) {
         if (wanted == null) {
@@ -51,21 +51,21 @@ public enum TlsProvider {
             return JDK;
         }
         if (!wanted.equals("native")) {
-            throw new IllegalArgumentException(PROPERTY + " is " + wanted + "; it can be native or jdk");
+            throw new IllegalArgumentException(PROPERTY + " is " + wanted + "; it must be native or jdk");
         }
         if (!loads.getAsBoolean()) {
             throw new IllegalStateException(
-                    PROPERTY + " is native, but BoringSSL does not load on this machine; leave the property out");
+                    PROPERTY + " is native, but BoringSSL does not load on this machine; unset the property");
         }
         return NATIVE;
     }
 
-    /** As Netty names it. */
+    /** The equivalent Netty provider. */
     public SslProvider netty() {
         return this == NATIVE ? SslProvider.OPENSSL : SslProvider.JDK;
     }
 
-    /** As Vert.x' servers and clients take it. */
+    /** The equivalent engine options for Vert.x servers and clients. */
     public SSLEngineOptions vertx() {
         return this == NATIVE ? new OpenSSLEngineOptions() : new JdkSSLEngineOptions();
     }

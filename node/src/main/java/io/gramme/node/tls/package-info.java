@@ -1,9 +1,10 @@
 /**
- * What TLS stands on, for peers and clients alike: certificates and keys from PEM files, the certificate that a process
- * makes for its peers, and who does the cryptography. An adapter: it names Netty's and Vert.x' classes.
+ * TLS building blocks for peer and client connections: certificates and keys from PEM files, the self-signed peer
+ * certificate, and the choice of TLS provider. This is an adapter package that uses Netty and Vert.x.
  *
- * <p>Invariants: a fault names what is wrong with a file and what to do; no private key is ever part of a message. Thread
- * rule: values and pure functions, any thread.
+ * <p>Invariants: an error gives the file's problem and the remedy; no message ever contains a private key.
+ *
+ * <p>Thread rule: only values and pure functions, usable on any thread.
  */
 @NullMarked
 package io.gramme.node.tls;

@@ -4,9 +4,9 @@ import io.gramme.node.register.Reply;
 import io.gramme.node.register.Request;
 import java.util.function.Consumer;
 
-/** Carries a register's requests to its acceptors. */
+/** Delivers a register's requests to its acceptors. */
 @FunctionalInterface
 interface AcceptorClient {
-    /** Sends; {@code onReply} is called at most once, on the control loop, never inside this call. */
+    /** Sends a request. {@code onReply} is called at most once, on the control loop, and never synchronously. */
     void send(int acceptor, Request request, Consumer<Reply> onReply);
 }

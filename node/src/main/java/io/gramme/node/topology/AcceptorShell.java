@@ -14,7 +14,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** This node's acceptor, with its state in a durable cell: an answer leaves only behind the state it speaks of. */
+/**
+ * Runs this node's acceptor on a durable cell, and replies only once the state is durable. Confined to the control
+ * loop.
+ */
 final class AcceptorShell {
     private final CellWriter cell;
     private AcceptorState state;
@@ -25,9 +28,9 @@ final class AcceptorShell {
     }
 
     /**
-     * The state on disk; blocks.
+     * Reads the state from disk. Blocks.
      *
-     * @throws IOException when the disk fails or the state cannot be read: this acceptor has then lost what it promised
+     * @throws IOException if the disk fails or the state is unreadable; the acceptor has then lost its promises
      */
     static AcceptorState read(DurableCell cell) throws IOException {
         Optional<byte[]> bytes = cell.read();
@@ -38,7 +41,7 @@ final class AcceptorShell {
         }
     }
 
-    /** Handles one request; {@code answer} comes on this loop when all it rests on is durable. */
+    /** Handles one request. {@code answer} runs on this loop once the state behind the reply is durable. */
     void handle(Request request, boolean mayVote, Consumer<Reply> answer) {
         Acceptor.Step step = Acceptor.step(state, request, mayVote);
         state = step.state();
@@ -51,7 +54,7 @@ final class AcceptorShell {
         }
     }
 
-    /** The newest decision it knows. */
+    /** The newest known decision. */
     @Nullable
     Decision newest() {
         return state.newest();

@@ -10,9 +10,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the ring say where this node listens. After a restart at other addresses the peers learn them by gossip at once; the ring, by
- * which clients and nodes that come later find it, is put right by an epoch that changes nothing else. Asked now and then,
- * so a proposal that lost to another is made again. Lives on the control loop.
+ * Keeps this node's addresses in the ring up to date. After a restart at new addresses, peers learn them immediately by
+ * gossip, but clients and new nodes rely on the ring. This class therefore proposes a ring version that changes only
+ * the addresses. It checks periodically, so a lost proposal is retried. Confined to the control loop.
  */
 public final class AddressUpdater {
     private static final long PAUSE_MILLIS = 5_000;
@@ -30,12 +30,12 @@ public final class AddressUpdater {
         this.self = self;
     }
 
-    /** The addresses that this node advertises. */
+    /** Sets the addresses that this node advertises. */
     public void listensAt(Addresses addresses) {
         own = addresses;
     }
 
-    /** Begins; a ring is known. */
+    /** Starts the checks. Call once a ring is known. */
     public void start() {
         timers.schedule(PAUSE_MILLIS, this::look);
     }

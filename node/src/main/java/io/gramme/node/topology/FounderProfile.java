@@ -12,20 +12,23 @@ import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a founder sends to other founders about itself.
+ * The description of itself that an initial member sends to the others during bootstrap.
  *
- * @param list which seed list it has
- * @param wish what its file says of the things that founding fixes
+ * @param list the id of its seed list
+ * @param wish its configured partition count and N, which bootstrap fixes
  * @param newcomer the node
- * @param book which nodes it has heard of at which seed
- * @param cluster {@code cluster.name} of its configuration; empty from releases that do not send it
- * @param speaks the highest feature level that its release speaks; 1 from releases that do not send it
+ * @param book the node ids that it has seen at each seed address
+ * @param cluster its configured {@code cluster.name}; empty from releases that do not send it
+ * @param speaks the highest feature level that its release supports; 1 from releases that do not send it
  */
 record FounderProfile(
         SeedList.Id list, RingStore.Wish wish, Newcomer newcomer, SeenFounders book, String cluster, int speaks) {
     private static final byte VERSION = 1;
 
-    /** Version byte, list id, Q and N, node id, name, zone, weight, addresses, book, cluster name, feature level; texts as length (2 bytes) and UTF-8. */
+    /**
+     * Encodes the version byte, list id, Q and N, node id, name, zone, weight, addresses, seen nodes, cluster name and
+     * feature level. A string is its length (2 bytes) followed by UTF-8.
+     */
     byte[] encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
@@ -43,7 +46,7 @@ record FounderProfile(
             out.writeUTF(newcomer.addresses().admin());
             out.writeUTF(newcomer.addresses().peer());
             book.writeTo(out);
-            // Released nodes read no further than the book.
+            // Earlier releases stop reading here.
             out.writeUTF(cluster);
             out.writeInt(speaks);
         } catch (IOException impossible) {
@@ -52,7 +55,7 @@ record FounderProfile(
         return bytes.toByteArray();
     }
 
-    /** The card in these bytes, or {@code null} when they are none. */
+    /** Decodes a profile, or returns {@code null} if the bytes are malformed. */
     static @Nullable FounderProfile decode(byte[] bytes) {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             if (in.readByte() != VERSION) {

@@ -41,25 +41,28 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node without a ring gets one. It asks every seed; a cluster found at any of them is joined. A node of its own
- * seed list is a founder: while it hears enough founders with an equal list and finds no cluster, it proposes a ring that
- * seats exactly those, and a majority of the list decides, through a register that belongs to the list. So two founders
- * that race, or that see different sets, still end with one ring. Lives on the control loop.
+ * Obtains the first ring for a node that has none. The node queries every seed and joins a cluster if it finds one.
+ *
+ * <p>A node in its own seed list is an initial member. If it finds no cluster and sees enough initial members with the
+ * same list, it proposes a ring of exactly those nodes. A majority of the seed list decides, in a register specific to
+ * that list. Initial members that race, or that see different sets of nodes, therefore still agree on one ring.
+ * Confined to the control loop.
  */
 final class FoundingService {
     private static final long POLL_MILLIS = 100;
     private static final int ASK_MILLIS = 1_000;
     private static final long HEARD_MILLIS = 2_000;
-    /** Polls with an unchanged set of founders before fewer than the whole list found. */
+    /** If some seeds are missing, bootstrap waits until the set of initial members is stable for this many polls. */
     private static final int SETTLED_POLLS = 10;
 
-    /** A seed of another cluster may get another node's address, or another file. */
+    /** The retry delay for a seed of another cluster, whose address or configuration may change. */
     private static final long FOREIGN_MILLIS = 5_000;
 
     private static final int BUDGET_MILLIS = 5_000;
 
     private static final String WAY_OUT =
-            "where no cluster was ever founded, empty the directories of all founders and start them again";
+            "if the cluster was never bootstrapped, empty the data directories of all initial members"
+ + " and restart them";
 
     private final Ports ports;
     private final RingStore keeper;
@@ -73,9 +76,9 @@ final class FoundingService {
     private FeatureLevel speaks = FeatureLevel.FIRST;
     private @Nullable SeedList list;
     private @Nullable ProposalShell proposal;
-    /** What this node's file calls the cluster. */
+    /** This node's configured cluster name. */
     private String cluster = "";
-    /** Seeds whose cluster has another name, and when they are asked again. */
+    /** The seeds that belong to a cluster of another name, and when to query each again. */
     private final Map<PeerAddress, Long> foreign = new HashMap<>();
 
     private List<NodeId> lastFounders = List.of();
@@ -85,15 +88,15 @@ final class FoundingService {
     private int unchangedPolls;
     private boolean stopped;
 
-    /** What it stands on. */
+    /** The dependencies. */
     record Ports(ProposalShell.Ports proposals, Transport control, ClusterEvents events) {}
 
     private record Heard(FounderProfile card, long atMillis) {}
 
     /**
-     * What the disk remembers of an unfinished founding.
+     * The durable state of an unfinished bootstrap.
      *
-     * @param bookCell where the book is kept
+     * @param bookCell persists the seen initial members
      */
     record Memory(AcceptorShell acceptor, SeenFounders book, CellWriter bookCell) {}
 
@@ -107,7 +110,7 @@ final class FoundingService {
         ports.control().handle(NameAsk.class, this::onNameAsk);
     }
 
-    /** Begins to look for a cluster, or to found one. */
+    /** Starts looking for a cluster to join or bootstrap. */
     void start(SeedList seeds, RingStore.Wish wish, NodeProfile node) {
         list = seeds;
         cluster = node.cluster();
@@ -134,9 +137,9 @@ final class FoundingService {
                         own < 0
                                 ? "looking for a cluster at " + seeds.seeds() + "; "
                                         + node.addresses().peer()
-                                        + " is not among these seeds, so this node founds none"
-                                : "looking for a cluster at " + seeds.seeds() + "; without one, " + seeds.expect()
-                                        + " founders make it");
+                                        + " is not among these seeds, so this node will not bootstrap one"
+                                : "looking for a cluster at " + seeds.seeds() + "; if there is none, " + seeds.expect()
+                                        + " initial members will bootstrap it");
         poll(seeds);
     }
 
@@ -147,17 +150,17 @@ final class FoundingService {
         }
     }
 
-    /** What this node answers while it has no ring: its card when it founds, else nothing. */
+    /** The reply to a ring request while there is no ring: the profile of an initial member, otherwise empty. */
     byte[] cardBytes() {
         return card == null ? new byte[0] : card.encode();
     }
 
-    /** Whether a register request is about this node's founding. */
+    /** Whether a register request concerns this node's bootstrap. */
     boolean isOfFounding(Request request) {
         return card != null && request.id().equals(card.list().register());
     }
 
-    /** A founder asks for a vote. A node that has a ring does not vote, but answers what this register decided. */
+    /** Handles an initial member's request. A node with a ring does not vote, but reports the register's decision. */
     void handle(Request request, Consumer<Reply> answer) {
         SeedList seeds = list;
         acceptor.handle(request, keeper.known() == null && seeds != null && isSelfSound(seeds), answer);
@@ -198,8 +201,8 @@ final class FoundingService {
     }
 
     /**
-     * Takes a cluster's ring unless the cluster has another name than this node's file says. Only who looks for a cluster
-     * is asked: members are never parted by their names (docs/adr/0035).
+     * Adopts a cluster's ring unless its name differs from the configured one. Names are compared only when joining, so
+     * they never split existing members (docs/adr/0035).
      */
     private void join(PeerAddress seed, byte[] ring) {
         ports.control().requestAt(seed, new NameAsk(cluster), ASK_MILLIS, outcome -> {
@@ -209,9 +212,9 @@ final class FoundingService {
             if (outcome instanceof NameIs theirs && !theirs.name().equals(cluster)) {
                 foreign.put(seed, now() + FOREIGN_MILLIS);
                 obstacle(
-                        "the cluster at " + seed + " has cluster.name " + theirs.name() + ", and this node's file says "
-                                + cluster + ": it does not join there; set cluster.name to " + theirs.name()
-                                + " if it belongs there, else correct cluster.seeds, and start it again");
+                        "the cluster at " + seed + " has cluster.name " + theirs.name() + ", but this node is configured with "
+                                + cluster + " and will not join; set cluster.name to " + theirs.name()
+                                + " if the node belongs to that cluster, otherwise correct cluster.seeds, and restart the node");
             } else if (outcome instanceof NameIs || isUnknownThere(outcome)) {
                 if (!keeper.offer(ring)) {
                     foreign.put(seed, now() + FOREIGN_MILLIS);
@@ -220,14 +223,14 @@ final class FoundingService {
         });
     }
 
-    /** Nodes of earlier releases do not know the question, and were never asked. */
+    /** Earlier releases do not understand the name request; they are joined without the check. */
     private static boolean isUnknownThere(io.gramme.node.transport.Outcome outcome) {
         return outcome instanceof Failure.Refused refused
                 && refused.refusal() instanceof NotServed answer
                 && (answer.reason() == Reason.MALFORMED || answer.reason() == Reason.UNSUPPORTED);
     }
 
-    /** Another node looks for its cluster here: answers the name of this one, and alarms the operator when they differ. */
+    /** Returns the cluster name to a joining node, and raises an alarm if that node expects another name. */
     private void onNameAsk(NameAsk ask, Responder responder) {
         if (cluster.isEmpty()) {
             responder.refuse(new NotServed(Reason.NOT_READY));
@@ -237,8 +240,8 @@ final class FoundingService {
             lastStranger = ask.name();
             ports.events()
                     .alarm("a node whose cluster.name is " + ask.name()
-                            + " looks for its cluster here, and this one is " + cluster
-                            + ": it is not taken in; check its cluster.name and cluster.seeds");
+                            + " tried to join this cluster, " + cluster
+                            + ", and was not admitted; check its cluster.name and cluster.seeds");
         }
         responder.reply(new NameIs(cluster));
     }
@@ -262,8 +265,8 @@ final class FoundingService {
     }
 
     /**
-     * Whether a founder's vote counts: its card was heard lately, and nobody whose card was knows it as another node. A card
-     * carries what its founder knows, so one of those who are counted on is enough to find out.
+     * Whether an initial member's vote counts: its profile arrived recently, and no profile lists another node at its
+     * address. Each profile carries the nodes that its sender has seen, so one witness is enough to detect a change.
      */
     private boolean isSound(PeerAddress seed) {
         Heard one = heard.get(seed);
@@ -274,16 +277,17 @@ final class FoundingService {
         boolean sound = book.isSound(seeds.seeds().get(own), self);
         if (!sound) {
             obstacle(
-                    "another founder knew another node at this address: this directory was emptied, and this node founds"
-                            + " nothing, for its vote may have been given already; " + WAY_OUT);
+                    "another initial member has seen a different node at this address: this data directory was"
+ + " emptied, and"
+                            + " the node will not bootstrap because it may have voted already; " + WAY_OUT);
         }
         return sound;
     }
 
     /**
-     * Proposes if there are enough founders.
+     * Proposes the first ring if there are enough initial members.
      *
-     * @param polled whether a poll's time has passed since the last time
+     * @param polled whether a poll interval has passed since the last call
      */
     private void consider(SeedList seeds, boolean polled) {
         FounderProfile mine = card;
@@ -304,7 +308,7 @@ final class FoundingService {
         }
     }
 
-    /** This node, and those heard lately that have its list and its wishes. */
+    /** Returns this node and the recently seen initial members whose seed list and settings match. */
     private List<Newcomer> founders(FounderProfile mine) {
         List<Newcomer> founders = new ArrayList<>();
         founders.add(mine.newcomer());
@@ -312,19 +316,19 @@ final class FoundingService {
         heard.forEach((seed, one) -> {
             FounderProfile theirs = one.card();
             if (!isSound(seed)) {
-                obstacle("the founder " + theirs.newcomer().name() + " at " + seed
-                        + " is another node than before: its directory was emptied, and its vote may have been given already; "
+                obstacle("initial member " + theirs.newcomer().name() + " at " + seed
+                        + " has a new identity: its data directory was emptied, and it may have voted already; "
                         + WAY_OUT);
             } else if (!theirs.list().equals(mine.list())) {
-                obstacle("the founder " + theirs.newcomer().name() + " at " + seed
-                        + " has another cluster.seeds or bootstrapExpect: all founders need the same");
+                obstacle("initial member " + theirs.newcomer().name() + " at " + seed
+                        + " has a different cluster.seeds or bootstrapExpect; set the same values on all initial members");
             } else if (!theirs.cluster().isEmpty() && !theirs.cluster().equals(mine.cluster())) {
-                obstacle("the founder " + theirs.newcomer().name() + " at " + seed + " has cluster.name "
-                        + theirs.cluster() + ", this node " + mine.cluster()
-                        + ": they found no cluster together");
+                obstacle("initial member " + theirs.newcomer().name() + " at " + seed + " has cluster.name "
+                        + theirs.cluster() + ", but this node has " + mine.cluster()
+                        + "; they will not bootstrap a cluster together");
             } else if (!theirs.wish().equals(mine.wish())) {
-                obstacle("the founder " + theirs.newcomer().name() + " at " + seed + " has replication.partitions "
-                        + theirs.wish().partitions() + " and n " + theirs.wish().replicas() + ", this node "
+                obstacle("initial member " + theirs.newcomer().name() + " at " + seed + " has replication.partitions "
+                        + theirs.wish().partitions() + " and n " + theirs.wish().replicas() + ", but this node has "
                         + mine.wish().partitions() + " and " + mine.wish().replicas());
             } else {
                 founders.add(theirs.newcomer());
@@ -341,7 +345,7 @@ final class FoundingService {
                 RingShape.of(cluster, mine.wish().partitions(), mine.wish().replicas());
         Change change = Founding.found(shape, founders, level(founders));
         if (change instanceof Change.Refused refused) {
-            obstacle("no ring can be founded: " + refused.refusal().text());
+            obstacle("cannot bootstrap the ring: " + refused.refusal().text());
             return;
         }
         Ring ring = ((Change.Changed) change).next();
@@ -358,12 +362,12 @@ final class FoundingService {
                 BUDGET_MILLIS,
                 RingRegister.PHASE_MILLIS);
         ports.events()
-                .tell("founding with "
+                .tell("bootstrapping the cluster with "
                         + founders.stream().map(Newcomer::name).sorted().toList());
         proposal = ProposalShell.start(plan, ports.proposals(), this::carry, this::onOutcome);
     }
 
-    /** The highest that all of them speak. */
+    /** The highest feature level that all initial members support. */
     private FeatureLevel level(List<Newcomer> founders) {
         int lowest = heard.values().stream()
                 .map(Heard::card)

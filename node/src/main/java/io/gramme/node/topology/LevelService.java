@@ -15,12 +15,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Raises the cluster's feature level once every member speaks a higher one: when an operator says so, and by itself when all of
- * them have been there with it for a while, so that a new release can still be taken back at first. Lives on the control
- * loop.
+ * Raises the cluster's feature level once every member supports a higher one. This happens on an operator's request, or
+ * automatically after all members have been up with that support for a while. The delay leaves time to roll back a new
+ * release. Confined to the control loop.
  */
 public final class LevelService {
-    /** All members have to be there, and speak the higher level, for so long before it rises by itself. */
+    /** How long all members must be up and support the higher level before it rises automatically. */
     public static final long PATIENCE_MILLIS = 600_000;
 
     private static final long LOOK_MILLIS = 10_000;
@@ -36,16 +36,17 @@ public final class LevelService {
     private long ableSinceMillis = NEVER;
     private boolean stopped;
 
-    /** What it stands on. */
+    /** The dependencies. */
     public record Ports(Clock clock, Timers timers) {}
 
     /**
-     * How things are.
+     * The status of the feature level.
      *
-     * @param level in force
-     * @param possible what it may rise to now; {@code level} when it may not
-     * @param newest what this node's release speaks
-     * @param holders who does not speak that: members of the ring, dead ones too, and live nodes without a seat
+     * @param level the current level
+     * @param possible the level to which it can rise now; equal to {@code level} if it cannot
+     * @param newest the highest level that this node's release supports
+     * @param holders the nodes that do not support {@code newest}: ring members, including dead ones, and live nodes
+     *     that have not joined
      */
     public record Standing(FeatureLevel level, FeatureLevel possible, FeatureLevel newest, List<Speaker> holders) {
         public boolean mayRise() {
@@ -54,8 +55,8 @@ public final class LevelService {
     }
 
     /**
-     * @param speaks the highest level that this node's release speaks
-     * @param auto whether the level may rise by itself
+     * @param speaks the highest level that this node's release supports
+     * @param auto whether the level may rise automatically
      */
     public LevelService(Ports ports, RingProposer changer, FeatureLevel speaks, boolean auto) {
         this.ports = ports;
@@ -65,7 +66,7 @@ public final class LevelService {
         this.auto = auto;
     }
 
-    /** Begins; a ring is known. */
+    /** Starts the checks. Call once a ring is known. */
     public void start() {
         ports.timers().schedule(LOOK_MILLIS, this::look);
     }
@@ -74,7 +75,7 @@ public final class LevelService {
         stopped = true;
     }
 
-    /** How things are, {@code null} before a ring is known. */
+    /** Returns the status, or {@code null} before a ring is known. */
     public @Nullable Standing standing() {
         Ring ring = changer.ring();
         if (ring == null) {
@@ -114,7 +115,7 @@ public final class LevelService {
         }
     }
 
-    /** The first member goes first, and the others where it did not. */
+    /** Staggers automatic proposals in member order, so that later members act only if earlier ones did not. */
     private long turnMillis(Ring ring) {
         int before = 0;
         for (Member member : ring.members().all()) {
@@ -127,7 +128,7 @@ public final class LevelService {
     }
 
     /**
-     * Raises the level as far as all speak it; where it is there already, that is the answer.
+     * Raises the level to the highest that all nodes support. Succeeds without a change if it is already the newest.
      *
      * @param onAnswer called once on this loop, within about a minute
      */
@@ -139,7 +140,7 @@ public final class LevelService {
         Standing now = standing();
         Ring ring = changer.ring();
         if (now == null || ring == null) {
-            onAnswer.accept(new PlanAnswer.Refused("no-ring", "this node knows no ring yet"));
+            onAnswer.accept(new PlanAnswer.Refused("no-ring", "this node has no ring yet"));
             return;
         }
         if (!now.mayRise()) {
@@ -155,7 +156,7 @@ public final class LevelService {
             } else if (triesLeft > 0 && !changer.keeper().isDisputed()) {
                 ports.timers().schedule(AGAIN_MILLIS, () -> raise(onAnswer, triesLeft - 1));
             } else {
-                String why = proposed instanceof Proposed.NotPossible not ? not.why() : "others were faster";
+                String why = proposed instanceof Proposed.NotPossible not ? not.why() : "concurrent ring changes were committed first";
                 onAnswer.accept(new PlanAnswer.Refused("conflict", why));
             }
         });
@@ -166,6 +167,6 @@ public final class LevelService {
         return new PlanAnswer.Refused(
                 "older-members",
                 "the cluster stays at feature level " + now.level() + ": " + who
-                        + ". Start this release there, or take the node out of the ring");
+                        + ". Upgrade each listed node to this release, or remove it from the ring");
     }
 }

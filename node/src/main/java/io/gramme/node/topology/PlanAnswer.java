@@ -2,26 +2,26 @@ package io.gramme.node.topology;
 
 import io.gramme.ring.Epoch;
 
-/** What came of a wish to change the ring. */
+/** The result of an operator's request to change the ring. */
 public sealed interface PlanAnswer {
-    /** The plan as it is staged now. */
+    /** The currently staged plan. */
     record Staged(PlanView plan) implements PlanAnswer {}
 
     /** Nothing is staged on this node. */
     record NothingStaged() implements PlanAnswer {}
 
-    /** Another plan is staged than the one that was named. */
+    /** The staged plan differs from the one that the request named. */
     record OtherPlan(String etag) implements PlanAnswer {}
 
-    /** It cannot be, and why. */
+    /** The request was refused. */
     record Refused(String reason, String text) implements PlanAnswer {}
 
-    /** It is decided: this epoch brings it. */
+    /** The change was decided and takes effect in this epoch. */
     record Decided(Epoch epoch) implements PlanAnswer {}
 
-    /** Another change of the ring was decided first; the staged plan is void. */
+    /** Another ring change was decided first, so the staged plan is obsolete. */
     record Lost(String text) implements PlanAnswer {}
 
-    /** No majority of the deciders answered in time; {@code mayTakeEffect}: whether it may still be decided. */
+    /** No majority of the voters responded in time. If {@code mayTakeEffect}, the change may still be decided. */
     record Unknown(boolean mayTakeEffect) implements PlanAnswer {}
 }

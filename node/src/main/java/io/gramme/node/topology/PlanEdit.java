@@ -8,7 +8,7 @@ import io.gramme.ring.plan.Newcomer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** One thing that an operator wants of the ring, by names; nodes are named or given by their id. */
+/** One ring change requested by an operator. Nodes are given by name or id. */
 public sealed interface PlanEdit {
     record Join(String node) implements PlanEdit {}
 
@@ -16,12 +16,12 @@ public sealed interface PlanEdit {
 
     record Replace(String node, String by) implements PlanEdit {}
 
-    /** @param weight in hundredths, as members have it */
+    /** @param weight in hundredths, as stored in the ring */
     record Weight(String node, int weight) implements PlanEdit {}
 
     record Zone(String node, String zone) implements PlanEdit {}
 
-    /** For people. */
+    /** The edit as shown to operators. */
     default String text() {
         if (this instanceof Join join) {
             return "join " + join.node;
@@ -36,14 +36,14 @@ public sealed interface PlanEdit {
         return "zone of " + zone.node + " " + zone.zone;
     }
 
-    /** Whether another wish is of the same kind and for the same node. */
+    /** Whether the other edit is of the same kind and for the same node. */
     default boolean concernsSameAs(PlanEdit other) {
         return getClass() == other.getClass()
                 && Objects.equals(member(), other.member())
                 && (member() != null || Objects.equals(newcomer(), other.newcomer()));
     }
 
-    /** The edit it means, or {@code null} when a name is unknown. */
+    /** Resolves the names against the ring, or returns {@code null} if one is unknown. */
     default @Nullable Edit edit(Ring ring, UnseatedNodes unseated) {
         if (this instanceof Join join) {
             Newcomer newcomer = unseated.find(join.node);
@@ -67,16 +67,16 @@ public sealed interface PlanEdit {
         return node == null ? null : new Edit.Zone(node, zone.zone);
     }
 
-    /** Why there is no edit, for people. */
+    /** Explains why the names could not be resolved. */
     default String unknown(Ring ring) {
         String member = member();
         String newcomer = newcomer();
         if (member != null && index(ring, member) == null) {
             return "the ring has no member " + member;
         } else if (newcomer != null && index(ring, newcomer) != null) {
-            return newcomer + " has a seat already";
+            return newcomer + " is already a ring member";
         }
-        return "no node " + newcomer + " without a seat is known here; gramme cluster status shows those that are";
+        return "no node " + newcomer + " is waiting to join the ring; gramme cluster status lists the nodes that are";
     }
 
     private @Nullable String newcomer() {

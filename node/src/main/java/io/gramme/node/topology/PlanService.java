@@ -26,9 +26,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where operators stage, look at and commit changes of the ring. What is staged is this node's alone and dies with it; what
- * is committed is the cluster's. A commit names the plan it means, so an operator cannot commit what another has changed; of two
- * commits on two nodes the register decides one, and the other is refused. Lives on the control loop.
+ * Lets operators stage, review and commit ring changes. A staged plan exists only in this node's memory; a committed
+ * one belongs to the cluster. A commit names its plan by ETag, so an operator cannot commit a plan that another has
+ * changed. If two nodes commit concurrently, the register decides one plan and the other is refused. Confined to the
+ * control loop.
  */
 public final class PlanService {
     private static final int TRIES = 30;
@@ -45,8 +46,8 @@ public final class PlanService {
     private record Draft(Plan plan, String etag, boolean needsAllowFewer) {}
 
     /**
-     * @param survey measures sizes, for estimates
-     * @param bytesPerSecond at which copies are made
+     * @param survey collects sizes for the estimates
+     * @param bytesPerSecond the transfer rate
      */
     public PlanService(
             RingProposer changer,
@@ -62,14 +63,14 @@ public final class PlanService {
     }
 
     /**
-     * Adds a wish to what is staged; where the whole is impossible, what was staged before stays. A wish that is staged
-     * already changes nothing, and the answer says so.
+     * Adds an edit to the staged plan. If the resulting plan is invalid, the previous one is kept. A duplicate edit
+     * changes nothing and returns a warning.
      */
     public void stage(PlanEdit wish, Consumer<PlanAnswer> onAnswer) {
         if (isStaged(wish)) {
             show(answer -> onAnswer.accept(
                     answer instanceof PlanAnswer.Staged staged
-                            ? new PlanAnswer.Staged(staged.plan().warning(wish.text() + " was staged already"))
+                            ? new PlanAnswer.Staged(staged.plan().warning(wish.text() + " was already staged"))
                             : answer));
             return;
         }
@@ -86,7 +87,7 @@ public final class PlanService {
         }
     }
 
-    /** Whether it repeats the latest edit of its kind for its node: of two weights for one node the later counts. */
+    /** Whether the edit repeats the latest one of its kind for its node; a later weight overrides an earlier one. */
     private boolean isStaged(PlanEdit wish) {
         PlanEdit last = null;
         for (PlanEdit each : wishes) {
@@ -95,7 +96,7 @@ public final class PlanService {
         return wish.equals(last);
     }
 
-    /** What is staged, made for the ring of today. */
+    /** Returns the staged plan, recomputed if the ring has changed. */
     public void show(Consumer<PlanAnswer> onAnswer) {
         Draft staged = draft;
         Ring ring = changer.ring();
@@ -114,12 +115,12 @@ public final class PlanService {
         survey.accept(sizes -> onAnswer.accept(new PlanAnswer.Staged(view(current, sizes))));
     }
 
-    /** The staged edits in words. */
+    /** The staged edits as text. */
     public List<String> edits() {
         return wishes.stream().map(PlanEdit::text).toList();
     }
 
-    /** Forgets what is staged; whether there was something. */
+    /** Discards the staged plan and returns whether there was one. */
     public boolean clear() {
         boolean was = draft != null;
         wishes.clear();
@@ -131,7 +132,7 @@ public final class PlanService {
         draft = null;
         Ring ring = changer.ring();
         if (ring == null) {
-            return new PlanAnswer.Refused("no-ring", "this node knows no ring yet");
+            return new PlanAnswer.Refused("no-ring", "this node has no ring yet");
         }
         List<Edit> edits = new ArrayList<>();
         for (PlanEdit wish : wishes) {
@@ -182,11 +183,11 @@ public final class PlanService {
         int seated = plan.members().seated().size();
         if (seated < replicas) {
             warnings.add("only " + seated + " nodes would be left and N is " + replicas
-                    + ": every partition has fewer owners; commit with --allow-fewer");
+                    + ": every partition would have fewer than N owners; commit with --allow-fewer");
         }
         int poor = rowsWithFewZones(plan);
         if (poor > 0) {
-            warnings.add(poor + " partitions have owners in fewer zones than there are");
+            warnings.add(poor + " partitions have owners in fewer zones than are available");
         }
         for (PlanCost.Load load : cost.loads()) {
             long incoming = cost.pairs().stream()
@@ -195,7 +196,7 @@ public final class PlanService {
                     .sum();
             long free = freeBytes.getOrDefault(load.node(), -1L);
             if (free >= 0 && incoming > free) {
-                warnings.add(load.name() + " gets " + incoming + " bytes and has room for " + free);
+                warnings.add(load.name() + " would receive " + incoming + " bytes but its free space is " + free);
             }
             Member member = plan.members().at(load.node());
             if (load.before() == 0 && load.after() == 0 && member != null && member.seated()) {
@@ -205,7 +206,7 @@ public final class PlanService {
         return warnings;
     }
 
-    /** Rows with owners in fewer zones than there are zones and owners. */
+    /** Counts the replica sets that span fewer zones than the number of zones and owners allows. */
     private static int rowsWithFewZones(Plan plan) {
         long there =
                 plan.members().seated().stream().map(Member::zone).distinct().count();
@@ -225,9 +226,9 @@ public final class PlanService {
     }
 
     /**
-     * Commits what is staged.
+     * Commits the staged plan.
      *
-     * @param etag the plan that is meant
+     * @param etag identifies the plan that the operator reviewed
      * @param onAnswer called once on this loop, within about a minute
      */
     public void commit(String etag, boolean allowFewer, Consumer<PlanAnswer> onAnswer) {
@@ -238,7 +239,7 @@ public final class PlanService {
             onAnswer.accept(new PlanAnswer.OtherPlan(staged.etag));
         } else if (staged.needsAllowFewer && !allowFewer) {
             onAnswer.accept(new PlanAnswer.Refused(
-                    "too-few-nodes", "rows would get shorter than N; commit with --allow-fewer if that is meant"));
+                    "too-few-nodes", "replica sets would have fewer than N owners; commit with --allow-fewer if this is intended"));
         } else {
             propose(new Commit(staged, onAnswer), TRIES);
         }
@@ -246,7 +247,7 @@ public final class PlanService {
 
     private record Commit(Draft staged, Consumer<PlanAnswer> onAnswer) {}
 
-    /** Lost to switches alone it is made again on the newer ring; lost to anything else it is void. */
+    /** Retries on the newer ring if the proposal lost only to partition switches; any other change voids it. */
     private void propose(Commit commit, int triesLeft) {
         Ring now = changer.ring();
         if (now != null && !commit.staged.plan.fits(now)) {
@@ -264,13 +265,13 @@ public final class PlanService {
             } else if (triesLeft > 0 && !changer.keeper().isDisputed()) {
                 timers.schedule(AGAIN_MILLIS, () -> propose(commit, triesLeft - 1));
             } else {
-                String why = proposed instanceof Proposed.NotPossible not ? not.why() : "others were faster";
+                String why = proposed instanceof Proposed.NotPossible not ? not.why() : "concurrent ring changes were committed first";
                 commit.onAnswer.accept(new PlanAnswer.Refused("conflict", why));
             }
         });
     }
 
-    /** Answers when this node uses the new ring, so that the operator's next edit is made for that one. */
+    /** Responds once this node uses the new ring, so that the operator's next edit applies to it. */
     private void answer(Proposed.Decided decided, Consumer<PlanAnswer> onAnswer) {
         Epoch epoch = decided.ring().epoch();
         changer.keeper().onceAt(epoch, () -> onAnswer.accept(new PlanAnswer.Decided(epoch)));
@@ -278,17 +279,17 @@ public final class PlanService {
 
     private void onLost(Commit commit) {
         commit.onAnswer.accept(new PlanAnswer.Lost(
-                "another change of the ring was committed first; look at the plan again: it has been made anew"));
+                "another ring change was committed first; the plan has been recomputed, so review it again"));
     }
 
-    @SuppressWarnings("ReferenceEquality") // a draft is itself
+    @SuppressWarnings("ReferenceEquality") // drafts are compared by identity
     private void forget(Draft staged) {
         if (draft == staged) {
             clear();
         }
     }
 
-    /** Drops all target rows: partitions stay where they are. */
+    /** Drops all target replica sets, so partitions stay with their current owners. */
     public void cancelMoves(Consumer<PlanAnswer> onAnswer) {
         cancelMoves(onAnswer, TRIES);
     }
@@ -308,30 +309,30 @@ public final class PlanService {
             } else if (triesLeft > 0) {
                 timers.schedule(AGAIN_MILLIS, () -> cancelMoves(onAnswer, triesLeft - 1));
             } else {
-                onAnswer.accept(new PlanAnswer.Refused("conflict", "others were faster"));
+                onAnswer.accept(new PlanAnswer.Refused("conflict", "concurrent ring changes were committed first"));
             }
         });
     }
 
     /**
-     * Gives up members that will never come back, when a majority of the deciders is among them. No majority agrees to it: that is
-     * its danger, and why it is refused while a majority is left.
+     * Declares members permanently lost if they include a majority of the voters. This bypasses consensus, so it is
+     * dangerous and is refused while a majority remains.
      *
-     * @param names of the lost
+     * @param names the lost members
      */
     public PlanAnswer recover(List<String> names) {
         Ring ring = changer.ring();
         if (ring == null) {
-            return new PlanAnswer.Refused("no-ring", "this node knows no ring yet");
+            return new PlanAnswer.Refused("no-ring", "this node has no ring yet");
         }
         Set<Integer> lost = new TreeSet<>();
         for (String name : names) {
             Member member = ring.members().byName(name).orElse(null);
             if (member == null) {
-                return new PlanAnswer.Refused("unknown-node", "no member is called " + name);
+                return new PlanAnswer.Refused("unknown-node", "no member is named " + name);
             }
             if (member.id().equals(changer.membership().self())) {
-                return new PlanAnswer.Refused("invalid-value", name + " is this very node");
+                return new PlanAnswer.Refused("invalid-value", name + " is the node that received this request");
             }
             lost.add(member.index());
         }

@@ -6,18 +6,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A staged plan as people are shown it.
+ * A staged plan as shown to operators.
  *
- * @param etag names exactly this plan, made for exactly this ring
- * @param base the ring it was made for
- * @param edits what was asked for, as text
- * @param cost what it moves; bytes and seconds are estimated from the partitions this node holds
- * @param warnings what a person should know before committing
- * @param needsAllowFewer whether rows would get shorter than N
+ * @param etag identifies this exact plan for this exact ring
+ * @param base the epoch of the ring for which it was computed
+ * @param edits the requested edits, as text
+ * @param cost the resulting moves; bytes and seconds are estimated from this node's partitions
+ * @param warnings issues to review before committing
+ * @param needsAllowFewer whether replica sets would have fewer than N owners
  */
 public record PlanView(
         String etag, Epoch base, List<String> edits, PlanCost cost, List<String> warnings, boolean needsAllowFewer) {
-    /** The same with one more warning. */
+    /** Returns a copy with an additional warning. */
     PlanView warning(String more) {
         List<String> all = new ArrayList<>(warnings);
         all.add(more);

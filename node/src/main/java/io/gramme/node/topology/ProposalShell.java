@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One proposal on its way: its core, a timer and a courier. */
+/** Runs one {@link Proposal} with a timer and an {@link AcceptorClient}. Confined to the control loop. */
 final class ProposalShell {
     private final Proposal proposal;
     private final AcceptorClient courier;
@@ -22,7 +22,7 @@ final class ProposalShell {
     private @Nullable Timer timer;
     private boolean over;
 
-    /** What every proposal of a node stands on. */
+    /** The dependencies shared by all proposals of a node. */
     record Ports(Clock clock, Timers timers, Randomness randomness) {}
 
     private ProposalShell(ProposalPlan plan, Ports ports, AcceptorClient courier, Consumer<Outcome> onOutcome) {
@@ -33,14 +33,14 @@ final class ProposalShell {
         this.proposal = new Proposal(plan, ports.randomness()::nextDouble, clock.monotonicMillis());
     }
 
-    /** Starts; {@code onOutcome} is called once, unless {@link #abandon} comes before. */
+    /** Starts a proposal. {@code onOutcome} is called once, unless {@link #abandon} is called first. */
     static ProposalShell start(ProposalPlan plan, Ports ports, AcceptorClient courier, Consumer<Outcome> onOutcome) {
         ProposalShell shell = new ProposalShell(plan, ports, courier, onOutcome);
         shell.carryOut(shell.proposal.start(ports.clock().monotonicMillis()));
         return shell;
     }
 
-    /** Abandons it; what it proposed may be decided all the same. */
+    /** Abandons the proposal. Its value may still be decided. */
     void abandon() {
         over = true;
         if (timer != null) {

@@ -2,18 +2,18 @@ package io.gramme.node.topology;
 
 import io.gramme.ring.Ring;
 
-/** What became of a proposed ring. */
+/** The result of proposing a ring. */
 public sealed interface Proposed {
-    /** It is the next epoch. */
+    /** The proposed ring is the next ring version. */
     record Decided(Ring ring) implements Proposed {}
 
-    /** Another ring is: plan anew on that one. It may be some epochs ahead. */
+    /** Another ring was decided, possibly several epochs ahead. Plan again on that ring. */
     record Lost(Ring to) implements Proposed {}
 
     /**
-     * No majority of the group answered in time.
+     * No majority of the voters responded in time.
      *
-     * @param mayTakeEffect whether the ring may be decided all the same, later; if not, nothing happened
+     * @param mayTakeEffect whether the ring may still be decided later; if not, the proposal had no effect
      */
     record Unknown(boolean mayTakeEffect) implements Proposed {}
 

@@ -17,18 +17,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Lets a cluster that came back from a backup change its ring again. Restored disks have forgotten what they promised about
- * the next ring, so their nodes do not decide it; where that has struck the deciders, nobody does. The members that came
- * back then agree on the ring they have, in a new term and with their new addresses.
+ * Lets a cluster that was restored from a backup change its ring again. A restored node has lost its promises about the
+ * next ring and must not vote, so a cluster with restored voters cannot decide anything. The restored members therefore
+ * agree on their existing ring in a new term, with their new addresses.
  *
- * <p>One restored node in a cluster that lives asks for it too, and gets no majority. Lives on the control loop.
+ * <p>A single restored node in a running cluster also proposes this, but gets no majority. Confined to the control
+ * loop.
  */
 final class RestoredCluster {
-    /** From the start on: a cluster that lives is met before that, and its ring learnt. */
+    /** The initial delay, long enough to contact a running cluster and learn its ring. */
     private static final long PAUSE_MILLIS = 5_000;
 
     private static final long LONGEST_PAUSE_MILLIS = 60_000;
-    /** For those who start a little later. */
+    /** The delay before reporting missing members, which allows for late starters. */
     private static final long COUNT_MILLIS = 15_000;
 
     private final Ports ports;
@@ -38,7 +39,7 @@ final class RestoredCluster {
     private Epoch silentAt = Epoch.NONE;
     private boolean stopped;
 
-    /** What it stands on. */
+    /** The dependencies. */
     record Ports(Timers timers, Membership membership, ClusterEvents events) {}
 
     RestoredCluster(Ports ports, RingStore keeper, RingRegister register) {
@@ -99,14 +100,14 @@ final class RestoredCluster {
     private void onRing(KnownRing ring) {
         if (!silentAt.equals(Epoch.NONE) && ring.ring().epoch().term() > silentAt.term()) {
             ports.events()
-                    .tell("the restored members agree on the ring of their snapshots, as "
+                    .tell("the restored members have agreed on the ring from their snapshots, as epoch "
                             + ring.ring().epoch());
             ports.timers().schedule(COUNT_MILLIS, this::count);
         }
         silentAt = Epoch.NONE;
     }
 
-    /** Names who has not come back. */
+    /** Raises an alarm that names the members that have not returned. */
     private void count() {
         KnownRing known = keeper.known();
         Set<Integer> missing = known == null || stopped ? Set.of() : missing(known.ring());
@@ -126,9 +127,9 @@ final class RestoredCluster {
                         .map(Member::name)
                         .toList());
         ports.events()
-                .alarm(names + " did not come back from the snapshot: " + shorter + " of "
+                .alarm(names + " did not return after the restore: " + shorter + " of "
                         + ring.shape().partitions().count()
-                        + " partitions are short of copies; restore and start what is missing, or give its place to a new"
-                        + " node: gramme plan replace");
+                        + " partitions are missing replicas; restore and start each missing node, or replace it with a new"
+                        + " node using gramme plan replace");
     }
 }

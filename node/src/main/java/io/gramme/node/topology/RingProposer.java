@@ -13,7 +13,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Proposes changes of the newest ring, with those left out of the next group who cannot be relied on. On the control loop. */
+/**
+ * Proposes changes to the newest ring, and identifies the unreliable members to exclude from the next voters. Confined
+ * to the control loop.
+ */
 public final class RingProposer {
     private final RingStore keeper;
     private final RingRegister register;
@@ -45,7 +48,7 @@ public final class RingProposer {
         return register;
     }
 
-    /** Members that are dead, or restored and not named by an epoch since. */
+    /** Returns the members that are dead, or restored and not named by a later ring version. */
     public Set<Integer> unreliable(Ring ring) {
         ClusterView view = board.current();
         Set<Integer> dead = new TreeSet<>();
@@ -59,12 +62,12 @@ public final class RingProposer {
         return dead;
     }
 
-    /** Deciders that are there and have no vote, for their disks were restored. */
+    /** Returns the live voters that cannot vote because their disks were restored. */
     Set<Integer> silent(Ring ring) {
         return register.silent(ring);
     }
 
-    /** Proposes what {@code step} makes of the newest ring. */
+    /** Applies {@code step} to the newest ring and proposes the result. */
     public void propose(Function<Ring, Change> step, Consumer<Proposed> onProposed) {
         Ring ring = ring();
         if (ring == null) {

@@ -14,8 +14,8 @@ import io.gramme.ring.codec.RingCodec;
 import java.util.List;
 
 /**
- * Fetches newer rings from those who have them: at once when a peer shows one, and once a second while gossip knows of
- * one. One pull at a time. Lives on the control loop.
+ * Fetches newer rings from peers, one fetch at a time: immediately when a peer reports one, and once a second while
+ * gossip shows one. Confined to the control loop.
  */
 final class RingPulls {
     private static final int PULL_MILLIS = 2_000;
@@ -45,21 +45,21 @@ final class RingPulls {
         stopped = true;
     }
 
-    /** A peer showed that it holds a ring of that epoch. */
+    /** Fetches the ring if a peer has reported a newer epoch. */
     void want(Epoch epoch, NodeId from) {
         if (!pulling && !stopped && epoch.isAfter(keeper.epoch())) {
             pull(from, keeper.epoch());
         }
     }
 
-    /** A peer sent what has changed since the ring that this node asked by. */
+    /** Applies a delta that a peer sent in response to a stale epoch. */
     void offered(Epoch epoch, byte[] delta, NodeId from) {
         if (epoch.isAfter(keeper.epoch()) && !keeper.offerDelta(delta)) {
             want(epoch, from);
         }
     }
 
-    /** A delta that does not fit is no answer: then the whole ring is asked for. */
+    /** Fetches a delta, and falls back to the whole ring if the delta does not apply. */
     private void pull(NodeId from, Epoch have) {
         pulling = true;
         control.request(from, new RingPull(have), PULL_MILLIS, outcome -> {
@@ -77,7 +77,7 @@ final class RingPulls {
         });
     }
 
-    /** A member announced which ring it holds. */
+    /** Handles a member's announcement of its ring. */
     void onRingHeard(NodeId member, Epoch epoch, long hash) {
         keeper.onHash(epoch, hash);
         want(epoch, member);

@@ -29,15 +29,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the next epoch with the group that the present one names, and votes when this node is of the group. Lives on
- * the control loop; at most one proposal at a time.
+ * Decides the next ring version with the current version's voters, and votes if this node is one of them. Runs at most
+ * one proposal at a time. Confined to the control loop.
  */
 public final class RingRegister {
     private static final int BUDGET_MILLIS = 5_000;
-    /** Most often there is no majority for a new term, and it is asked for again. */
+    /** A shorter budget, because a proposal for a new term usually gets no majority and is retried. */
     private static final int TERM_BUDGET_MILLIS = 2_000;
 
-    /** On a disk that takes no longer for two fsyncs, the first attempt succeeds. */
+    /** The first attempt succeeds if two fsyncs take no longer than this. */
     static final int PHASE_MILLIS = 500;
 
     private final Ports ports;
@@ -46,9 +46,9 @@ public final class RingRegister {
     private boolean proposing;
 
     /**
-     * What it stands on.
+     * The dependencies.
      *
-     * @param withoutVote whether another node says that it decides nothing about the next ring
+     * @param withoutVote whether another node reports that it cannot vote on the next ring
      */
     record Ports(
             ProposalShell.Ports proposals, Transport control, LocalIdentity identity, Predicate<NodeId> withoutVote) {}
@@ -61,10 +61,10 @@ public final class RingRegister {
     }
 
     /**
-     * Proposes the ring that follows the known one.
+     * Proposes the successor of the known ring.
      *
-     * @param next its epoch is the next number of the known ring's term
-     * @param onProposed called once, on this loop, within about 5 s
+     * @param next a ring whose epoch is the next number in the known ring's term
+     * @param onProposed called once on this loop, within about 5 s
      */
     public void propose(Ring next, Consumer<Proposed> onProposed) {
         KnownRing known = keeper.known();
@@ -77,8 +77,8 @@ public final class RingRegister {
     }
 
     /**
-     * Proposes a ring of the next term to the members that have forgotten, with the old one, what they promised in this
-     * term. A majority of all members decides: less than that may have been left behind by a cluster that lives.
+     * Proposes a ring in the next term to members that lost their promises of this term in a restore. It needs a
+     * majority of all members, because a minority might have been left behind by a running cluster.
      */
     void proposeTerm(Ring next, Consumer<Proposed> onProposed) {
         KnownRing known = keeper.known();
@@ -86,7 +86,7 @@ public final class RingRegister {
                 || proposing
                 || !isSilent(known.ring())
                 || !next.epoch().equals(known.ring().epoch().nextTerm())) {
-            onProposed.accept(new Proposed.NotPossible("there is no term to decide on"));
+            onProposed.accept(new Proposed.NotPossible("there is no new term to decide"));
             return;
         }
         List<Integer> members = known.ring().members().seated().stream()
@@ -117,8 +117,8 @@ public final class RingRegister {
     }
 
     /**
-     * Voters learn the decision from the proposal, other members by gossip; but a node that has its first seat in this ring is
-     * sent requests as soon as it is in force anywhere.
+     * Sends the decision to new ring members, which receive requests as soon as the ring is in effect anywhere. Voters
+     * learn it from the proposal, and other members by gossip.
      */
     private void tellNewcomers(Ring before, Decision decision) {
         if (!(RingCodec.decode(decision.value().bytes()) instanceof Decoded.Valid<Ring> after)) {
@@ -138,10 +138,10 @@ public final class RingRegister {
             return "no ring is known yet";
         }
         if (keeper.isDisputed()) {
-            return "two rings of one epoch exist, so that the ring is not changed any more";
+            return "two different rings have the same epoch, so ring changes are suspended";
         }
         if (proposing) {
-            return "another proposal of this node is under way";
+            return "another proposal from this node is in progress";
         }
         return next.epoch().equals(known.ring().epoch().next())
                 ? null
@@ -189,7 +189,7 @@ public final class RingRegister {
         };
     }
 
-    /** Bytes that are no reply are as good as none. */
+    /** Delivers a reply. A malformed one is treated as no reply. */
     static void deliver(RegisterReply message, Consumer<Reply> onReply) {
         Reply reply;
         try {
@@ -200,7 +200,7 @@ public final class RingRegister {
         onReply.accept(reply);
     }
 
-    /** A proposer asks this node's acceptor, or announces a decision: the ring is in force before its register is closed. */
+    /** Passes a proposer's request to this node's acceptor. A decided ring is adopted before its register closes. */
     void handle(Request request, Consumer<Reply> answer) {
         if (request instanceof Request.Learn learn) {
             keeper.offer(learn.decision().value().bytes());
@@ -213,15 +213,15 @@ public final class RingRegister {
         }
     }
 
-    /** Whether registers of that id are this cluster's. */
+    /** Whether the register belongs to this cluster. */
     boolean isOfCluster(RegisterId id) {
         KnownRing known = keeper.known();
         return known != null && idOf(known.ring(), known.ring().epoch()).sameCluster(id);
     }
 
     /**
-     * Only a member of the group that the epoch before names, and after a restore only where an epoch since then names it:
-     * what a lost disk promised is not known any more.
+     * Only the previous ring version's voters may vote. After a restore, that version must also be newer than the
+     * restore, because the node's earlier promises are lost.
      */
     private boolean mayVote(RegisterId id) {
         KnownRing known = keeper.known();
@@ -235,8 +235,8 @@ public final class RingRegister {
     }
 
     /**
-     * A new term is voted on by members that may have forgotten what they promised in this one, and by all where so many
-     * deciders have that they decide nothing any more. No acceptor can have promised anything about a new term.
+     * A member may vote on a new term if it may have lost its promises in this term. All members may if too many voters
+     * have lost theirs to form a majority. No acceptor can have earlier promises in a new term.
      */
     private boolean mayVoteForTerm(RegisterId id) {
         KnownRing known = keeper.known();
@@ -246,7 +246,7 @@ public final class RingRegister {
                 && (isSilent(known.ring()) || !known.ring().group().outlives(silent(known.ring())));
     }
 
-    /** Deciders that are there and have no vote, for their disks were restored. */
+    /** Returns the live voters that cannot vote because their disks were restored. */
     Set<Integer> silent(Ring ring) {
         Set<Integer> silent = new TreeSet<>();
         for (int decider : ring.group().nodes()) {
@@ -259,7 +259,7 @@ public final class RingRegister {
         return silent;
     }
 
-    /** Whether this member's disk was restored, and no epoch has named it since. */
+    /** Whether this member's disk was restored and no later ring version has named it. */
     boolean isSilent(Ring ring) {
         long votesAfter = ports.identity().current().votesAfter();
         return !keeper.isDisputed()
@@ -268,7 +268,7 @@ public final class RingRegister {
                 && seatIn(ring) != ClusterView.NO_SEAT;
     }
 
-    /** What comes into force closes the registers behind it, however it was learnt. */
+    /** Closes the registers up to an adopted ring, however this node learned of it. */
     private void onRing(KnownRing ring) {
         RegisterId id = idOf(ring.ring(), ring.ring().epoch());
         Value value = Value.of(RingCodec.encode(ring.ring()));

@@ -31,7 +31,7 @@ import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Everything about rings on one node, put together: keeping, founding, deciding, pulling. Lives on the control loop. */
+/** Assembles a node's ring components: storage, bootstrap, consensus and fetching. Confined to the control loop. */
 public final class RingService {
     private final RingStore keeper;
     private final RingRegister register;
@@ -39,10 +39,10 @@ public final class RingService {
     private final RingPulls pulls;
     private final RestoredCluster returned;
 
-    /** What it stands on. */
+    /** The external dependencies. */
     public record Ports(Clock clock, Timers timers, Randomness randomness, Transport control) {}
 
-    /** What it works with; the writers belong to the cells that {@link Stored} was read from. */
+    /** The collaborating components. The writers belong to the cells from which {@link Stored} was read. */
     public record Parts(
             RingStore keeper,
             LocalIdentity identity,
@@ -53,17 +53,17 @@ public final class RingService {
             CellWriter founders) {}
 
     /**
-     * What the disk holds of the register.
+     * The register state on disk.
      *
-     * @param acceptor this node's part in deciding epochs
-     * @param founding its part in the founding
-     * @param founders which nodes the seeds were
+     * @param acceptor this node's acceptor state for ring changes
+     * @param founding its acceptor state for bootstrap
+     * @param founders the node ids seen at each seed address
      */
     public record Stored(AcceptorState acceptor, AcceptorState founding, SeenFounders founders) {
         /**
-         * Reads the cells; blocks.
+         * Reads the cells. Blocks.
          *
-         * @throws IOException when the disk fails or a cell cannot be read
+         * @throws IOException if the disk fails or a cell is unreadable
          */
         public static Stored read(DurableCell acceptor, DurableCell founding, DurableCell founders) throws IOException {
             Optional<byte[]> kept = founders.read();
@@ -95,17 +95,18 @@ public final class RingService {
         ports.control().handle(RegisterRequest.class, this::onRegister);
     }
 
-    /** The same for a node that speaks all that this build does. */
+    /** Reads the stored ring, accepting every feature level that this build supports. */
     public static @Nullable Ring readRing(DurableCell cell) throws IOException {
         return readRing(cell, FeatureLevel.NEWEST);
     }
 
     /**
-     * The ring in a cell; blocks.
+     * Reads the stored ring. Blocks.
      *
-     * @param speaks the highest feature level that the node speaks
-     * @return {@code null} when none was ever known
-     * @throws IOException when the disk fails or the ring cannot be read, with the release that can
+     * @param speaks the highest feature level that the node supports
+     * @return {@code null} if no ring was ever stored
+     * @throws IOException if the disk fails or the ring is unreadable; the message names the required release if the
+     *     ring is too new
      */
     public static @Nullable Ring readRing(DurableCell cell, int speaks) throws IOException {
         Optional<byte[]> bytes = cell.read();
@@ -124,10 +125,10 @@ public final class RingService {
             problem = ((Decoded.Invalid<Ring>) decoded).problem();
         }
         throw new IOException(
-                "the ring in this data directory cannot be read: " + problem + "; the directory is as it was");
+                "the ring in this data directory cannot be read: " + problem + "; the directory was not modified");
     }
 
-    /** Looks for a cluster, or founds one, unless a ring is known already; then keeps it up to date. */
+    /** Joins or bootstraps a cluster unless a ring is already known, then keeps the ring up to date. */
     public void start(SeedList seeds, RingStore.Wish wish, NodeProfile own) {
         founding.start(seeds, wish, own);
         pulls.start();
@@ -140,27 +141,27 @@ public final class RingService {
         returned.stop();
     }
 
-    /** The newest ring, and the listeners for newer ones. */
+    /** The store of the newest ring and its listeners. */
     public RingStore keeper() {
         return keeper;
     }
 
-    /** Where the next epoch is proposed. */
+    /** The register in which the next ring version is proposed. */
     public RingRegister register() {
         return register;
     }
 
-    /** A peer showed that it holds a newer ring. */
+    /** Fetches the ring if a peer has reported a newer epoch. */
     public void want(Epoch epoch, NodeId from) {
         pulls.want(epoch, from);
     }
 
-    /** A peer sent what has changed since the ring that this node asked by. */
+    /** Applies a delta that a peer sent in response to a stale epoch. */
     public void offered(Epoch epoch, byte[] delta, NodeId from) {
         pulls.offered(epoch, delta, from);
     }
 
-    /** A member announced by gossip which ring it holds. */
+    /** Handles a member's gossip announcement of its ring. */
     public void onRingHeard(NodeId member, Epoch epoch, long hash) {
         pulls.onRingHeard(member, epoch, hash);
     }

@@ -19,10 +19,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest decided ring this node knows, durable before it is used. Lives on the control loop.
+ * Holds the newest decided ring that this node knows, and makes it durable before use. Confined to the control loop.
  *
- * <p>A ring of another cluster, or a second ring of the epoch that is known, is refused and alarmed; after the latter this
- * node neither proposes nor votes any more, until a higher term ends the dispute.
+ * <p>A ring of another cluster, or a different ring with the known epoch, is refused with an alarm. In the second case,
+ * this node stops proposing and voting until a higher term resolves the conflict.
  */
 public final class RingStore {
     private final CellWriter cell;
@@ -40,32 +40,32 @@ public final class RingStore {
 
     private record Awaiting(Epoch epoch, Runnable task) {}
 
-    /** What this node's file says of the things that founding fixes. */
+    /** This node's configured values of the settings that bootstrap fixes. */
     public record Wish(int partitions, int replicas) {
-        /** What differs from a cluster's ring, for the operator; {@code null} when nothing does. */
+        /** Describes the mismatch with a cluster's ring for the operator, or returns {@code null} if there is none. */
         public @Nullable String differenceFrom(Ring ring) {
             int q = ring.shape().partitions().count();
             int n = ring.shape().replicas();
             if (q != partitions) {
                 return "replication.partitions is " + partitions
-                        + " in this node's configuration, the cluster was founded" + " with " + q;
+                        + " in this node's configuration, but the cluster was bootstrapped" + " with " + q;
             }
             return n == replicas
                     ? null
-                    : "replication.n is " + replicas + " in this node's configuration, the cluster was founded with "
+                    : "replication.n is " + replicas + " in this node's configuration, but the cluster was bootstrapped with "
                             + n;
         }
     }
 
     /**
-     * What it needs.
+     * The dependencies.
      *
-     * @param wish is compared with the first ring
-     * @param speaks the highest feature level that this release speaks
+     * @param wish the settings to check against the first ring
+     * @param speaks the highest feature level that this release supports
      */
     public record Ports(CellWriter cell, Wish wish, FeatureLevel speaks, ClusterEvents events, FatalHandler fatal) {}
 
-    /** @param stored the ring found on disk at the start, or {@code null} */
+    /** @param stored the ring found on disk at startup, or {@code null} */
     public RingStore(Ports ports, @Nullable Ring stored) {
         this.cell = ports.cell();
         this.wish = ports.wish();
@@ -79,28 +79,28 @@ public final class RingStore {
         }
     }
 
-    /** The ring in force here, or {@code null} before founding or joining. */
+    /** The ring in effect on this node, or {@code null} before bootstrap or joining. */
     public @Nullable KnownRing known() {
         return known;
     }
 
-    /** Its epoch, {@link Epoch#NONE} without one. */
+    /** The ring's epoch, or {@link Epoch#NONE} without a ring. */
     public Epoch epoch() {
         KnownRing current = known;
         return current == null ? Epoch.NONE : current.ring().epoch();
     }
 
-    /** Whether two rings of one epoch were seen: then nothing is changed any more. */
+    /** Whether two different rings with the same epoch were seen, which suspends ring changes. */
     public boolean isDisputed() {
         return disputed;
     }
 
-    /** Called with every ring that comes into force after this call. */
+    /** Adds a listener for every ring that takes effect after this call. */
     public void onRing(Consumer<KnownRing> listener) {
         listeners.add(listener);
     }
 
-    /** Runs a task once a ring of that epoch or a newer one, which was offered before, is in force here. */
+    /** Runs a task once a previously offered ring of that epoch, or a newer one, is in effect on this node. */
     void onceAt(Epoch epoch, Runnable task) {
         awaiting.add(new Awaiting(epoch, task));
         runAwaiting();
@@ -113,7 +113,7 @@ public final class RingStore {
         due.forEach(each -> each.task.run());
     }
 
-    /** What a peer that holds the ring of that epoch needs to hold this node's: a delta, or the whole ring. */
+    /** Returns the update for a peer at that epoch: a delta if possible, otherwise the whole ring. */
     public byte[] since(Epoch have) {
         KnownRing current = known;
         if (current == null) {
@@ -124,9 +124,9 @@ public final class RingStore {
     }
 
     /**
-     * Takes what a peer says has changed since this node's ring.
+     * Applies a peer's delta to this node's ring.
      *
-     * @return {@code false} when it does not fit that ring: the whole ring is to be asked for
+     * @return {@code false} if it does not apply; the caller should then fetch the whole ring
      */
     public boolean offerDelta(byte[] encoded) {
         KnownRing before = newest;
@@ -141,7 +141,7 @@ public final class RingStore {
     }
 
     /**
-     * Takes an encoded ring that a peer or the register holds for decided.
+     * Offers an encoded ring that a peer or the register reports as decided.
      *
      * @return whether this release can read it
      */
@@ -156,7 +156,7 @@ public final class RingStore {
         return ring.level().number() <= speaks;
     }
 
-    /** Asked for again and again, it is said once. */
+    /** Reports each problem only once, because the ring is fetched repeatedly. */
     private void unreadable(String problem) {
         if (!problem.equals(lastUnreadable)) {
             lastUnreadable = problem;
@@ -164,7 +164,7 @@ public final class RingStore {
         }
     }
 
-    /** Takes a decided ring; older ones do nothing. */
+    /** Adopts a decided ring. Older rings are ignored. */
     public void offer(Ring ring) {
         KnownRing before = newest;
         if (ring.level().number() > speaks) {
@@ -187,7 +187,7 @@ public final class RingStore {
         }
     }
 
-    /** A peer holds a ring of that epoch with that hash. */
+    /** Compares a peer's ring hash with this node's, to detect two rings with the same epoch. */
     public void onHash(Epoch epoch, long hash) {
         KnownRing current = newest;
         if (current != null && current.ring().epoch().equals(epoch) && current.hash() != hash && !disputed) {
@@ -195,19 +195,19 @@ public final class RingStore {
             events.alarm(
                     "two rings of epoch " + epoch + " exist, with hashes " + Long.toHexString(current.hash()) + " and "
                             + Long.toHexString(hash)
-                            + ": the ring is changed no further from here; compare `gramme cluster ring` on all"
-                            + " nodes, then `gramme cluster recover`");
+                            + "; this node has suspended ring changes; compare `gramme cluster ring` on all"
+                            + " nodes, then run `gramme cluster recover`");
         }
     }
 
     void onOtherCluster(ClusterId other) {
-        events.alarm("a peer belongs to another cluster, " + other + ": check the seeds of both");
+        events.alarm("a peer belongs to another cluster, " + other + "; check the seeds of both clusters");
     }
 
     private boolean isRefused(Ring first) {
         String difference = wish.differenceFrom(first);
         if (difference != null) {
-            fatal.onFatal(difference + ": correct the file and start again", new IllegalStateException(difference));
+            fatal.onFatal(difference + "; correct the configuration and restart the node", new IllegalStateException(difference));
         }
         return difference != null;
     }
@@ -226,8 +226,8 @@ public final class RingStore {
                     + next.ring().ownership().pending() + " partitions to move");
             if (before != null
                     && next.ring().level().number() > before.ring().level().number()) {
-                events.tell("the cluster is at feature level " + next.ring().level() + " from now on, which release "
-                        + next.ring().level().release() + " speaks: older ones cannot take part any more");
+                events.tell("the cluster is now at feature level " + next.ring().level() + ", which requires release "
+                        + next.ring().level().release() + " or later; older releases can no longer take part");
             }
             listeners.forEach(listener -> listener.accept(next));
             runAwaiting();

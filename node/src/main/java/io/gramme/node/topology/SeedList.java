@@ -13,34 +13,33 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The seeds of a node, in an order that does not depend on how they were written down. Founders with equal lists decide
- * the first ring by a majority of it.
+ * A node's seeds in canonical order. Initial members with equal lists decide the first ring by a majority of the list.
  *
- * @param seeds sorted, distinct, at most {@link ProposalPlan#MAX_ACCEPTORS}
- * @param expect founders that must hear each other, 1..seeds
+ * @param seeds sorted and distinct, at most {@link ProposalPlan#MAX_ACCEPTORS}
+ * @param expect the number of initial members that must reach each other, 1..seeds
  */
 public record SeedList(List<PeerAddress> seeds, int expect) {
-    /** A list's identity: 128 bits of hash over its addresses and {@code expect}. */
+    /** The list's identity: a 128-bit hash of its addresses and {@code expect}. */
     record Id(long high, long low) {
-        /** The register in which founders with this list decide the first ring. */
+        /** The register in which initial members with this list decide the first ring. */
         RegisterId register() {
             return new RegisterId(high, low, Epoch.FIRST.term(), Epoch.FIRST.number());
         }
     }
 
-    /** @throws IllegalArgumentException when the list is empty or too long, or fewer than {@code expect} */
+    /** @throws IllegalArgumentException if the list is empty, too long, or shorter than {@code expect} */
     public SeedList {
         seeds = List.copyOf(seeds);
         if (seeds.isEmpty() || seeds.size() > ProposalPlan.MAX_ACCEPTORS) {
-            throw new IllegalArgumentException(seeds.size() + " seeds, allowed are 1.." + ProposalPlan.MAX_ACCEPTORS);
+            throw new IllegalArgumentException(seeds.size() + " seeds, allowed 1.." + ProposalPlan.MAX_ACCEPTORS);
         }
         if (expect < 1 || expect > seeds.size() || (expect == 1 && seeds.size() > 1)) {
             throw new IllegalArgumentException("cluster.bootstrapExpect " + expect + " with " + seeds.size()
-                    + " seeds: 1 is for a lone seed, else 2.." + seeds.size());
+                    + " seeds: use 1 for a single seed, otherwise 2.." + seeds.size());
         }
     }
 
-    /** The configured seeds; a node without any is its own. */
+    /** Returns the configured seeds. A node without any is its own seed. */
     public static SeedList of(List<PeerAddress> configured, PeerAddress own, int expect) {
         TreeSet<PeerAddress> sorted =
                 new TreeSet<>(Comparator.comparing(PeerAddress::host).thenComparingInt(PeerAddress::port));
@@ -53,7 +52,7 @@ public record SeedList(List<PeerAddress> seeds, int expect) {
         return new Id(hash("founders " + expect + " " + text), hash("list " + expect + " " + text));
     }
 
-    /** Sent in the handshake, so that unequal lists are noticed. */
+    /** The hash sent in the handshake to detect different lists. */
     public long hash() {
         return id().high();
     }

@@ -14,26 +14,28 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Which nodes a founder has heard of at each seed, by itself or from another founder's card; kept on disk until a cluster is
- * known. A founder whose directory was emptied has forgotten its votes and comes back as another node. A seed with two
- * nodes to its name is in doubt: it neither founds nor votes, so that its two votes cannot make two clusters (docs/adr/0019).
- * One loop.
+ * The node ids that an initial member has seen at each seed address, directly or in another member's profile. They are
+ * kept on disk until a cluster is known.
+ *
+ * <p>An initial member whose data directory was emptied has lost its votes and returns with a new id. A seed with two
+ * ids may neither propose nor vote, so that a double vote cannot create two clusters (docs/adr/0019). Confined to one
+ * event loop.
  */
 final class SeenFounders {
     private static final byte VERSION = 1;
-    /** Two are in doubt; which others there were does not matter. */
+    /** Two ids disqualify a seed, so further ones are not stored. */
     private static final int MOST = 2;
 
     private final TreeMap<PeerAddress, TreeSet<NodeId>> known =
             new TreeMap<>(Comparator.comparing(PeerAddress::host).thenComparingInt(PeerAddress::port));
 
-    /** Notes a node; whether that was new. */
+    /** Records a node and returns whether it was new. */
     boolean note(PeerAddress seed, NodeId node) {
         TreeSet<NodeId> nodes = known.computeIfAbsent(seed, none -> new TreeSet<>());
         return nodes.size() < MOST && nodes.add(node);
     }
 
-    /** Notes what another founder knows of these seeds; whether any of it was new. */
+    /** Merges another initial member's records for these seeds, and returns whether any were new. */
     boolean note(SeenFounders other, List<PeerAddress> seeds) {
         boolean any = false;
         for (PeerAddress seed : seeds) {
@@ -44,7 +46,7 @@ final class SeenFounders {
         return any;
     }
 
-    /** Whether that node and no other was ever heard of there. */
+    /** Whether no other node has ever been seen at this seed address. */
     boolean isSound(PeerAddress seed, NodeId node) {
         TreeSet<NodeId> nodes = known.get(seed);
         return nodes == null || (nodes.size() == 1 && nodes.contains(node));
@@ -61,8 +63,8 @@ final class SeenFounders {
     }
 
     /**
-     * Version byte and count in 2 bytes; for each seed its host as length (2 bytes) and UTF-8, its port in 4 bytes, the
-     * count of its nodes in 1 and 16 for each.
+     * Writes the version (1 byte) and count (2); then per seed the host (2-byte length, UTF-8), port (4), number of
+     * nodes (1) and their ids (16 each).
      */
     void writeTo(DataOutputStream out) throws IOException {
         out.writeByte(VERSION);
@@ -78,16 +80,16 @@ final class SeenFounders {
         }
     }
 
-    /** @throws IOException when these bytes are no book */
+    /** @throws IOException if the bytes are malformed */
     static SeenFounders decode(byte[] bytes) throws IOException {
         return readFrom(new DataInputStream(new ByteArrayInputStream(bytes)));
     }
 
-    /** @throws IOException when no book comes */
+    /** @throws IOException if the input is malformed */
     static SeenFounders readFrom(DataInputStream in) throws IOException {
         try {
             if (in.readByte() != VERSION) {
-                throw new IOException("the list of founders is of another version");
+                throw new IOException("the list of initial members has an unknown version");
             }
             SeenFounders book = new SeenFounders();
             int count = in.readUnsignedShort();
@@ -100,7 +102,7 @@ final class SeenFounders {
             }
             return book;
         } catch (IllegalArgumentException damaged) {
-            throw new IOException("the list of founders cannot be read", damaged);
+            throw new IOException("the list of initial members cannot be read", damaged);
         }
     }
 }

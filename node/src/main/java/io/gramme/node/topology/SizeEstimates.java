@@ -3,13 +3,13 @@ package io.gramme.node.topology;
 import java.util.Map;
 
 /**
- * What is known of the sizes of partitions and disks, for the estimates of a plan.
+ * Partition sizes and free disk space, used to estimate the cost of a plan.
  *
- * @param bytes of partitions that this node holds, estimated
- * @param freeBytes room of members that said so, by node index
+ * @param bytes the estimated sizes of this node's partitions
+ * @param freeBytes the free space of the members that reported it, by node index
  */
 public record SizeEstimates(Map<Integer, Long> bytes, Map<Integer, Long> freeBytes) {
-    /** A partition's size; of one that this node does not hold, the mean of those it does. */
+    /** Returns a partition's size, or the mean size of this node's partitions if it does not hold that one. */
     public long bytesOf(int partition) {
         Long known = bytes.get(partition);
         if (known != null || bytes.isEmpty()) {

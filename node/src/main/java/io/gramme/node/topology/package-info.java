@@ -1,12 +1,15 @@
 /**
- * Who decides the ring: founding the first one, the register that decides each further epoch, operators' plans, and the
- * spread of what was decided.
+ * Ring consensus: bootstrap of the first ring, the register that decides each later ring version, operators' plans, and
+ * the distribution of decided rings.
  *
- * <p>Invariants: a ring is published only when it is decided, and used here only when it is durable here; two rings of one
- * epoch stop every change; an acceptor's answer leaves only when its state is durable. The way of a change: {@code PlanService}
- * stages it, {@code RingProposer} applies it to the newest ring, {@code RingRegister} has the deciders agree,
- * {@code RingStore} makes it durable and publishes it, {@code RingPulls} fetches what a node missed. Thread rule:
- * everything lives on the control loop.
+ * <p>A change passes through these classes: {@code PlanService} stages it, {@code RingProposer} applies it to the
+ * newest ring, {@code RingRegister} gets the voters' agreement, and {@code RingStore} persists and publishes it.
+ * {@code RingPulls} fetches missed rings.
+ *
+ * <p>Invariants: a ring is published only once it is decided, and used only once it is durable on this node; two
+ * different rings with the same epoch stop all changes; an acceptor replies only after its state is durable.
+ *
+ * <p>Thread rule: confined to the control loop.
  */
 @NullMarked
 package io.gramme.node.topology;
