@@ -5,13 +5,13 @@ import java.net.URI;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer that ended a request.
+ * The response that completed a request.
  *
- * @param before what the attempts before it may have left behind
- * @param node who gave it
+ * @param before the possible effect of the other attempts
+ * @param node the node that responded
  */
 record Answered(RawAnswer answer, Outcome before, URI node) {
-    /** What went wrong, {@code null} for what was asked for; that nothing is stored is such an answer. */
+    /** Returns the error that the response reports, or {@code null} for success and for a missing key. */
     @Nullable
     GrammeException fault() {
         return answer.status() < 400 || isNotFound() ? null : exception();
@@ -21,7 +21,7 @@ record Answered(RawAnswer answer, Outcome before, URI node) {
         return Problems.exception(node, answer, before);
     }
 
-    /** Whether it says that nothing is stored: no other 404 does, such as a proxy's or that of another port. */
+    /** Whether the response reports a missing key. A 404 from a proxy or from another port does not. */
     boolean isNotFound() {
         return answer.status() == 404 && Problems.type(answer).equals("key-not-found");
     }

@@ -16,15 +16,15 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Typed access to one bucket. Immutable and thread-safe.
+ * Asynchronous, typed access to one bucket. Immutable and thread-safe.
  *
- * <p>A future fails with a {@link GrammeException}, which what is chained to it finds as the cause of a {@link
- * java.util.concurrent.CompletionException}. Codecs encode on the calling thread; all else that is a user's (decoding,
- * resolvers, changes, listeners and what is chained to a future) runs on the {@linkplain GrammeClient.Builder#executor callback
- * executor}, where it may block. No argument may be {@code null}.
+ * <p>A failed request completes its future with a {@link GrammeException}, which dependent stages receive as the cause
+ * of a {@link java.util.concurrent.CompletionException}. Codecs encode on the calling thread. All other application
+ * code (decoding, resolvers, update functions, listeners and dependent stages) runs on the
+ * {@linkplain GrammeClient.Builder#executor callback executor}, where it may block. No argument may be {@code null}.
  *
- * @param <K> keys, 1..1024 bytes encoded
- * @param <V> values
+ * @param <K> the key type; an encoded key must be 1 to 1024 bytes long
+ * @param <V> the value type
  */
 public final class AsyncBucket<K, V> {
     private static final int UPDATE_TRIES = 5;
@@ -36,7 +36,7 @@ public final class AsyncBucket<K, V> {
     private final Codec<V> values;
     private final Policy<V> policy;
 
-    /** How siblings become one, and what reads must not fall behind. */
+    /** The resolver for siblings and the session that reads must be consistent with; both are optional. */
     record Policy<V>(
             @Nullable Resolver<V> resolver, @Nullable Session session) {
         Context seen(Key key) {
@@ -62,12 +62,12 @@ public final class AsyncBucket<K, V> {
         return new AsyncBucket<>(calls, name, keys, values, other);
     }
 
-    /** The same bucket, whose codecs, resolvers and callbacks run elsewhere. */
+    /** Returns a view of this bucket that runs codecs, resolvers and callbacks on the given executor. */
     AsyncBucket<K, V> on(Executor users) {
         return new AsyncBucket<>(calls.on(users), name, keys, values, policy);
     }
 
-    /** This thread, for one synchronous call. */
+    /** Returns an executor that runs the callbacks of one synchronous call on the current thread. */
     CallerThread caller() {
         return new CallerThread(calls.requests().wire());
     }
@@ -76,25 +76,31 @@ public final class AsyncBucket<K, V> {
         return policy;
     }
 
-    /** As {@link #get(Object, ReadOptions)} with the bucket's settings. */
+    /** Calls {@link #get(Object, ReadOptions)} with the bucket's default settings. */
     public CompletableFuture<Optional<Versioned<V>>> get(K key) {
         return get(key, ReadOptions.defaults());
     }
 
     /**
-     * Reads one value; siblings are resolved, or fail with {@link SiblingsException} when the bucket has no resolver. Nothing
-     * is written back: the next put with the context replaces what was resolved.
+     * Reads the value of a key. If the key has siblings, the bucket's resolver merges them; without a resolver, the
+     * future fails with {@link SiblingsException}. The resolved value is not written back: the next put with the
+     * returned context replaces the siblings.
+     *
+     * @return the value and its causal context, or empty if the key has no value
      */
     public CompletableFuture<Optional<Versioned<V>>> get(K key, ReadOptions options) {
         return read(key, options, this::resolved);
     }
 
-    /** As {@link #getAll(Object, ReadOptions)} with the bucket's settings. */
+    /** Calls {@link #getAll(Object, ReadOptions)} with the bucket's default settings. */
     public CompletableFuture<Siblings<V>> getAll(K key) {
         return getAll(key, ReadOptions.defaults());
     }
 
-    /** Reads every value, never resolved; empty when nothing is stored, with the context of a known deletion. */
+    /**
+     * Reads all siblings of a key without resolving them. If the key has no value, the result is empty and carries the
+     * context of the tombstone, if there is one.
+     */
     public CompletableFuture<Siblings<V>> getAll(K key, ReadOptions options) {
         return read(key, options, siblings -> siblings);
     }
@@ -113,25 +119,33 @@ public final class AsyncBucket<K, V> {
         });
     }
 
-    /** As {@link #put(Object, Object, Context, WriteOptions)} with the bucket's settings. */
+    /** Calls {@link #put(Object, Object, Context, WriteOptions)} with the bucket's default settings. */
     public CompletableFuture<WriteResult> put(K key, V value, Context context) {
         return put(key, value, context, WriteOptions.defaults());
     }
 
-    /** Writes a value in place of exactly what the context covers; {@link Context#none()} stands beside everything. */
+    /**
+     * Writes a value, replacing exactly the versions that the context covers. A write with {@link Context#none()}
+     * replaces nothing and becomes a sibling of any existing value.
+     *
+     * @param context the causal context from an earlier read or write of this key
+     */
     public CompletableFuture<WriteResult> put(K key, V value, Context context, WriteOptions options) {
         Key full = full(key);
-        requireNonNull(context, "the context is null: Context.none() is for keys that hold nothing to replace");
+        requireNonNull(context, "the context is null: use Context.none() if the key has no value to replace");
         KvCall call = call(full).context("Gramme-Context", context);
         return write("put", full, put(call, value, options));
     }
 
-    /** As {@link #create(Object, Object, WriteOptions)} with the bucket's settings. */
+    /** Calls {@link #create(Object, Object, WriteOptions)} with the bucket's default settings. */
     public CompletableFuture<WriteResult> create(K key, V value) {
         return create(key, value, WriteOptions.defaults());
     }
 
-    /** Writes the first value; fails with {@link PreconditionFailedException} where one is. Not atomic across partitions. */
+    /**
+     * Writes a value only if the key has none; otherwise the future fails with {@link PreconditionFailedException}. The
+     * check is not atomic across a network partition, so concurrent creates may both succeed.
+     */
     public CompletableFuture<WriteResult> create(K key, V value, WriteOptions options) {
         Key full = full(key);
         return write("create", full, put(call(full).header("If-None-Match", "*"), value, options));
@@ -142,15 +156,15 @@ public final class AsyncBucket<K, V> {
         return call.options(requireNonNull(options, NO_OPTIONS), newId()).put(body, values.contentType(), options);
     }
 
-    /** As {@link #delete(Object, Context, WriteOptions)} with the bucket's settings. */
+    /** Calls {@link #delete(Object, Context, WriteOptions)} with the bucket's default settings. */
     public CompletableFuture<WriteResult> delete(K key, Context context) {
         return delete(key, context, WriteOptions.defaults());
     }
 
     /**
-     * Deletes exactly what the context covers; a value written meanwhile stays.
+     * Deletes exactly the versions that the context covers. A concurrently written value survives.
      *
-     * @throws IllegalArgumentException for {@link Context#none()}: nothing read, nothing to delete
+     * @throws IllegalArgumentException if the context is {@link Context#none()}, which covers no version
      */
     public CompletableFuture<WriteResult> delete(K key, Context context, WriteOptions options) {
         Key full = full(key);
@@ -161,11 +175,11 @@ public final class AsyncBucket<K, V> {
                 call.options(requireNonNull(options, NO_OPTIONS), newId()).delete());
     }
 
-    /** The context of something to delete. */
+    /** Checks that the context of a delete covers at least one version, and returns it. */
     static Context ofDeleted(Context context) {
-        if (requireNonNull(context, "the context is null: give that of what was read")
+        if (requireNonNull(context, "the context is null: pass the context returned by a read of the key")
                 .isNone()) {
-            throw new IllegalArgumentException("a delete needs the context of what it deletes");
+            throw new IllegalArgumentException("a delete needs the context returned by a read of the key");
         }
         return context;
     }
@@ -178,19 +192,24 @@ public final class AsyncBucket<K, V> {
         });
     }
 
-    /** As {@link #update(Object, Supplier, UnaryOperator, WriteOptions)} with the bucket's settings. */
+    /** Calls {@link #update(Object, Supplier, UnaryOperator, WriteOptions)} with the bucket's default settings. */
     public CompletableFuture<V> update(K key, Supplier<V> initial, UnaryOperator<V> change) {
         return update(key, initial, change, WriteOptions.defaults());
     }
 
     /**
-     * Reads, resolves, changes, and writes with the context. Another writer at the same time leaves siblings, which the next
-     * reader resolves: nothing is lost that the resolver keeps. When the server refuses for too many siblings or a
-     * conflict, it reads again, five times at most. Each read and each write has the client's whole request timeout.
+     * Performs a read-modify-write: reads the key, resolves its siblings, applies {@code change} and writes the result
+     * with the context of the read.
      *
-     * @param initial the value to change when nothing is stored
-     * @param options of the writes; without a request id, since each of them may write something else
-     * @return the value written
+     * <p>A concurrent writer creates a sibling, which the next reader resolves, so no update is lost as long as the
+     * resolver preserves it. If the server rejects the write because of a conflict or too many siblings, the update
+     * starts again, up to five tries in total. The request timeout applies separately to each read and each write.
+     *
+     * @param initial supplies the value to change if the key has none
+     * @param change computes the new value; may be called more than once and must not return {@code null}
+     * @param options the options of the writes; must not have a request id, because each try may write a different
+     *     value
+     * @return the value that was written
      */
     public CompletableFuture<V> update(K key, Supplier<V> initial, UnaryOperator<V> change, WriteOptions options) {
         if (requireNonNull(options, NO_OPTIONS).requestId() != null) {
@@ -217,17 +236,17 @@ public final class AsyncBucket<K, V> {
                         .thenCompose(next -> next));
     }
 
-    /** A value to write, and what it replaces. */
+    /** A value to write and the context of the versions that it replaces. */
     private record Changed<V>(V value, Context context) {}
 
     private Changed<V> changed(Siblings<V> siblings, Supplier<V> initial, UnaryOperator<V> change) {
         V before = resolved(siblings).map(Versioned::value).orElseGet(initial);
         V after =
-                requireNonNull(change.apply(before), "the change made null of the value: to remove it, delete the key");
+                requireNonNull(change.apply(before), "the change function returned null: to remove the value, delete the key");
         return new Changed<>(after, siblings.context());
     }
 
-    /** Lists keys, a page at a time. A page without keys is none without successor. */
+    /** Lists one page of keys. An empty page is not necessarily the last: check {@link KeyPage#next()}. */
     public CompletableFuture<KeyPage<K>> keys(KeyQuery query) {
         return page(query, page -> page);
     }
@@ -235,17 +254,19 @@ public final class AsyncBucket<K, V> {
     private CompletableFuture<KeyPage<K>> page(KeyQuery query, UnaryOperator<KeyPage<K>> then) {
         Map<String, String> headers = new HashMap<>(common());
         headers.put("Accept", "application/json");
-        String text = requireNonNull(query, "the query is null: KeyQuery.all() asks for every key")
+        String text = requireNonNull(query, "the query is null: use KeyQuery.all() to list every key")
                 .text();
         Call call = new Call("GET", "/v1/kv/" + Paths.segment(name), text, headers, new byte[0], null);
         return calls.ask("keys", name, call, answered -> then.apply(Values.keys(answered, keys)));
     }
 
     /**
-     * Tells every key that the query asks for, page after page. The next page is asked for when all keys of one are told.
+     * Passes every key that matches the query to an action. The next page is requested once the action has processed
+     * all keys of the current page.
      *
-     * @param action hears a key; on the callback executor, one call at a time. What it throws ends the listing
-     * @return done after the last key; fails with {@link UnavailableException} when keys are missing from a page
+     * @param action called on the callback executor, one key at a time; if it throws, the listing fails
+     * @return a future that completes after the last key, or fails with {@link UnavailableException} if a page has only
+     *     partial coverage
      */
     public CompletableFuture<Void> forEachKey(KeyQuery query, Consumer<? super K> action) {
         CompletableFuture<Void> done = new CompletableFuture<>();
@@ -270,11 +291,12 @@ public final class AsyncBucket<K, V> {
     }
 
     /**
-     * Follows a key: hears what is stored now, empty for nothing, and then each change. Quick changes may come as one, the
-     * last one always comes. Siblings are shown, not resolved.
+     * Watches a key. The listener receives the current siblings, which are empty if the key has no value, and is then
+     * called after each change. Rapid changes may be coalesced, but the latest state is always delivered. Siblings are
+     * not resolved.
      *
-     * @param listener called on the callback executor, one call at a time; the next change waits for it
-     * @return ends the watching when closed; so does the client
+     * @param listener called on the callback executor; the next change is not delivered until it returns
+     * @return a handle that stops the watch when closed; closing the client also stops it
      */
     public Watch watch(K key, Consumer<Siblings<V>> listener) {
         requireNonNull(listener, "the listener is null");
@@ -320,7 +342,7 @@ public final class AsyncBucket<K, V> {
     }
 
     byte[] encoded(V value) {
-        return values.encode(requireNonNull(value, "the value is null: to remove what is stored, delete the key"));
+        return values.encode(requireNonNull(value, "the value is null: to remove the stored value, delete the key"));
     }
 
     Key full(K key) {

@@ -13,19 +13,24 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The life of one logical request: an attempt, perhaps a hedge beside it, waits, further attempts elsewhere, one end.
+ * Executes one logical request: its first attempt, an optional hedge, backoff, and retries on other nodes.
  *
- * <p>An attempt that was refused or not answered is repeated on another node while attempts, budget and time last. One that
- * takes too long goes on until the request's time is over, with another one beside it where there may be one: where all are
- * slow, giving up what is nearly done would leave nothing done. The first good answer counts; a write carries one idempotency
- * key through all attempts, so that it is one write however many nodes make it. A refused connection, a node that
- * stops or starts, and a token's limit take nothing of the budget: they cost the cluster nothing. Its timers end with it,
- * since they hold its value.
- * Own lock, never held by two at once: nothing here calls another request's.
+ * <p>An attempt that is rejected or gets no response is retried on another node, within the attempt limit, the retry
+ * budget and the deadline. A slow attempt is not cancelled: it runs until the deadline, and a parallel attempt starts
+ * if one is allowed. If all nodes were slow, cancelling nearly finished attempts would let no request complete. The
+ * first non-retryable response wins. All attempts of a write share one idempotency key, so it remains one write however
+ * many nodes execute it.
+ *
+ * <p>Retries after a refused connection, a starting or stopping node, or an access token's rate limit do not use the
+ * budget, because they put no load on the cluster. Timers are cancelled when the request ends, because they retain its
+ * value.
+ *
+ * <p>Guarded by its own lock. No thread holds the locks of two requests, because this class never calls into another
+ * request while locked.
  */
 final class Attempts {
     private static final long LEAST_HEDGE_NANOS = 2_000_000L;
-    private static final Failure LATE = Failure.local("no-answer", "no answer so far", Outcome.UNKNOWN, true);
+    private static final Failure LATE = Failure.local("no-answer", "no response yet", Outcome.UNKNOWN, true);
 
     private final Requests requests;
     private final Call call;
@@ -35,9 +40,9 @@ final class Attempts {
     private final Set<Node> tried = new HashSet<>();
     private final List<Attempt> underWay = new ArrayList<>();
     private int sent;
-    /** Attempts under way that have not taken too long yet, */
+    /** The number of attempts in flight that are within the attempt timeout. */
     private int prompt;
-    /** and those that have. */
+    /** The number of attempts in flight that have exceeded the attempt timeout. */
     private int late;
 
     private int retries;
@@ -48,7 +53,7 @@ final class Attempts {
     private Outcome worst = Outcome.NONE;
     private @Nullable GrammeException last;
 
-    /** @param span of the request, where it is traced */
+    /** @param span the request's span, or {@code null} if it is not traced */
     Attempts(Requests requests, Call call, ClientTracer.@Nullable RequestSpan span) {
         this.requests = requests;
         this.call = call;
@@ -63,7 +68,7 @@ final class Attempts {
         } else {
             queueUp();
         }
-        // Room that came while this one queued up was offered to nobody.
+        // A slot that became free while this request was being queued has not been offered to any request.
         if (!requests.waiting().isEmpty()) {
             requests.waiting().onRoom();
         }
@@ -84,7 +89,7 @@ final class Attempts {
         }
     }
 
-    /** It has waited for its turn, which has come. */
+    /** Resumes a queued request because a slot is free. */
     synchronized void onTurn() {
         if (waits && remainingMillis() > 0) {
             waits = false;
@@ -93,7 +98,7 @@ final class Attempts {
         }
     }
 
-    /** Nothing comes any more. Takes no lock: who closes the client may do it in another request's callback. */
+    /** Fails the request on close. Takes no lock, because another request's callback may close the client. */
     void onClosed() {
         Outcome outcome = call.isRead() ? Outcome.NONE : Outcome.UNKNOWN;
         requests.onEnd(this);
@@ -120,7 +125,7 @@ final class Attempts {
         armHedge();
     }
 
-    /** One request to one node; its fields belong to the request's lock. */
+    /** One attempt on one node. Its fields are guarded by the request's lock. */
     private final class Attempt implements BiConsumer<@Nullable RawAnswer, @Nullable Throwable>, Runnable {
         final Node node;
         final long begun;
@@ -143,7 +148,7 @@ final class Attempts {
             ended(this, answer, failure);
         }
 
-        /** It takes longer than one node has for itself. */
+        /** Runs when the attempt timeout expires. */
         @Override
         public void run() {
             onLate(this);
@@ -156,7 +161,7 @@ final class Attempts {
         }
     }
 
-    /** To a node at which a slot is reserved for it. */
+    /** Sends an attempt to a node on which a slot is already reserved. */
     private void send(Node node, long remainingMillis) {
         Attempt attempt = new Attempt(node, requests.wire().nanos());
         tried.add(node);
@@ -279,7 +284,7 @@ final class Attempts {
         }
     }
 
-    /** One more attempt after a pause; or the end, unless an answer may still come. */
+    /** Schedules a retry after backoff, or fails the request unless a slow attempt may still respond. */
     private void again(Failure why) {
         boolean refused = (why.status() == 0 && why.outcome() == Outcome.NONE) || Problems.isAway(why);
         boolean limited = why.status() == Problems.RATE_LIMITED;
@@ -322,7 +327,7 @@ final class Attempts {
         }
     }
 
-    /** What attempts other than the last one may have left behind. */
+    /** Returns the possible effect of all attempts other than the last. */
     private Outcome before() {
         return !call.isRead() && prompt + late > 0 ? Outcome.UNKNOWN : worst;
     }
@@ -333,7 +338,7 @@ final class Attempts {
 
     private QuorumTimeoutException outOfTime() {
         return new QuorumTimeoutException(
-                Failure.local("client-timeout", "the request's time is over", Outcome.NONE, true));
+                Failure.local("client-timeout", "the request timed out", Outcome.NONE, true));
     }
 
     private void fail(@Nullable GrammeException exception) {
@@ -343,7 +348,7 @@ final class Attempts {
         result.completeExceptionally(known.outcome() == all ? known : Requests.withOutcome(known, all));
     }
 
-    /** Timers hold the request's value; who is still asked may answer to nobody, which still tells how well it does. */
+    /** Cancels the timers, which retain the value. Attempts in flight still update their node's statistics. */
     private void end() {
         for (Attempt attempt : underWay) {
             stop(attempt.patienceOver);

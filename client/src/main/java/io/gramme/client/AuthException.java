@@ -1,6 +1,6 @@
 package io.gramme.client;
 
-/** No token, a wrong one (401), or one that does not allow this (403). */
+/** Thrown if the access token is missing or invalid (401), or does not permit the operation (403). */
 public final class AuthException extends GrammeException {
     private static final long serialVersionUID = 1L;
 

@@ -3,17 +3,17 @@ package io.gramme.client;
 import java.time.Duration;
 
 /**
- * Exponential backoff with full jitter: uniform between nothing and {@code base * 2^n}, capped.
+ * Exponential backoff with full jitter: uniform between zero and {@code base * 2^n}, up to a cap.
  *
- * @param base bound of the first wait
- * @param cap bound of every wait
+ * @param base the upper bound of the first delay
+ * @param cap the upper bound of every delay
  */
 record Backoff(Duration base, Duration cap) {
     /**
-     * The wait before an extra attempt.
+     * Returns the delay before a retry.
      *
-     * @param retry 1 for the first
-     * @param chance 0 inclusive to 1 exclusive
+     * @param retry the number of the retry, starting at 1
+     * @param chance a random number from 0 (inclusive) to 1 (exclusive)
      */
     Duration before(int retry, double chance) {
         long bound = base.toNanos() << Math.min(20, retry - 1);

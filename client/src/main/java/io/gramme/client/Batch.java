@@ -17,9 +17,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Up to 1000 reads and writes in one exchange, each with a result of its own; there is no atomicity. Operations on one key are
- * done in their order, others at once. A batch is sent once; it may be repeated elsewhere like any request, and its writes
- * carry idempotency keys, so that a repeated one is still one write.
+ * Sends up to 1000 reads and writes in one request. A batch is not atomic: each operation has its own result.
+ * Operations on the same key run in order; operations on different keys run concurrently.
+ *
+ * <p>A batch can be sent only once. Like any request, it may be retried on another node; its writes carry idempotency
+ * keys, so a retry does not duplicate them.
  *
  * <pre>{@code
  * Batch batch = gramme.batch();
@@ -28,9 +30,10 @@ import org.jspecify.annotations.Nullable;
  * batch.send();
  * }</pre>
  *
- * <p>A {@linkplain Session session's} later reads see what a batch wrote; reads in a batch may be behind the session.
+ * <p>Later reads in a {@link Session} see the batch's writes, but reads within a batch do not have the session's
+ * guarantees.
  *
- * <p>Not thread-safe while it is filled. Its futures complete on the callback executor.
+ * <p>Adding operations is not thread-safe. The futures complete on the callback executor.
  */
 public final class Batch {
     private static final int MOST = 1000;
@@ -39,14 +42,14 @@ public final class Batch {
     private final List<Operation> operations = new ArrayList<>();
     private boolean sent;
 
-    /** Where a result goes: it, and the node that gave it. */
+    /** An operation and its handler, which receives the result and the node that returned it. */
     private record Operation(JsonObject json, BiConsumer<Json, URI> onResult, CompletableFuture<?> future) {}
 
     Batch(Calls calls) {
         this.calls = calls;
     }
 
-    /** Reads every value of a key, as {@link AsyncBucket#getAll(Object)}. */
+    /** Adds a read of all siblings of a key; see {@link AsyncBucket#getAll(Object)}. */
     public <K, V> CompletableFuture<Siblings<V>> get(Bucket<K, V> bucket, K key) {
         AsyncBucket<K, V> async = bucket.async();
         CompletableFuture<Siblings<V>> future = new CompletableFuture<>();
@@ -60,12 +63,14 @@ public final class Batch {
         return future;
     }
 
-    /** As {@link #put(Bucket, Object, Object, Context, WriteOptions)} with the bucket's settings. */
+    /** Calls {@link #put(Bucket, Object, Object, Context, WriteOptions)} with the bucket's default settings. */
     public <K, V> CompletableFuture<WriteResult> put(Bucket<K, V> bucket, K key, V value, Context context) {
         return put(bucket, key, value, context, WriteOptions.defaults());
     }
 
-    /** Writes a value in place of what the context covers, as {@link AsyncBucket#put(Object, Object, Context)}. */
+    /**
+     * Adds a write that replaces the versions the context covers; see {@link AsyncBucket#put(Object, Object, Context)}.
+     */
     public <K, V> CompletableFuture<WriteResult> put(
             Bucket<K, V> bucket, K key, V value, Context context, WriteOptions options) {
         JsonObject json = write("put", bucket.async().full(key), options);
@@ -74,19 +79,22 @@ public final class Batch {
         return written(bucket, key, context.isNone() ? json : json.put("context", context.token()));
     }
 
-    /** Writes the first value, as {@link AsyncBucket#create(Object, Object, WriteOptions)}. */
+    /**
+     * Adds a write that requires the key to have no value; see {@link AsyncBucket#create(Object, Object,
+     * WriteOptions)}.
+     */
     public <K, V> CompletableFuture<WriteResult> create(Bucket<K, V> bucket, K key, V value, WriteOptions options) {
         JsonObject json = write("put", bucket.async().full(key), options);
         value(json, bucket.async(), value, options);
         return written(bucket, key, json.put("ifNoneMatch", "*"));
     }
 
-    /** As {@link #delete(Bucket, Object, Context, WriteOptions)} with the bucket's settings. */
+    /** Calls {@link #delete(Bucket, Object, Context, WriteOptions)} with the bucket's default settings. */
     public <K, V> CompletableFuture<WriteResult> delete(Bucket<K, V> bucket, K key, Context context) {
         return delete(bucket, key, context, WriteOptions.defaults());
     }
 
-    /** Deletes what the context covers, as {@link AsyncBucket#delete(Object, Context)}. */
+    /** Adds a delete of the versions that the context covers; see {@link AsyncBucket#delete(Object, Context)}. */
     public <K, V> CompletableFuture<WriteResult> delete(
             Bucket<K, V> bucket, K key, Context context, WriteOptions options) {
         JsonObject json = write("delete", bucket.async().full(key), options);
@@ -143,9 +151,11 @@ public final class Batch {
     }
 
     /**
-     * Sends it; each operation's future then ends by itself.
+     * Sends the batch. Each operation's future then succeeds or fails individually.
      *
-     * @return done when all have their results; fails when the batch as a whole did, as all its operations then do
+     * @return a future that completes once every operation has its result; if the request as a whole fails, this future
+     *     and those of all operations fail
+     * @throws IllegalStateException if the batch has already been sent
      */
     public CompletableFuture<Void> send() {
         if (sent) {
@@ -166,7 +176,7 @@ public final class Batch {
         return calls.ask("batch", null, call, this::results).handle(this::end);
     }
 
-    /** All results, and the node that gave them. */
+    /** The results of a batch and the node that returned them. */
     private record Results(List<Json> all, URI node) {}
 
     private Results results(Answered answered) {
@@ -176,7 +186,7 @@ public final class Batch {
         List<Json> results = BatchResults.of(answered.answer());
         if (results.size() != operations.size()) {
             throw new TransportException(
-                    Failure.local("bad-answer", "the results do not fit the operations", Outcome.UNKNOWN, true)
+                    Failure.local("bad-answer", "the number of results does not match the number of operations", Outcome.UNKNOWN, true)
                             .withNode(answered.node()));
         }
         return new Results(results, answered.node());
@@ -194,7 +204,7 @@ public final class Batch {
         return null;
     }
 
-    /** A codec that cannot read a value fails its own operation alone. */
+    /** Delivers one result. If a codec cannot decode a value, only that operation fails. */
     private static void take(Operation operation, Json result, URI node) {
         try {
             operation.onResult.accept(result, node);

@@ -8,11 +8,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Results of a batch as values and exceptions. */
+/** Converts the results of a batch to values and exceptions. */
 final class BatchResults {
     private BatchResults() {}
 
-    /** The results, none when the body is no such document. */
+    /** Returns the results, or an empty list if the body is not a batch response. */
     static List<Json> of(RawAnswer answer) {
         try {
             return Json.of(answer.body()).at("results").items();
@@ -41,12 +41,12 @@ final class BatchResults {
                 "");
     }
 
-    /** Whether it says that nothing is stored under the key. */
+    /** Whether the result reports a missing key. */
     static boolean isNotFound(Json result) {
         return status(result) == 404 && result.at("problem").at("type").text("").endsWith("/key-not-found");
     }
 
-    /** An operation's problem is that of the same request by itself. */
+    /** Maps a failed operation to the same exception as the equivalent single request. */
     static GrammeException exception(URI node, Json result) {
         Map<String, String> headers = new HashMap<>();
         if (!result.at("context").isMissing()) {

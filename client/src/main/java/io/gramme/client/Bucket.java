@@ -9,9 +9,14 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Typed access to one bucket, waiting for each answer; every method throws a {@link GrammeException}. Codecs, resolvers and
- * changes run on the calling thread, which may be any, also one that runs what is chained to an {@link AsyncBucket}'s
- * futures. Immutable and thread-safe.
+ * Synchronous, typed access to one bucket. Immutable and thread-safe.
+ *
+ * <p>Requests block until they complete and throw a {@link GrammeException} if they fail. Codecs, resolvers and update
+ * functions run on the calling thread. Any thread may call these methods, including one that runs a callback of an
+ * {@link AsyncBucket}.
+ *
+ * @param <K> the key type; an encoded key must be 1 to 1024 bytes long
+ * @param <V> the value type
  */
 public final class Bucket<K, V> {
     private final AsyncBucket<K, V> async;
@@ -20,98 +25,101 @@ public final class Bucket<K, V> {
         this.async = async;
     }
 
-    /** The same bucket with futures. */
+    /** Returns the asynchronous view of this bucket. */
     public AsyncBucket<K, V> async() {
         return async;
     }
 
-    /** The same bucket, whose siblings become one by this resolver. */
+    /** Returns a view of this bucket that merges siblings with the given resolver. */
     public Bucket<K, V> withResolver(Resolver<V> resolver) {
         return new Bucket<>(
                 async.with(new AsyncBucket.Policy<>(resolver, async.policy().session())));
     }
 
-    /** The same bucket, whose reads do not fall behind the session. */
+    /** Returns a view of this bucket whose reads see everything that the session has read or written. */
     public Bucket<K, V> in(Session session) {
         return new Bucket<>(async.with(new AsyncBucket.Policy<>(async.policy().resolver(), session)));
     }
 
-    /** See {@link AsyncBucket#get(Object, ReadOptions)}. */
+    /** Calls {@link #get(Object, ReadOptions)} with the bucket's default settings. */
     public Optional<Versioned<V>> get(K key) {
         return get(key, ReadOptions.defaults());
     }
 
-    /** See {@link AsyncBucket#get(Object, ReadOptions)}. */
+    /** Reads the value of a key, resolving any siblings; see {@link AsyncBucket#get(Object, ReadOptions)}. */
     public Optional<Versioned<V>> get(K key, ReadOptions options) {
         CallerThread caller = async.caller();
         return caller.await(async.on(caller).get(key, options));
     }
 
-    /** See {@link AsyncBucket#getAll(Object, ReadOptions)}. */
+    /** Calls {@link #getAll(Object, ReadOptions)} with the bucket's default settings. */
     public Siblings<V> getAll(K key) {
         return getAll(key, ReadOptions.defaults());
     }
 
-    /** See {@link AsyncBucket#getAll(Object, ReadOptions)}. */
+    /** Reads all siblings of a key; see {@link AsyncBucket#getAll(Object, ReadOptions)}. */
     public Siblings<V> getAll(K key, ReadOptions options) {
         CallerThread caller = async.caller();
         return caller.await(async.on(caller).getAll(key, options));
     }
 
-    /** See {@link AsyncBucket#put(Object, Object, Context, WriteOptions)}. */
+    /** Calls {@link #put(Object, Object, Context, WriteOptions)} with the bucket's default settings. */
     public WriteResult put(K key, V value, Context context) {
         return put(key, value, context, WriteOptions.defaults());
     }
 
-    /** See {@link AsyncBucket#put(Object, Object, Context, WriteOptions)}. */
+    /**
+     * Writes a value, replacing the versions that the context covers; see {@link AsyncBucket#put(Object, Object,
+     * Context, WriteOptions)}.
+     */
     public WriteResult put(K key, V value, Context context, WriteOptions options) {
         CallerThread caller = async.caller();
         return caller.await(async.on(caller).put(key, value, context, options));
     }
 
-    /** See {@link AsyncBucket#create(Object, Object, WriteOptions)}. */
+    /** Calls {@link #create(Object, Object, WriteOptions)} with the bucket's default settings. */
     public WriteResult create(K key, V value) {
         return create(key, value, WriteOptions.defaults());
     }
 
-    /** See {@link AsyncBucket#create(Object, Object, WriteOptions)}. */
+    /** Writes a value only if the key has none; see {@link AsyncBucket#create(Object, Object, WriteOptions)}. */
     public WriteResult create(K key, V value, WriteOptions options) {
         CallerThread caller = async.caller();
         return caller.await(async.on(caller).create(key, value, options));
     }
 
-    /** See {@link AsyncBucket#delete(Object, Context, WriteOptions)}. */
+    /** Calls {@link #delete(Object, Context, WriteOptions)} with the bucket's default settings. */
     public WriteResult delete(K key, Context context) {
         return delete(key, context, WriteOptions.defaults());
     }
 
-    /** See {@link AsyncBucket#delete(Object, Context, WriteOptions)}. */
+    /** Deletes the versions that the context covers; see {@link AsyncBucket#delete(Object, Context, WriteOptions)}. */
     public WriteResult delete(K key, Context context, WriteOptions options) {
         CallerThread caller = async.caller();
         return caller.await(async.on(caller).delete(key, context, options));
     }
 
-    /** See {@link AsyncBucket#update(Object, Supplier, UnaryOperator, WriteOptions)}. */
+    /** Calls {@link #update(Object, Supplier, UnaryOperator, WriteOptions)} with the bucket's default settings. */
     public V update(K key, Supplier<V> initial, UnaryOperator<V> change) {
         return update(key, initial, change, WriteOptions.defaults());
     }
 
-    /** See {@link AsyncBucket#update(Object, Supplier, UnaryOperator, WriteOptions)}. */
+    /** Performs a read-modify-write; see {@link AsyncBucket#update(Object, Supplier, UnaryOperator, WriteOptions)}. */
     public V update(K key, Supplier<V> initial, UnaryOperator<V> change, WriteOptions options) {
         CallerThread caller = async.caller();
         return caller.await(async.on(caller).update(key, initial, change, options));
     }
 
-    /** See {@link AsyncBucket#keys(KeyQuery)}. */
+    /** Lists one page of keys; see {@link AsyncBucket#keys(KeyQuery)}. */
     public KeyPage<K> keys(KeyQuery query) {
         CallerThread caller = async.caller();
         return caller.await(async.on(caller).keys(query));
     }
 
     /**
-     * Every key that the query asks for, page after page, asked for as they are read.
+     * Returns a stream of all keys that match the query. Further pages are fetched as the stream is consumed.
      *
-     * @throws UnavailableException while it is read, when keys are missing from a page
+     * @throws UnavailableException if a page has only partial coverage; also thrown while the stream is consumed
      */
     public Stream<K> allKeys(KeyQuery query) {
         return Stream.iterate(
@@ -125,7 +133,7 @@ public final class Bucket<K, V> {
         return keys(query).whole();
     }
 
-    /** See {@link AsyncBucket#watch}. */
+    /** Calls a listener with a key's current siblings and after each change; see {@link AsyncBucket#watch}. */
     public Watch watch(K key, Consumer<Siblings<V>> listener) {
         return async.watch(key, listener);
     }
@@ -134,7 +142,7 @@ public final class Bucket<K, V> {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
-    /** The result of a future; the request's own deadline ends the wait for it. */
+    /** Waits for a future and unwraps its failure. The request's own deadline bounds the wait. */
     static <T> T await(CompletableFuture<T> future) {
         try {
             return future.join();
@@ -151,7 +159,7 @@ public final class Bucket<K, V> {
         }
     }
 
-    /** Where the caller waited: the failure itself may have been made on another thread. */
+    /** Records the caller's stack trace, because the failure may have been created on another thread. */
     private static final class CallerTrace extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

@@ -7,11 +7,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A logical request, before it is bound to a node and a remaining time.
+ * A logical request, before an attempt binds it to a node and a timeout.
  *
- * @param path percent-encoded
- * @param query without the question mark and without timeout, may be empty
- * @param key what it is about, for routing, or {@code null}
+ * @param path the percent-encoded path
+ * @param query the query string without the question mark and the timeout; may be empty
+ * @param key the key to route by, or {@code null}
  */
 public record Call(
         String method,
@@ -20,7 +20,7 @@ public record Call(
         Map<String, String> headers,
         byte[] body,
         @Nullable Key key) {
-    /** A node refuses to be given longer. */
+    /** The longest timeout that a node accepts. */
     private static final long MOST_MILLIS = 60_000;
 
     boolean isRead() {
@@ -28,9 +28,9 @@ public record Call(
     }
 
     /**
-     * The request of one attempt, which tells the node how long it has: a minute where more is left.
+     * Builds the request for one attempt, passing the remaining time (at most a minute) to the node.
      *
-     * @param own header fields of this attempt alone
+     * @param own additional headers for this attempt
      */
     RawRequest attempt(long timeoutMillis, Map<String, String> own) {
         String target =

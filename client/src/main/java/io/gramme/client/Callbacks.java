@@ -9,10 +9,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where what a user gave to asynchronous requests runs: the user's executor, or a pool of the client's own. That one has a few
- * threads, and one more for each that waits in {@code join()}, {@code get()} or a synchronous call, so that callbacks that
- * wait for each other's requests do not stop each other. Its threads end by themselves when they are idle; nobody closes it,
- * since who waits when the client is closed is still told.
+ * Runs the application's callbacks for asynchronous requests, on the application's executor or on the client's own
+ * pool. Thread-safe.
+ *
+ * <p>The pool has a few threads and adds one for each thread that blocks in {@code join()}, {@code get()} or a
+ * synchronous call, so callbacks that wait for other requests cannot deadlock. Idle threads exit. The pool is never
+ * shut down, because requests that are pending when the client closes must still be completed.
  */
 final class Callbacks implements Executor {
     private static final int LEAST_THREADS = 4;
@@ -28,7 +30,7 @@ final class Callbacks implements Executor {
         this.given = given;
     }
 
-    /** Runs it, always: an executor that is full or shut down must not cost anybody an answer. */
+    /** Always runs the task, so that a full or shut-down executor cannot lose a response. */
     @Override
     public void execute(Runnable task) {
         waiting.incrementAndGet();
@@ -38,7 +40,7 @@ final class Callbacks implements Executor {
         });
     }
 
-    /** Tasks that have not begun. */
+    /** Returns the number of tasks that have not started. */
     int waiting() {
         return waiting.get();
     }
@@ -49,7 +51,7 @@ final class Callbacks implements Executor {
                 given.execute(task);
                 return;
             } catch (RejectedExecutionException refused) {
-                // the pool below takes it
+                // Fall back to the client's own pool.
             }
         }
         Executor pool = own;

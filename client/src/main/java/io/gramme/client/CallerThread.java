@@ -9,9 +9,8 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Runs what a synchronous call leaves to do on the thread that waits for it: the SDK's thread that read the answer wakes the
- * caller and no other. For one call. An interrupt does not end the wait, the request's deadline does; it is kept for the
- * caller.
+ * Runs the callbacks of one synchronous call on the calling thread, so that the I/O thread wakes only the caller. The
+ * wait is bounded by the request's deadline. An interrupt does not end it, but the interrupt status is preserved.
  */
 final class CallerThread implements Executor, ForkJoinPool.ManagedBlocker {
     private final Thread caller = Thread.currentThread();
@@ -30,7 +29,7 @@ final class CallerThread implements Executor, ForkJoinPool.ManagedBlocker {
         LockSupport.unpark(caller);
     }
 
-    /** @param future which a task given to this executor completes */
+    /** @param future a future that one of this executor's tasks completes */
     <T> T await(CompletableFuture<T> future) {
         while (!future.isDone()) {
             Runnable task = tasks.poll();
@@ -49,7 +48,7 @@ final class CallerThread implements Executor, ForkJoinPool.ManagedBlocker {
 
     private void rest() {
         try {
-            // Where the caller is a thread of a pool of this kind, the pool makes up for it.
+            // If the caller is a ForkJoinPool worker, the pool compensates for the blocked thread.
             ForkJoinPool.managedBlock(this);
         } catch (InterruptedException kept) {
             interrupted = true;

@@ -10,24 +10,24 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs calls and reads their answers, and has all that a user gave run on one executor: codecs, resolvers, changes, listeners,
- * and what is chained to the futures. The SDK's own threads run none of that, so that none of it can hold up others. Immutable
- * and thread-safe.
+ * Executes calls and decodes their responses. All application code (codecs, resolvers, update functions, listeners and
+ * dependent stages) runs on one executor and never on the SDK's own threads, so it cannot delay other requests.
+ * Immutable and thread-safe.
  *
- * @param users runs what is given to it, always
+ * @param users the executor for application code; must never reject a task
  */
 record Calls(Requests requests, Executor users) {
-    /** The same, whose users' code runs elsewhere. */
+    /** Returns a copy that runs application code on another executor. */
     Calls on(Executor other) {
         return new Calls(requests, other);
     }
 
     /**
-     * Runs a call to its end.
+     * Executes a call.
      *
-     * @param operation its name for listener and tracer
-     * @param bucket {@code null} where it is about several
-     * @param reading makes a result of the answer, or throws what the answer says
+     * @param operation the name reported to the listener and the tracer
+     * @param bucket {@code null} if the call is not for a single bucket
+     * @param reading converts the response to a result, or throws the error that it reports
      */
     <T> CompletableFuture<T> ask(String operation, byte @Nullable [] bucket, Call call, Function<Answered, T> reading) {
         ClientTracer tracer = requests.tracer();
@@ -37,9 +37,9 @@ record Calls(Requests requests, Executor users) {
         Asked<T> asked = new Asked<>(this, operation, span, reading);
         int most = requests.settings().maxPending();
         if (users instanceof Callbacks callbacks && callbacks.waiting() >= most) {
-            // Their values would fill the memory of an application whose callbacks are slower than its requests.
+            // If callbacks are slower than requests, the queued responses would exhaust the application's memory.
             asked.refuse(new OverloadedException(
-                    Failure.local("overloaded", most + " answers wait for the callback executor", Outcome.NONE, true)));
+                    Failure.local("overloaded", most + " responses are waiting for the callback executor", Outcome.NONE, true)));
         } else {
             requests.run(call, span).whenComplete(asked);
         }
@@ -47,8 +47,8 @@ record Calls(Requests requests, Executor users) {
     }
 
     /**
-     * What is asked, and where the result goes. Hears of its end on an SDK's thread, and is run on a user's. One class instead
-     * of three lambdas, for the sake of new processes.
+     * A pending call and its future. It receives the response on an SDK thread and then runs on the application's
+     * executor. One class is used instead of three lambdas to reduce startup time.
      */
     private static final class Asked<T> implements BiConsumer<@Nullable Answered, @Nullable Throwable>, Runnable {
         final CompletableFuture<T> result = new CompletableFuture<>();
@@ -79,12 +79,12 @@ record Calls(Requests requests, Executor users) {
                     span.end(answer != null ? answer.fault() : fault == null ? null : Bucket.cause(fault));
                 }
             } finally {
-                // Whatever becomes of the span: nobody else ends the request.
+                // The request must complete even if ending the span fails.
                 calls.users.execute(this);
             }
         }
 
-        /** It is not sent at all. */
+        /** Fails the call without sending it. */
         void refuse(GrammeException why) {
             ended = begun;
             if (span != null) {
@@ -121,7 +121,7 @@ record Calls(Requests requests, Executor users) {
 
         private void fail(Throwable fault) {
             tell(fault instanceof GrammeException known ? known.failure().type() : "failed");
-            // As from any stage of a future, which programs unwrap.
+            // Wrapped like the failure of any dependent stage, because applications unwrap it.
             result.completeExceptionally(new CompletionException(fault));
         }
 
@@ -129,7 +129,7 @@ record Calls(Requests requests, Executor users) {
             if (answered != null) {
                 return reading.apply(answered);
             }
-            Throwable cause = failure == null ? new IllegalStateException("no answer") : Bucket.cause(failure);
+            Throwable cause = failure == null ? new IllegalStateException("no response") : Bucket.cause(failure);
             throw cause instanceof RuntimeException known ? known : new IllegalStateException(cause);
         }
 
@@ -141,7 +141,7 @@ record Calls(Requests requests, Executor users) {
         }
     }
 
-    /** The same future, whose end is told where users' code runs. */
+    /** Returns a future with the same result that completes on the application's executor. */
     <T> CompletableFuture<T> told(CompletableFuture<T> own) {
         CompletableFuture<T> result = new CompletableFuture<>();
         own.whenComplete((value, failure) -> users.execute(() -> {

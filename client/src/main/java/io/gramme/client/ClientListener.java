@@ -4,33 +4,36 @@ import java.net.URI;
 import java.time.Duration;
 
 /**
- * Hears what a client does, for metrics. Called where requests end: by the thread that waits for one, or on the callback
- * executor; by several at once. Attempts are told by the time that the next request ends. Must be quick.
+ * Receives a client's events, typically to record metrics.
+ *
+ * <p>Methods are called on the thread that completes a request: the caller of a synchronous request, or the callback
+ * executor. Implementations must be thread-safe and return quickly. Attempts are reported no later than the completion
+ * of the next request.
  */
 public interface ClientListener {
-    /** Hears nothing. */
+    /** A listener that ignores all events. */
     ClientListener NONE = new ClientListener() {};
 
     /**
-     * One attempt ended.
+     * Called after an attempt has ended.
      *
-     * @param status HTTP status, 0 when no answer came
+     * @param status the HTTP status, or 0 if there was no response
      */
     default void onAttempt(URI node, String method, int status, Duration elapsed) {}
 
     /**
-     * A whole request ended, its retries and waits included.
+     * Called after a request has ended, including its retries and backoff.
      *
-     * @param operation {@code get}, {@code put}, {@code create}, {@code delete}, {@code keys}, {@code batch} or {@code ring};
-     *     an update is a get and a put
-     * @param result {@code ok}, {@code not-found}, the {@linkplain Failure#type() failure's type} such as {@code
-     *     quorum-timeout}, or {@code failed} where a codec or resolver threw
+     * @param operation {@code get}, {@code put}, {@code create}, {@code delete}, {@code keys}, {@code batch} or
+     *     {@code ring}; an update is reported as a get and a put
+     * @param result {@code ok}, {@code not-found}, the {@linkplain Failure#type() failure's type} such as
+     *     {@code quorum-timeout}, or {@code failed} if a codec or resolver threw an exception
      */
     default void onRequest(String operation, String result, Duration elapsed) {}
 
-    /** One more attempt was made after a failed one. */
+    /** Called after a failed attempt has been retried. */
     default void onRetry(String method) {}
 
-    /** A slow read was asked a second time. */
+    /** Called after a slow read has been hedged, that is, also sent to another node. */
     default void onHedge() {}
 }

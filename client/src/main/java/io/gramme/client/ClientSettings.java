@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A client's settings, checked.
+ * The validated settings of a client.
  *
- * @param requestTimeout for a whole logical request, all attempts and waits
- * @param attemptTimeout until another node is asked beside one that has not answered
- * @param maxAttempts per logical request, hedges included, 1..10
- * @param maxInFlightPerNode outstanding requests at one node
- * @param maxPending logical requests begun and not finished; further ones are refused at once
- * @param hedging whether slow reads are asked a second time elsewhere
- * @param commonHeaders sent with everything: authorisation
+ * @param requestTimeout the limit for a logical request, including all attempts and backoff
+ * @param attemptTimeout the time without a response after which a parallel attempt starts on another node
+ * @param maxAttempts attempts per logical request, including hedges; 1 to 10
+ * @param maxInFlightPerNode the limit on requests in flight to one node
+ * @param maxPending the limit on unfinished logical requests; further requests fail immediately
+ * @param hedging whether slow reads are also sent to another node
+ * @param commonHeaders headers sent with every request, such as the access token
  */
 record ClientSettings(
         List<URI> endpoints,
@@ -32,7 +32,7 @@ record ClientSettings(
         commonHeaders = Collections.unmodifiableMap(new LinkedHashMap<>(commonHeaders));
         if (endpoints.isEmpty()) {
             throw new IllegalArgumentException(
-                    "no endpoint: name a node's data address, as in endpoint(\"http://127.0.0.1:7070\")");
+                    "no endpoint: set a node's data address, as in endpoint(\"http://127.0.0.1:7070\")");
         }
         require(isPositive(requestTimeout), "requestTimeout must be above zero");
         require(isPositive(attemptTimeout), "attemptTimeout must be above zero");

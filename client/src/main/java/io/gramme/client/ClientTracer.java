@@ -5,49 +5,53 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes spans of what a client does, for traces that go on in its nodes. {@code io.gramme.client.traces} has the one for
- * OpenTelemetry. Thread-safe, and quick: spans also begin and end on the client's own threads.
+ * Creates spans for a client's requests, so that a distributed trace continues into the nodes. The package
+ * {@code io.gramme.client.traces} provides an implementation for OpenTelemetry.
+ *
+ * <p>Implementations must be thread-safe and return quickly, because spans also start and end on the client's own
+ * threads.
  */
 public interface ClientTracer {
     /**
-     * A request begins. Called by the thread that asks: what is current there is what the span belongs to.
+     * Starts the span of a request. Called on the requesting thread, whose current trace context is the span's parent.
      *
-     * @param operation as in {@link ClientListener#onRequest}
-     * @param bucket {@code null} for a batch and for the ring
+     * @param operation the operation's name, as in {@link ClientListener#onRequest}
+     * @param bucket the bucket's name, or {@code null} for a batch or a ring request
      */
     RequestSpan onRequest(String operation, @Nullable String bucket);
 
-    /** A whole request, its retries and waits included. */
+    /** The span of a whole request, including its retries and backoff. */
     interface RequestSpan {
         /**
-         * One exchange with one node begins; several may be under way.
+         * Starts the span of an attempt on one node. Several attempts may be in flight concurrently.
          *
-         * @param method of HTTP
-         * @param before how many were made for this request already
+         * @param method the HTTP method
+         * @param before the number of earlier attempts of this request
          */
         AttemptSpan onAttempt(URI node, String method, int before);
 
-        /** The request ends, once. An attempt may end later: one that another was faster than. */
+        /** Ends the span. Called once; an attempt that lost to a faster one may end later. */
         void end(@Nullable Throwable failure);
 
         /**
-         * Makes current on this thread what was so where the request was made: what is chained to its future runs next.
+         * Restores the requesting thread's trace context on the current thread, before the dependent stages of the
+         * request's future run.
          *
-         * @return undoes it, on the same thread
+         * @return an action that restores the previous context; it is run on the same thread
          */
         Runnable resume();
     }
 
-    /** One exchange with one node. */
+    /** The span of one attempt on one node. */
     interface AttemptSpan {
-        /** Header fields that tell the node of the span, such as {@code traceparent}. */
+        /** Returns the headers that propagate this span to the node, such as {@code traceparent}. */
         Map<String, String> headers();
 
         /**
-         * It ends, once.
+         * Ends the span. Called once.
          *
-         * @param status of HTTP, 0 when no answer came
-         * @param failure why none came
+         * @param status the HTTP status, or 0 if there was no response
+         * @param failure the reason that there was no response, or {@code null}
          */
         void end(int status, @Nullable Throwable failure);
     }

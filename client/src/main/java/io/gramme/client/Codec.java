@@ -5,24 +5,26 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Values (or keys) as bytes. Thread-safe; {@code decode} may refuse bytes that it did not make by throwing. A synchronous call
- * uses it on the calling thread; an asynchronous one encodes there and decodes on the callback executor.
+ * Converts keys or values to and from bytes. Implementations must be thread-safe.
+ *
+ * <p>A synchronous call encodes and decodes on the calling thread. An asynchronous call encodes on the calling thread
+ * and decodes on the callback executor.
  */
 public interface Codec<T> {
-    /** Makes bytes of a value, which is never {@code null}. */
+    /** Encodes a value, which is never {@code null}. */
     byte[] encode(T value);
 
     /**
-     * Reads bytes back.
+     * Decodes a value. May throw an exception for bytes that this codec did not produce.
      *
-     * @param contentType as stored, empty when none was
+     * @param contentType the stored content type, or an empty string if there is none
      */
     T decode(byte[] bytes, String contentType);
 
-    /** Stored beside the value. */
+    /** Returns the content type to store with encoded values. */
     String contentType();
 
-    /** Text. */
+    /** Returns a codec for UTF-8 text. */
     static Codec<String> utf8() {
         return new Codec<>() {
             @Override
@@ -42,7 +44,7 @@ public interface Codec<T> {
         };
     }
 
-    /** Bytes as they are; arrays are shared, not copied. */
+    /** Returns a codec that passes byte arrays through without copying them. */
     static Codec<byte[]> bytes() {
         return new Codec<>() {
             @Override
@@ -63,24 +65,25 @@ public interface Codec<T> {
     }
 
     /**
-     * JSON by Jackson: records, beans, maps. What cannot be written or read throws {@link java.io.UncheckedIOException}. {@code
-     * java.time} is written as ISO 8601 text where {@code jackson-datatype-jsr310} is on the class path, and refused otherwise.
+     * Returns a JSON codec that uses Jackson, for records, beans and maps. It throws
+     * {@link java.io.UncheckedIOException} if a value cannot be encoded or decoded. {@code java.time} values are
+     * written as ISO 8601 text if {@code jackson-datatype-jsr310} is on the class path, and rejected otherwise.
      */
     static <T> Codec<T> json(Class<T> type) {
         return new JsonCodec<>(JsonCodec.USUAL, type);
     }
 
-    /** The same of a generic type: {@code Codec.json(new TypeReference<List<Line>>() {})}. */
+    /** Returns a JSON codec for a generic type: {@code Codec.json(new TypeReference<List<Line>>() {})}. */
     static <T> Codec<T> json(TypeReference<T> type) {
         return new JsonCodec<>(JsonCodec.USUAL, type.getType());
     }
 
-    /** JSON by the application's own mapper, with its modules and settings. */
+    /** Returns a JSON codec that uses the application's mapper, with its modules and settings. */
     static <T> Codec<T> json(ObjectMapper mapper, Class<T> type) {
         return new JsonCodec<>(mapper, type);
     }
 
-    /** The same of a generic type. */
+    /** Returns a JSON codec for a generic type that uses the application's mapper. */
     static <T> Codec<T> json(ObjectMapper mapper, TypeReference<T> type) {
         return new JsonCodec<>(mapper, type.getType());
     }

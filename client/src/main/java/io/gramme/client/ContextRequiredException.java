@@ -1,6 +1,6 @@
 package io.gramme.client;
 
-/** The bucket demands a context and the write brought none (428). */
+/** Thrown if the bucket requires a causal context and the write did not provide one (428). */
 public final class ContextRequiredException extends GrammeException {
     private static final long serialVersionUID = 1L;
 

@@ -5,9 +5,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a record of the SDK holds beyond its other components. Programs have no use for it: each record has a method for
- * whatever is in here. It is there so that a record can hold more in a later release without another component, which would
- * break programs that make one or take one apart. Immutable.
+ * Holds the additional fields of an SDK record. Applications do not need this type, because each record has accessors
+ * for these fields. Immutable.
+ *
+ * <p>It lets later releases add fields without adding record components, which would break code that constructs or
+ * deconstructs the record.
  */
 public final class Extras {
     static final Extras NONE = new Extras(Map.of());
@@ -18,7 +20,7 @@ public final class Extras {
         this.all = all;
     }
 
-    /** The same with one more; without it for {@code null}. */
+    /** Returns a copy with the field set, or removed if the value is {@code null}. */
     Extras with(String name, @Nullable Object value) {
         if (value == null && !all.containsKey(name)) {
             return this;

@@ -5,19 +5,19 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of a failed request.
+ * The details of a failed request.
  *
- * @param status HTTP status, 0 when no answer came
- * @param type problem type such as {@code quorum-failed}; {@code no-answer} when none came
- * @param detail one sentence
- * @param outcome over all attempts: what may have been applied
- * @param retryable whether the same request may succeed when sent again
- * @param requestId the server's name for the request, {@code -} when it gave none
- * @param required replicas needed, 0 when it is not about replicas
- * @param received replicas that answered
- * @param retryAfter how long the server asked to wait, or {@code null}
- * @param context the context that came with the failure (conflicts), or {@code null}
- * @param extras for the SDK; {@link #node()} is in there
+ * @param status the HTTP status, or 0 if there was no response
+ * @param type the problem type, such as {@code quorum-failed}; {@code no-answer} if there was no response
+ * @param detail a one-sentence description
+ * @param outcome the possible effect of all attempts together
+ * @param retryable whether the same request may succeed if it is sent again
+ * @param requestId the server's identifier for the request, or {@code -} if it returned none
+ * @param required the number of replicas required, or 0 if the failure does not concern a quorum
+ * @param received the number of replicas that responded
+ * @param retryAfter the delay that the server requested before a retry, or {@code null}
+ * @param context the causal context returned with a conflict, or {@code null}
+ * @param extras internal to the SDK; holds {@link #node()}
  */
 public record Failure(
         int status,
@@ -33,7 +33,7 @@ public record Failure(
         Extras extras) {
     private static final String NODE = "node";
 
-    /** One that names no node. */
+    /** Creates a failure without a node. */
     public Failure(
             int status,
             String type,
@@ -48,7 +48,7 @@ public record Failure(
         this(status, type, detail, outcome, retryable, requestId, required, received, retryAfter, context, Extras.NONE);
     }
 
-    /** A failure that never was an answer. */
+    /** Creates a failure that originates in the client rather than in a response. */
     static Failure local(String type, String detail, Outcome outcome, boolean retryable) {
         return new Failure(0, type, detail, outcome, retryable, "-", 0, 0, null, null);
     }
@@ -66,12 +66,12 @@ public record Failure(
                 status, type, detail, known, retryable, requestId, required, received, retryAfter, context, more);
     }
 
-    /** The node that was asked last, {@code null} when none was. */
+    /** Returns the node of the last attempt, or {@code null} if the request was never sent. */
     public @Nullable URI node() {
         return extras.get(NODE, URI.class);
     }
 
-    /** All that somebody who reads a log needs, in one line. */
+    /** Formats the failure as one line for logs. */
     String message() {
         StringBuilder text = new StringBuilder(type).append(": ").append(detail.replaceAll("\\s+", " "));
         if (required > 0) {

@@ -26,9 +26,11 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of one cluster: one for a process, shared by all threads, closed at the end. Its own threads run no code of yours:
- * codecs, resolvers and changes of a synchronous call run on the thread that calls, all of an asynchronous one and what is
- * chained to it on the {@linkplain Builder#executor callback executor}.
+ * A client for one Gramme cluster. It is thread-safe: create one per process, share it, and close it on shutdown.
+ *
+ * <p>Codecs, resolvers and callbacks never run on the client's I/O threads. For a synchronous call, they run on the
+ * calling thread. For an asynchronous call, decoding, resolvers, update functions and dependent stages run on the
+ * {@linkplain Builder#executor callback executor}.
  *
  * <pre>{@code
  * try (GrammeClient gramme = GrammeClient.builder().endpoint("http://127.0.0.1:7070").build()) {
@@ -49,21 +51,22 @@ public final class GrammeClient implements AutoCloseable {
         this.calls = new Calls(requests, users);
     }
 
-    /** A client's settings, with defaults. */
+    /** Returns a builder with the default settings. */
     public static Builder builder() {
         return new Builder();
     }
 
     /**
-     * A client with the settings of the environment: {@code GRAMME_ENDPOINTS} and what else {@link Builder#environment} reads.
+     * Creates a client from {@code GRAMME_ENDPOINTS} and the other environment variables that
+     * {@link Builder#environment} reads.
      *
-     * @throws IllegalArgumentException when it names no node, or a setting is wrong; the message says which
+     * @throws IllegalArgumentException if no endpoint is set or a setting is invalid
      */
     public static GrammeClient fromEnvironment() {
         return builder().environment().build();
     }
 
-    /** A bucket of typed keys and values; buckets need no creation. */
+    /** Returns typed access to a bucket. A bucket does not have to be created first. */
     public <K, V> Bucket<K, V> bucket(String name, Codec<K> keys, Codec<V> values) {
         requireNonNull(name, "the bucket's name is null");
         requireNonNull(keys, "the codec of the keys is null");
@@ -72,17 +75,17 @@ public final class GrammeClient implements AutoCloseable {
         return new Bucket<>(new AsyncBucket<>(calls, bytes, keys, values, new AsyncBucket.Policy<>(null, null)));
     }
 
-    /** A new, empty batch. */
+    /** Creates an empty batch. */
     public Batch batch() {
         return new Batch(calls);
     }
 
-    /** A new session: give it to {@link Bucket#in}. */
+    /** Creates a session, for use with {@link Bucket#in}. */
     public Session session() {
         return new Session();
     }
 
-    /** The ring, asked for now; of another node where one does not answer, as for any request. */
+    /** Fetches the current ring. Like any request, this is retried on another node if one does not respond. */
     public RingView ring() {
         Call call = new Call("GET", Nodes.RING, "", requests.settings().commonHeaders(), new byte[0], null);
         CallerThread caller = new CallerThread(requests.wire());
@@ -90,9 +93,10 @@ public final class GrammeClient implements AutoCloseable {
     }
 
     /**
-     * One HTTP exchange with one node, as it is: no routing, no retry, any status. For tools.
+     * Sends one raw HTTP request to one node, without routing or retries, and returns the response regardless of its
+     * status. Intended for tools.
      *
-     * @param node scheme, host and port of a data or admin listener
+     * @param node the scheme, host and port of a data or admin listener
      */
     public CompletableFuture<RawAnswer> exchange(URI node, RawRequest request, Duration timeout) {
         return calls.told(requests.wire()
@@ -100,13 +104,13 @@ public final class GrammeClient implements AutoCloseable {
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(Problems.noAnswer(node, failure))));
     }
 
-    /** Ends it; what is under way fails. Idempotent. */
+    /** Closes the client and fails all requests in flight. Idempotent. */
     @Override
     public void close() {
         requests.close();
     }
 
-    /** Settings with defaults; each setter says what. Not thread-safe. */
+    /** Configures and creates a {@link GrammeClient}. Each method documents its default. Not thread-safe. */
     public static final class Builder {
         private final List<String> endpoints = new ArrayList<>();
         private boolean isSecure;
@@ -125,17 +129,19 @@ public final class GrammeClient implements AutoCloseable {
         private Builder() {}
 
         /**
-         * Data address of a node: {@code https://10.0.0.1:7070}, {@code node1:7070}, {@code 10.0.0.1}, {@code [::1]:7070}. More
-         * than one, by several calls or separated by commas, for when it is down. The nodes that these tell of are reached
-         * in the same way. One without a scheme means {@code https} where {@link #trust} or {@link #certificate} is called,
-         * else {@code http}; one that has no port either means port 7070.
+         * Adds the data address of a node, such as {@code https://10.0.0.1:7070}, {@code node1:7070}, {@code 10.0.0.1}
+         * or {@code [::1]:7070}. Add several, with repeated calls or separated by commas, in case one is down. The
+         * client discovers the other nodes through these endpoints and connects to them in the same way.
          *
-         * @throws IllegalArgumentException for what is no address; the message says what to write
+         * <p>An address without a scheme uses {@code https} if {@link #trust} or {@link #certificate} is called, and
+         * {@code http} otherwise. An address with neither scheme nor port uses port 7070.
+         *
+         * @throws IllegalArgumentException if an address is invalid
          */
         public Builder endpoint(String address) {
             StringTokenizer several = new StringTokenizer(requireNonNull(address, "the endpoint is null"), ", \t\r\n");
             if (!several.hasMoreTokens()) {
-                throw new IllegalArgumentException("an endpoint is empty: write http://127.0.0.1:7070");
+                throw new IllegalArgumentException("an endpoint is empty: use an address such as http://127.0.0.1:7070");
             }
             while (several.hasMoreTokens()) {
                 String one = several.nextToken();
@@ -149,20 +155,21 @@ public final class GrammeClient implements AutoCloseable {
             return NodeAddress.of(endpoint, isSecure ? "https" : "http", DATA_PORT);
         }
 
-        /** These endpoints instead of all that were named before. */
+        /** Replaces all previously added endpoints. */
         void endpoints(String addresses) {
             endpoints.clear();
             endpoint(addresses);
         }
 
         /**
-         * Takes settings from a file of properties, in place of what was set before: {@code endpoints}, {@code token} or
-         * {@code token-file}, {@code ca}, {@code cert}, {@code key}, {@code request-timeout}, {@code attempt-timeout}, {@code
-         * max-attempts}, {@code max-in-flight-per-node}, {@code max-pending}, {@code hedging}. Times have a unit, as in {@code 500ms}.
-         * Files that they name may lie beside this one.
+         * Loads settings from a properties file, overriding earlier values. The properties are {@code endpoints},
+         * {@code token} or {@code token-file}, {@code ca}, {@code cert}, {@code key}, {@code request-timeout},
+         * {@code attempt-timeout}, {@code max-attempts}, {@code max-in-flight-per-node}, {@code max-pending} and
+         * {@code hedging}. Durations need a unit, as in {@code 500ms}. Relative paths are resolved against the file's
+         * directory.
          *
-         * @throws UncheckedIOException when a file cannot be read; the message says why
-         * @throws IllegalArgumentException for an unknown name or a wrong value; the message says which
+         * @throws UncheckedIOException if a file cannot be read
+         * @throws IllegalArgumentException if a property is unknown or its value is invalid
          */
         public Builder load(Path properties) {
             SavedSettings.load(this, properties);
@@ -170,10 +177,10 @@ public final class GrammeClient implements AutoCloseable {
         }
 
         /**
-         * Takes the same settings from the environment, where they are called {@code GRAMME_ENDPOINTS}, {@code
-         * GRAMME_TOKEN_FILE} and so on. What is not set there stays as it is.
+         * Loads the settings of {@link #load} from environment variables, named {@code GRAMME_ENDPOINTS},
+         * {@code GRAMME_TOKEN_FILE} and so on. A setting without a variable keeps its value.
          *
-         * @throws IllegalArgumentException when no endpoint is known then, or a value is wrong; the message says which
+         * @throws IllegalArgumentException if a value is invalid, or if no endpoint is configured afterwards
          */
         public Builder environment() {
             return environment(System.getenv());
@@ -187,45 +194,62 @@ public final class GrammeClient implements AutoCloseable {
             return this;
         }
 
-        /** For a whole request, its retries and waits; 2 s. */
+        /** Sets the timeout of a whole request, including retries and backoff. The default is 2 seconds. */
         public Builder requestTimeout(Duration timeout) {
             requestTimeout = timeout;
             return this;
         }
 
-        /** How long one node has for itself before another one is asked beside it; 1 s. */
+        /**
+         * Sets how long to wait for a node before starting a parallel attempt on another node. The default is 1 second.
+         */
         public Builder attemptTimeout(Duration timeout) {
             attemptTimeout = timeout;
             return this;
         }
 
-        /** Attempts of one request, 1..10; 8. They grow apart, and all requests share a budget of them. */
+        /**
+         * Sets the maximum number of attempts per request, from 1 to 10. The default is 8. Retries use exponential
+         * backoff and a retry budget that all requests share.
+         */
         public Builder maxAttempts(int attempts) {
             maxAttempts = attempts;
             return this;
         }
 
-        /** Requests outstanding at one node; 256. When all nodes have that many, further ones wait for their turn. */
+        /**
+         * Sets the maximum number of requests in flight to one node. The default is 256. If every node is at the limit,
+         * further requests are queued.
+         */
         public Builder maxInFlightPerNode(int requests) {
             maxInFlightPerNode = requests;
             return this;
         }
 
-        /** Requests begun and not finished, waiting ones too; further ones fail at once with {@link OverloadedException}; 4096. */
+        /**
+         * Sets the maximum number of unfinished requests, including queued ones. The default is 4096. Further requests
+         * fail immediately with {@link OverloadedException}.
+         */
         public Builder maxPending(int requests) {
             maxPending = requests;
             return this;
         }
 
-        /** Whether a read slower than 95 % of them is asked a second time elsewhere, for at most 5 % of requests; yes. */
+        /**
+         * Sets whether a read that exceeds the 95th percentile latency is also sent to another node. At most 5% of
+         * requests are hedged. Enabled by default.
+         */
         public Builder hedging(boolean on) {
             hedging = on;
             return this;
         }
 
         /**
-         * A bearer token, sent with everything; {@code null} or an empty one for none, as where a variable is not set. Space
-         * around it, as at the end of a file, is left out.
+         * Sets the access token, which is sent as a bearer token with every request. Surrounding whitespace, such as a
+         * file's trailing newline, is removed.
+         *
+         * @param secret the token; {@code null} or an empty string means no token, so an unset variable can be passed
+         *     directly
          */
         public Builder token(@Nullable String secret) {
             String token = secret == null ? "" : secret.strip();
@@ -234,33 +258,33 @@ public final class GrammeClient implements AutoCloseable {
                 return this;
             }
             if (!token.chars().allMatch(c -> c > ' ' && c <= '~')) {
-                throw new IllegalArgumentException("a token is one word of visible ASCII characters; this is none");
+                throw new IllegalArgumentException("invalid access token: it must consist of visible ASCII characters without spaces");
             }
             headers = Map.of("Authorization", "Bearer " + token);
             return this;
         }
 
         /**
-         * The token that a file holds.
+         * Reads the access token from a file.
          *
-         * @param file read now
-         * @throws UncheckedIOException when it cannot be read; the message says why
+         * @param file the file, which is read immediately
+         * @throws UncheckedIOException if the file cannot be read
          */
         public Builder tokenFile(Path file) {
             try {
                 return token(SavedText.of(Files.readAllBytes(file)));
             } catch (IOException unreadable) {
                 throw new UncheckedIOException(
-                        "no token: " + FileFaults.words(file.toString(), unreadable), unreadable);
+                        "cannot read the access token: " + FileFaults.words(file.toString(), unreadable), unreadable);
             }
         }
 
         /**
-         * The authorities whose certificates nodes may show, for {@code https} endpoints; those that Java knows, unless this is
-         * called. A cluster made by {@code gramme init} has one of its own, in {@code ca.crt}.
+         * Sets the certificate authorities (CAs) to trust for {@code https} endpoints. The default is the JVM's trust
+         * store. A cluster created by {@code gramme init} has its own CA, in {@code ca.crt}.
          *
-         * @param authorities a PEM file; read now
-         * @throws UncheckedIOException when it holds no certificate; the message says why
+         * @param authorities a PEM file, which is read immediately
+         * @throws UncheckedIOException if the file cannot be read or contains no certificate
          */
         public Builder trust(Path authorities) {
             try {
@@ -273,11 +297,11 @@ public final class GrammeClient implements AutoCloseable {
         }
 
         /**
-         * A certificate that this client shows to nodes that ask for one.
+         * Sets the client certificate to present to nodes that request one (mutual TLS).
          *
-         * @param certificate a PEM file; read now
-         * @param key a PEM file with its private key, without a password; may be the same file
-         * @throws UncheckedIOException when they do not hold them; the message says why
+         * @param certificate a PEM file, which is read immediately
+         * @param key a PEM file with the unencrypted private key; may be the same file
+         * @throws UncheckedIOException if the certificate or the key cannot be loaded
          */
         public Builder certificate(Path certificate, Path key) {
             try {
@@ -290,31 +314,34 @@ public final class GrammeClient implements AutoCloseable {
         }
 
         /**
-         * Runs what is chained to futures, what watches tell, and the codecs and resolvers of asynchronous requests. Without
-         * one the client has a pool of its own, where they may block. One that is full or shut down loses no answer: that
-         * pool takes what it refuses. Synchronous calls need none.
+         * Sets the callback executor, which runs dependent stages of futures, watch listeners, and the decoding and
+         * resolvers of asynchronous requests. Synchronous calls do not use it.
+         *
+         * <p>By default the client uses its own pool, in which callbacks may block. That pool also runs any task that
+         * the given executor rejects, so a full or shut-down executor loses no response.
          */
         public Builder executor(Executor callbacks) {
             executor = callbacks;
             return this;
         }
 
-        /** Hears requests, attempts, retries and hedges. Each call adds a listener. */
+        /** Adds a listener for requests, attempts, retries and hedges. May be called more than once. */
         public Builder listener(ClientListener hearing) {
             listeners.add(requireNonNull(hearing, "the listener is null"));
             return this;
         }
 
-        /** Makes spans of requests and their attempts, of which nodes are told. */
+        /** Sets the tracer that creates spans for requests and attempts and propagates them to the nodes. */
         public Builder tracer(ClientTracer following) {
             tracer = new GuardedTracer(requireNonNull(following, "the tracer is null"));
             return this;
         }
 
         /**
-         * Makes the client, which begins to connect. Does not wait for that, nor fail when nobody answers: requests do.
+         * Creates the client, which starts connecting in the background. This method neither blocks nor fails if the
+         * cluster is unreachable; requests fail instead.
          *
-         * @throws IllegalArgumentException for a setting out of range, or no endpoint
+         * @throws IllegalArgumentException if a setting is out of range or no endpoint is configured
          */
         public GrammeClient build() {
             ClientSettings settings = settings();
@@ -324,7 +351,7 @@ public final class GrammeClient implements AutoCloseable {
             return new GrammeClient(requests, new Callbacks(executor));
         }
 
-        /** In a world of a test's own, where callbacks run when it makes them, unless they have an executor. */
+        /** Creates a client on a test's network and clock. Without an executor, callbacks run inline. */
         GrammeClient build(Wire wire) {
             Executor users = executor == null ? Runnable::run : new Callbacks(executor);
             return new GrammeClient(new Requests(settings(), wire, QueuedListener.of(listeners), tracer), users);

@@ -1,6 +1,9 @@
 package io.gramme.client;
 
-/** Every failure of the client. The subclass says what to do, {@link #outcome()} what may have happened. */
+/**
+ * The base class of all request failures. The subclass identifies the cause, and {@link #outcome()} reports whether a
+ * write may have been applied.
+ */
 public abstract sealed class GrammeException extends RuntimeException
         permits AuthException,
                 ConflictException,
@@ -22,22 +25,22 @@ public abstract sealed class GrammeException extends RuntimeException
         this.failure = failure;
     }
 
-    /** All that is known. */
+    /** Returns the details of the failure. */
     public Failure failure() {
         return failure;
     }
 
-    /** What may have been applied, over all attempts. */
+    /** Returns the possible effect of all attempts together. */
     public Outcome outcome() {
         return failure.outcome();
     }
 
-    /** Whether the same request may succeed later. */
+    /** Returns whether the same request may succeed later. */
     public boolean retryable() {
         return failure.retryable();
     }
 
-    /** The server's name for the last attempt, {@code -} when there is none. */
+    /** Returns the server's identifier for the last attempt, or {@code -} if there is none. */
     public String requestId() {
         return failure.requestId();
     }

@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** An application's tracer, whose faults are logged and cost nobody an answer: what it fails to make is without effect. */
+/** Wraps an application's tracer so that it cannot fail a request: exceptions are logged and no-op spans used. */
 record GuardedTracer(ClientTracer tracer) implements ClientTracer {
     private static final AttemptSpan NO_ATTEMPT = new AttemptSpan() {
         @Override
@@ -37,7 +37,7 @@ record GuardedTracer(ClientTracer tracer) implements ClientTracer {
         try {
             return making.get();
         } catch (RuntimeException | Error fault) {
-            LoggerFactory.getLogger(ClientTracer.class).warn("a tracer of the client failed", fault);
+            LoggerFactory.getLogger(ClientTracer.class).warn("the client's tracer threw an exception", fault);
             return otherwise;
         }
     }

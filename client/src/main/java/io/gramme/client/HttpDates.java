@@ -2,14 +2,14 @@ package io.gramme.client;
 
 import java.time.Instant;
 
-/** Dates as HTTP writes them (RFC 9110 §5.6.7): {@code Fri, 18 Dec 2026 16:19:16 GMT}. */
+/** Parses HTTP dates (RFC 9110 §5.6.7), such as {@code Fri, 18 Dec 2026 16:19:16 GMT}. */
 final class HttpDates {
     private static final String MONTHS = "JanFebMarAprMayJunJulAugSepOctNovDec";
     private static final int LENGTH = 29;
 
     private HttpDates() {}
 
-    /** The epoch for what is no such date. */
+    /** Returns {@link Instant#EPOCH} if the text is not an HTTP date. */
     static Instant parse(String text) {
         if (text.length() != LENGTH || !text.endsWith(" GMT")) {
             return Instant.EPOCH;
@@ -29,7 +29,7 @@ final class HttpDates {
         return number;
     }
 
-    /** Since 1970, in the Gregorian calendar, whose year here begins in March. */
+    /** Returns the days since 1970 in the Gregorian calendar, computed with years that begin in March. */
     private static long days(int year, int month, int day) {
         int marchYear = month > 2 ? year : year - 1;
         int marchMonth = (month + 9) % 12;

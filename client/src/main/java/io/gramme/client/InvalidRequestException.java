@@ -1,6 +1,9 @@
 package io.gramme.client;
 
-/** The request is wrong and would be wrong again: a parameter, a size, a context of another key (4xx). */
+/**
+ * Thrown if the request is invalid (4xx), for example because of a bad parameter, an excessive size or the context of
+ * another key. Retrying does not help.
+ */
 public final class InvalidRequestException extends GrammeException {
     private static final long serialVersionUID = 1L;
 

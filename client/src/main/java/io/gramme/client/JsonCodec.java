@@ -21,7 +21,7 @@ import java.time.OffsetTime;
 import java.time.ZonedDateTime;
 import java.util.List;
 
-/** Values as JSON by Jackson, which is loaded with this class and not before. */
+/** A JSON codec based on Jackson. Jackson is not loaded until this class is. */
 final class JsonCodec<T> implements Codec<T> {
     private static final String JAVA_TIME = "com.fasterxml.jackson.datatype.jsr310.JavaTimeModule";
     private static final List<Class<?>> TIMES = List.of(
@@ -34,7 +34,7 @@ final class JsonCodec<T> implements Codec<T> {
             ZonedDateTime.class,
             Duration.class);
 
-    /** Shared by all codecs: a mapper learns a type once, and programs make codecs for each call. */
+    /** Shared by all codecs, because a mapper caches type metadata and applications may create a codec per call. */
     static final ObjectMapper USUAL = usual();
 
     private final String name;
@@ -45,11 +45,14 @@ final class JsonCodec<T> implements Codec<T> {
         JavaType known = mapper.constructType(type);
         name = type.getTypeName();
         reader = mapper.readerFor(known);
-        // Elements of a list or map are written as what it is declared to hold, so that they can be read back.
+        // Write the elements of a list or map as their declared type, so that they can be read back.
         writer = known.isContainerType() ? mapper.writerFor(known) : mapper.writer();
     }
 
-    /** A mapper that writes {@code java.time} as ISO 8601 text, if the module for it is there; Jackson names it if not. */
+    /**
+     * Creates a mapper that writes {@code java.time} as ISO 8601 text if the JSR 310 module is present. Otherwise
+     * Jackson's error message names the missing module.
+     */
     private static ObjectMapper usual() {
         JsonMapper mapper = JsonMapper.builder().build();
         try {
@@ -77,7 +80,7 @@ final class JsonCodec<T> implements Codec<T> {
         try {
             return reader.readValue(bytes);
         } catch (IOException wrong) {
-            throw new UncheckedIOException("what is stored is no JSON of " + name + ": " + words(wrong), wrong);
+            throw new UncheckedIOException("the stored value is not valid JSON for " + name + ": " + words(wrong), wrong);
         }
     }
 

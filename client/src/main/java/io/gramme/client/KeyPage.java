@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Some keys of a bucket, in the order of the ring, which is that of no key.
+ * One page of a bucket's keys. Keys are in ring (hash) order, not sorted.
  *
- * @param keys may be few, even none, while there are more: a page is bounded by work
- * @param next where the next page begins, opaque; empty after the last one
- * @param isComplete false when keys are missing, since too few owners of some partition answered
+ * @param keys the keys; may be few or none even if more pages follow, because the work per page is bounded
+ * @param next the opaque cursor of the next page; empty on the last page
+ * @param isComplete false if keys may be missing because too few owners of some partition responded
  */
 public record KeyPage<K>(List<K> keys, Optional<String> next, boolean isComplete) {
     public KeyPage {
@@ -16,14 +16,14 @@ public record KeyPage<K>(List<K> keys, Optional<String> next, boolean isComplete
     }
 
     /**
-     * This page, if no key is missing.
+     * Returns this page if it has full coverage.
      *
-     * @throws UnavailableException otherwise
+     * @throws UnavailableException if keys may be missing
      */
     KeyPage<K> whole() {
         if (!isComplete) {
             throw new UnavailableException(
-                    Failure.local("partial-coverage", "too few owners of some partition answered", Outcome.NONE, true));
+                    Failure.local("partial-coverage", "too few owners of some partition responded", Outcome.NONE, true));
         }
         return this;
     }

@@ -4,11 +4,11 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which keys of a bucket to list.
+ * Selects the keys of a bucket to list.
  *
- * @param prefix how the keys' bytes begin; empty for all
- * @param limit most keys of a page, 1..1000
- * @param cursor {@link KeyPage#next()} of the page before, or {@code null} for the first page
+ * @param prefix the bytes that keys must start with; empty for all keys
+ * @param limit the maximum number of keys per page, from 1 to 1000
+ * @param cursor {@link KeyPage#next()} of the previous page, or {@code null} for the first page
  */
 public record KeyQuery(byte[] prefix, int limit, @Nullable String cursor) {
     private static final int MOST = 1000;
@@ -19,22 +19,22 @@ public record KeyQuery(byte[] prefix, int limit, @Nullable String cursor) {
         }
     }
 
-    /** Every key, from the first page on. */
+    /** Returns a query for all keys, starting at the first page. */
     public static KeyQuery all() {
         return new KeyQuery(new byte[0], MOST, null);
     }
 
-    /** Only keys that begin so, in UTF-8. */
+    /** Returns a copy that selects only keys with the given prefix, encoded as UTF-8. */
     public KeyQuery withPrefix(String text) {
         return new KeyQuery(text.getBytes(StandardCharsets.UTF_8), limit, cursor);
     }
 
-    /** Pages of at most so many keys, 1..1000. */
+    /** Returns a copy with the given maximum number of keys per page, from 1 to 1000. */
     public KeyQuery withLimit(int most) {
         return new KeyQuery(prefix, most, cursor);
     }
 
-    /** The page after that one. */
+    /** Returns a copy that continues at a cursor from {@link KeyPage#next()}. */
     public KeyQuery from(String next) {
         return new KeyQuery(prefix, limit, next);
     }

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A request for one key as the nodes' HTTP contract has it, put together part by part. Not thread-safe. */
+/** Builds the HTTP request for an operation on one key. Not thread-safe. */
 final class KvCall {
     private static final byte[] NOTHING = new byte[0];
 
@@ -13,13 +13,13 @@ final class KvCall {
     private final Map<String, String> headers;
     private final StringBuilder query = new StringBuilder();
 
-    /** @param common headers that go with everything */
+    /** @param common the headers sent with every request */
     KvCall(Map<String, String> common, Key key) {
         this.key = key;
         this.headers = new HashMap<>(common);
     }
 
-    /** Adds a header, none for {@code null}. */
+    /** Adds a header unless the value is {@code null}. */
     KvCall header(String name, @Nullable String value) {
         if (value != null) {
             headers.put(name, value);
@@ -27,7 +27,7 @@ final class KvCall {
         return this;
     }
 
-    /** Adds a header with a context, none for none. */
+    /** Adds a context header unless the context is empty. */
     KvCall context(String name, Context context) {
         return header(name, context.isNone() ? null : context.token());
     }
@@ -38,7 +38,7 @@ final class KvCall {
                 .parameter("consistent", options.consistent() ? true : null);
     }
 
-    /** @param newId names the write where the options do not */
+    /** @param newId the request id to use if the options have none */
     KvCall options(WriteOptions options, String newId) {
         String id = options.requestId();
         return header("Idempotency-Key", id == null ? newId : id)
@@ -61,7 +61,7 @@ final class KvCall {
         return call("DELETE", NOTHING);
     }
 
-    /** @param options those that are about the value */
+    /** @param options supplies the TTL and the sibling policy */
     Call put(byte[] value, String contentType, WriteOptions options) {
         parameter("ttl", options.ttl() == null ? null : options.ttl().toMillis() + "ms");
         parameter("siblings", options.rejectSiblings() ? "reject" : null);

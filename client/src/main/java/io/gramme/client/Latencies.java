@@ -2,7 +2,7 @@ package io.gramme.client;
 
 import java.util.Arrays;
 
-/** The last 256 latencies and their 95th percentile, which says when a read is slow enough to be hedged. Thread-safe. */
+/** Tracks the 95th percentile of the last 256 read latencies, the threshold for hedging. Thread-safe. */
 final class Latencies {
     private static final int KEPT = 256;
     private static final int NEEDED = 64;
@@ -23,7 +23,7 @@ final class Latencies {
         }
     }
 
-    /** Nanoseconds, or -1 before 64 latencies are known. */
+    /** Returns the percentile in nanoseconds, or -1 until 64 latencies have been recorded. */
     synchronized long p95() {
         return percentile;
     }

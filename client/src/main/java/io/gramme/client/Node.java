@@ -3,7 +3,7 @@ package io.gramme.client;
 import io.gramme.client.transport.NodeLoad;
 import java.net.URI;
 
-/** One node as this client sees it: its load, whether it answers, and when it is tried again. Thread-safe. */
+/** The client's view of one node: its load, its availability and when to probe it again. Thread-safe. */
 final class Node {
     private static final long FIRST_REST_NANOS = 100_000_000L;
     private static final long LONGEST_REST_NANOS = 5_000_000_000L;
@@ -17,7 +17,7 @@ final class Node {
     private long restsSince;
     private long restsUntil;
     private boolean probed;
-    /** It said that it will stop, and has not said since that it serves: it rests as long. */
+    /** Whether the node has announced that it is draining. It is avoided until it announces that it is serving. */
     private boolean drains;
 
     private boolean full;
@@ -35,18 +35,18 @@ final class Node {
         return load;
     }
 
-    /** Whether it served the last time, or has answered a probe since. */
+    /** Whether the node served its last request or has responded to a probe since then. */
     synchronized boolean isUp() {
         return !resting;
     }
 
-    /** It has said that it will stop. */
+    /** Records that the node is draining. */
     synchronized void onDraining(long now) {
         drains = true;
         rest(now, now);
     }
 
-    /** It has said that it serves, as it does first of all. */
+    /** Records that the node is serving, which it announces first on every new stream. */
     synchronized void onServing() {
         if (drains) {
             drains = false;
@@ -55,9 +55,10 @@ final class Node {
     }
 
     /**
-     * Whether its rest is over and somebody should find out; then this counts as a request sent to it. A request of nobody's
-     * own: one of an application's would wait for a node that stands still as long as an attempt may take. While it owes
-     * answers, these would tell; but they may be lost, and waited for much longer than the node is away.
+     * Claims a probe if the node's backoff has elapsed, and counts it as a request in flight. A dedicated probe is used
+     * because an application's request would wait a full attempt timeout for a paused node. Requests in flight delay
+     * the probe, since their responses would show that the node is back, but only up to the longest backoff, because
+     * they may be lost.
      */
     synchronized boolean beginProbe(long now) {
         long from = load.pending() == 0 ? restsUntil : restsSince + LONGEST_REST_NANOS;
@@ -69,12 +70,12 @@ final class Node {
         return due;
     }
 
-    /** The probe has ended; what came of it is told too. */
+    /** Ends the probe. Its result is reported separately. */
     synchronized void endProbe() {
         probed = false;
     }
 
-    /** Counts one more request as sent to it, unless {@code most} are outstanding; whether it did. */
+    /** Reserves a slot for one request, unless {@code most} are in flight. Returns whether it succeeded. */
     synchronized boolean tryReserve(int most) {
         boolean free = load.pending() < most;
         if (free) {
@@ -83,13 +84,13 @@ final class Node {
         return free;
     }
 
-    /** It did what a request of an application's asked for. */
+    /** Records that the node completed an application's request. */
     synchronized void onDone(long elapsedNanos, long now) {
         load.onAnswer(elapsedNanos, now);
         isBack();
     }
 
-    /** It refused for a reason that is not its own life. */
+    /** Records a retryable error that is unrelated to the node's own availability. */
     synchronized void onAnswer() {
         load.onEnd();
         isBack();
@@ -101,8 +102,9 @@ final class Node {
     }
 
     /**
-     * It answered a probe, as one that is drained does too: should it serve nobody, it rests longer than the last time. One
-     * that has said so itself is asked again and again, since it may be started anew with nobody there to hear that it serves.
+     * Records a response to a probe. A drained node responds too, so the failure count is kept and the next backoff is
+     * longer. A node that announced draining is probed repeatedly, because it may restart while no stream is open to
+     * announce that it is serving.
      */
     synchronized void onProbed(long begun, long now) {
         load.onEnd();
@@ -112,36 +114,36 @@ final class Node {
         }
     }
 
-    /** It has no room for new values, nor found anybody who has: for a while writes go there last. */
+    /** Records that the node found no disk space, locally or elsewhere. Writes avoid it for a while. */
     synchronized void onFull(long now) {
         full = true;
         fullUntil = now + FULL_NANOS;
     }
 
-    /** Whether it has lately said that it has no room for new values. */
+    /** Whether the node recently reported a full disk. */
     synchronized boolean isFull(long now) {
         full &= now - fullUntil < 0;
         return full;
     }
 
     /**
-     * No answer came, or that it serves nobody now: it rests, longer each time, 100 ms to 5 s.
+     * Records that the node did not respond or is not serving. It is avoided for 100 ms to 5 s, with backoff.
      *
-     * @param begun when it was asked
+     * @param begun the time at which the request was sent
      */
     synchronized void onAway(long begun, long now) {
         load.onEnd();
         rest(begun, now);
     }
 
-    /** It takes too long, and still may answer: others are asked rather than it. */
+    /** Records that an attempt is slow but may still complete. Other nodes are preferred for now. */
     synchronized void onLate(long begun, long now) {
         rest(begun, now);
     }
 
     private void rest(long begun, long now) {
         if (resting && begun - restsSince < 0) {
-            // One of many that were under way together: it tells nothing new.
+            // The request was already in flight when the backoff began, so it adds no information.
             return;
         }
         restsSince = now;

@@ -7,9 +7,9 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Which node gets a request: an owner before others, one that answers before one that does not, then the {@link NodeLoad}. */
+/** Chooses a node for a request by availability, ownership of the key and {@link NodeLoad}. */
 final class NodeChoice {
-    /** No lambda: a new process has its first answer sooner. */
+    /** An anonymous class rather than a lambda, to reduce startup time. */
     private static final Function<Node, NodeLoad> LOAD = new Function<>() {
         @Override
         public NodeLoad apply(Node node) {
@@ -20,14 +20,14 @@ final class NodeChoice {
     private NodeChoice() {}
 
     /**
-     * Chooses.
+     * Chooses a node.
      *
-     * @param preferred owners of the key, none when the ring is unknown
+     * @param preferred the owners of the key; empty if the ring is unknown
      * @param all every known node
-     * @param tried nodes this request has been sent to already
-     * @param room outstanding requests a node may have
-     * @param view chance and time
-     * @return {@code null} when every node is full
+     * @param tried the nodes that this request has already been sent to
+     * @param room the limit on requests in flight per node
+     * @param view random numbers and the current time
+     * @return {@code null} if every node is at the limit
      */
     static @Nullable Node choose(List<Node> preferred, List<Node> all, Set<Node> tried, int room, View view) {
         Node chosen = lighter(fit(preferred, tried, room), view);
@@ -41,14 +41,14 @@ final class NodeChoice {
     }
 
     /**
-     * What chance and the clock say.
+     * The random numbers and the time for one choice.
      *
-     * @param first 0 inclusive to 1 exclusive
-     * @param second the same
+     * @param first from 0 (inclusive) to 1 (exclusive)
+     * @param second in the same range
      */
     record View(double first, double second, long nowNanos) {}
 
-    /** Of nodes that all seem to be away: one may be back, and is found when each is asked once. */
+    /** Chooses among nodes that all appear down. Untried ones come first, because one may have recovered. */
     private static @Nullable Node anyOf(List<Node> nodes, Set<Node> tried, View view) {
         List<Node> others = new ArrayList<>();
         for (Node node : nodes) {

@@ -19,11 +19,13 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes known, from the given endpoints and from the ring, and the ring itself, renewed in the background: at first use,
- * every 30 s, when an answer names another epoch, and when a node does not answer; at most once a second. Thread-safe.
+ * Tracks the ring and the known nodes, which come from the configured endpoints and from the ring. Thread-safe.
+ *
+ * <p>The ring is refreshed in the background, at most once a second: on first use, every 30 s, when a response carries
+ * a different epoch, and when a node does not respond.
  */
 final class Nodes implements NodeNews {
-    /** Where nodes tell the ring. */
+    /** The path of the ring resource. */
     static final String RING = "/v1/ring";
 
     private static final long STALE_NANOS = Duration.ofSeconds(30).toNanos();
@@ -33,7 +35,7 @@ final class Nodes implements NodeNews {
     private final Wire wire;
     private final Map<URI, Node> known = new LinkedHashMap<>();
     private volatile Routes routes;
-    /** Whether one may be resting or full: else nobody looks for such ones. */
+    /** Whether any node may be down or full. If not, the scan for such nodes is skipped. */
     private volatile boolean someAway;
 
     private volatile boolean someFull;
@@ -52,7 +54,7 @@ final class Nodes implements NodeNews {
         this.routes = new Routes(null, List.of(), List.copyOf(known.values()));
     }
 
-    /** What requests go by, as a whole: each takes it as it is, without a lock that all would share. */
+    /** An immutable routing snapshot, so that requests need no shared lock. */
     private record Routes(@Nullable RingView ring, List<List<Node>> owners, List<Node> all) {
         List<Node> owners(@Nullable Key key) {
             return ring == null || key == null
@@ -70,7 +72,7 @@ final class Nodes implements NodeNews {
         return before;
     }
 
-    /** A node for one more attempt, or {@code null} when all are full. */
+    /** Chooses a node for an attempt; returns {@code null} if all are at their in-flight limit. */
     @Nullable
     Node choose(@Nullable Key key, Set<Node> tried) {
         Routes now = routes;
@@ -78,28 +80,28 @@ final class Nodes implements NodeNews {
         return NodeChoice.choose(now.owners(key), now.all, tried, settings.maxInFlightPerNode(), chance);
     }
 
-    /** The same, with a slot taken there for a request that is sent next. */
+    /** Like {@link #choose}, but also reserves a slot on the node. */
     @Nullable
     Node reserve(@Nullable Key key, Set<Node> tried) {
         Node node = choose(key, tried);
-        // Another thread may have taken its last slot; it is not chosen again while it is full.
+        // Another thread may have taken the last slot; the node is not chosen again while it is at its limit.
         while (node != null && !node.tryReserve(settings.maxInFlightPerNode())) {
             node = choose(key, tried);
         }
         return node;
     }
 
-    /** Who is told when a node may have room again after an exchange of this class's own. */
+    /** Sets the listener to notify when a probe or ring request of this class frees a slot. */
     void onRoom(Runnable listener) {
         onRoom = listener;
     }
 
-    /** How many nodes are known, above zero. */
+    /** Returns the number of known nodes, which is at least 1. */
     int count() {
         return routes.all.size();
     }
 
-    /** Whether any node would take one more request. */
+    /** Whether any node has a free slot. */
     boolean hasRoom() {
         for (Node node : routes.all) {
             if (node.load().pending() < settings.maxInFlightPerNode()) {
@@ -114,7 +116,7 @@ final class Nodes implements NodeNews {
         return routes.ring;
     }
 
-    /** An answer came: its epoch may be news. */
+    /** Requests a refresh if a response carries a different epoch. */
     void onEpoch(@Nullable String epoch) {
         RingView view = routes.ring;
         if (epoch != null && view != null && !epoch.equals(view.epoch())) {
@@ -122,18 +124,18 @@ final class Nodes implements NodeNews {
         }
     }
 
-    /** A node serves nobody: others may know more. */
+    /** Requests a refresh because a node is unavailable; the ring may have changed. */
     void onAway() {
         someAway = true;
         wanted = true;
     }
 
-    /** A node has said that it has no room for new values. */
+    /** Records that a node has reported a full disk. */
     void onFull() {
         someFull = true;
     }
 
-    /** What a client stream tells first too: so the ring is known before anybody has asked for anything. */
+    /** Also the first event on a new client stream, so the ring is fetched before the first request. */
     @Override
     public void onRingChanged(URI node, String epoch) {
         onEpoch(epoch);
@@ -168,7 +170,7 @@ final class Nodes implements NodeNews {
         }
     }
 
-    /** These nodes and those whose disk is full: a write is sent to others first. */
+    /** Returns the given nodes plus those with a full disk. A write tries other nodes first. */
     Set<Node> withFull(Set<Node> tried) {
         if (!someFull) {
             return tried;
@@ -185,7 +187,7 @@ final class Nodes implements NodeNews {
         return passedOver;
     }
 
-    /** Asks for the ring when it is time, and nodes that did not answer whether they do now. */
+    /** Refreshes the ring if that is due, and probes unavailable nodes. */
     void renew() {
         long now = wire.nanos();
         if (someAway) {
@@ -218,7 +220,7 @@ final class Nodes implements NodeNews {
         }
     }
 
-    /** Its ring is not taken: it may be older than ours, if the node stood still. */
+    /** Probes a node. The returned ring is ignored, because it may be stale if the node was paused. */
     private void probe(Node node) {
         RawRequest request = RawRequest.of("GET", RING, settings.commonHeaders());
         long begun = wire.nanos();
@@ -238,7 +240,7 @@ final class Nodes implements NodeNews {
         }
     }
 
-    /** Asks one node for the ring; should it not tell, the next request has another one asked. */
+    /** Fetches the ring from one node. If that fails, a later request triggers a fetch from another. */
     private void pull() {
         Node node = reserve(null, Set.of());
         if (node == null) {
@@ -249,7 +251,7 @@ final class Nodes implements NodeNews {
         wire.send(node.address(), request, settings.attemptTimeout()).whenComplete(new Pull(node, wire.nanos()));
     }
 
-    /** One question for the ring. */
+    /** One request for the ring. */
     private final class Pull implements BiConsumer<@Nullable RawAnswer, @Nullable Throwable> {
         private final Node node;
         private final long begun;
@@ -279,9 +281,9 @@ final class Nodes implements NodeNews {
     }
 
     /**
-     * The ring that a node told, by which requests go from now on.
+     * Parses a node's ring response and routes by that ring from now on.
      *
-     * @throws GrammeException when it told none
+     * @throws GrammeException if the response does not contain a ring
      */
     RingView read(Answered answered) {
         RawAnswer answer = answered.answer();

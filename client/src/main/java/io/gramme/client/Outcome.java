@@ -3,16 +3,16 @@ package io.gramme.client;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What a failed write may have left behind. */
+/** The possible effect of a failed write. */
 public enum Outcome {
-    /** Nothing was applied anywhere. */
+    /** The write was not applied on any replica. */
     NONE,
-    /** Some replicas have it; it may become visible. */
+    /** Some replicas stored the write, so it may become visible. */
     PARTIAL,
-    /** Nobody can tell: it may have succeeded. */
+    /** The effect is unknown: the write may have succeeded. */
     UNKNOWN;
 
-    /** The one that promises less. */
+    /** Returns the less certain of the two outcomes. */
     Outcome and(Outcome other) {
         return compareTo(other) >= 0 ? this : other;
     }

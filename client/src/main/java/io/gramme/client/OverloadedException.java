@@ -1,8 +1,8 @@
 package io.gramme.client;
 
 /**
- * The node, or this client's own queue, is full, or the token has used up its limit; nothing was applied. {@link
- * Failure#retryAfter()} may say how long to wait.
+ * Thrown if the node or the client's own queue is at capacity, or if the access token has exceeded its rate limit. The
+ * rejected attempt had no effect. {@link Failure#retryAfter()} may suggest how long to wait.
  */
 public final class OverloadedException extends GrammeException {
     private static final long serialVersionUID = 1L;

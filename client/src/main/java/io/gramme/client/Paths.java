@@ -3,7 +3,7 @@ package io.gramme.client;
 import io.gramme.ring.Key;
 import java.nio.charset.StandardCharsets;
 
-/** Keys in request paths: every byte that is not unreserved (RFC 3986 §2.3) is percent-encoded, dots of {@code .} too. */
+/** Encodes keys in request paths. Dots and all bytes that are not unreserved (RFC 3986 §2.3) are percent-encoded. */
 final class Paths {
     private static final String HEX = "0123456789ABCDEF";
     private static final String UNRESERVED_MARKS = "-_~";

@@ -1,6 +1,6 @@
 package io.gramme.client;
 
-/** {@code create} found a value, or an ETag did not match (412). */
+/** Thrown if {@code create} found an existing value, or if an ETag did not match (412). */
 public final class PreconditionFailedException extends GrammeException {
     private static final long serialVersionUID = 1L;
 

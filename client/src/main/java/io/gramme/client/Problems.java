@@ -10,60 +10,60 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** Answers and missing answers as exceptions. */
+/** Maps error responses and transport failures to exceptions. */
 final class Problems {
-    /** A node's disk is full. */
+    /** The status for a full disk. */
     static final int NO_ROOM = 507;
-    /** The token has used up what a node gives it in a second. */
+    /** The status for an access token that exceeded its rate limit on a node. */
     static final int RATE_LIMITED = 429;
 
     private Problems() {}
 
-    /** Whether another attempt, perhaps elsewhere, may do better. */
+    /** Whether a retry, possibly on another node, may succeed. */
     static boolean isRetryable(int status) {
         return status == RATE_LIMITED || status == 502 || status == 503 || status == 504 || status == NO_ROOM;
     }
 
-    /** Whether the node serves nobody at present: it stops, is drained, or is not ready yet. */
+    /** Whether the response reports that the node is stopping, drained or not ready yet. */
     static boolean isAway(RawAnswer answer) {
         return answer.status() == 503 && isAway(failure(answer));
     }
 
-    /** The same of what its answer says. */
+    /** Like {@link #isAway(RawAnswer)}, for a parsed failure. */
     static boolean isAway(Failure failure) {
         return failure.outcome() == Outcome.NONE
                 && (failure.type().equals("draining") || failure.type().equals("starting"));
     }
 
     /**
-     * What is wrong with an answer that no node of Gramme gave, but a proxy or another server at this address; {@code null}
-     * for a node's. Nothing else it says counts.
+     * Returns an exception if the response came from a proxy or another server rather than a Gramme node, and
+     * {@code null} otherwise. The content of such a response is ignored.
      */
     static @Nullable WireException foreign(RawAnswer answer) {
         if (answer.header("gramme-request-id") != null || answer.header("gramme-context") != null) {
             return null;
         }
-        StringBuilder what = new StringBuilder("what answers there is no Gramme node: status ").append(answer.status());
+        StringBuilder what = new StringBuilder("the response did not come from a Gramme node: status ").append(answer.status());
         for (String name : List.of("server", "content-type", "location")) {
             String value = answer.header(name);
             what.append(value == null ? "" : ", " + name + " " + (name.equals("location") ? host(value) : value));
         }
-        // A refusal got no further; a success or a fault may be what is left of a node's answer.
+        // A 3xx or 4xx was not forwarded; a 2xx or 5xx may derive from a node's response.
         boolean refused = answer.status() >= 300 && answer.status() < 500;
         return new WireException(what.toString(), !refused, false);
     }
 
-    /** An address without path and query, which may repeat those of the request, and so its key. */
+    /** Strips the path and query from an address, because they may repeat the request's key. */
     private static String host(String address) {
         return address.replaceFirst("(^|[^:/])[/?].*", "$1/");
     }
 
-    /** The last part of a problem's type. */
+    /** Returns the last segment of the problem type. */
     static String type(RawAnswer answer) {
         return failure(answer).type();
     }
 
-    /** The exception of an answer that is no success; {@code before} is what earlier attempts may have left behind. */
+    /** Maps an error response to an exception; {@code before} is the possible effect of earlier attempts. */
     static GrammeException exception(URI node, RawAnswer answer, Outcome before) {
         Failure failure = failure(answer).withNode(node);
         failure = failure.withOutcome(failure.outcome().and(before));
@@ -108,7 +108,7 @@ final class Problems {
         try {
             return Json.of(answer.body());
         } catch (IOException none) {
-            // Status and headers must do.
+            // Fall back to the status and headers.
             return Json.missing();
         }
     }
@@ -120,7 +120,7 @@ final class Problems {
         return seconds.chars().allMatch(Character::isDigit) ? Duration.ofSeconds(Long.parseLong(seconds)) : null;
     }
 
-    /** The exception of an exchange without answer. */
+    /** Maps an attempt without a response to an exception. */
     static GrammeException noAnswer(URI node, @Nullable Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
@@ -128,7 +128,7 @@ final class Problems {
             return known;
         }
         boolean sent = !(cause instanceof WireException wire) || wire.sent();
-        String detail = String.valueOf(cause == null ? "no answer" : cause.getMessage());
+        String detail = String.valueOf(cause == null ? "no response" : cause.getMessage());
         Failure told = Failure.local("no-answer", detail, sent ? Outcome.UNKNOWN : Outcome.NONE, true)
                 .withNode(node);
         boolean timeout = cause instanceof WireException wire && wire.timeout();

@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a user's listeners off the SDK's own threads: what these tell of attempts waits until a request ends, which is told
- * where the user's code runs. So no more waits than requests under way have attempts. A listener that throws is logged, and
- * costs nobody an answer.
+ * Keeps the application's listeners off the SDK's threads. Attempt events are queued and delivered when a request ends,
+ * on a thread that runs application code, so the queue is bounded by the attempts of the requests in flight. A
+ * listener's exception is logged and does not affect the request. Thread-safe.
  */
 final class QueuedListener implements ClientListener {
     private final List<ClientListener> listeners;
@@ -21,7 +21,7 @@ final class QueuedListener implements ClientListener {
         this.listeners = List.copyOf(listeners);
     }
 
-    /** Tells all of them. */
+    /** Returns a listener that notifies all the given listeners. */
     static ClientListener of(List<ClientListener> listeners) {
         return listeners.isEmpty() ? NONE : new QueuedListener(listeners);
     }
@@ -54,8 +54,8 @@ final class QueuedListener implements ClientListener {
             try {
                 event.accept(listener);
             } catch (RuntimeException | Error fault) {
-                // Asked for here, for finding a logger takes its time, which a new process has better uses for.
-                LoggerFactory.getLogger(ClientListener.class).warn("a listener of the client failed", fault);
+                // The logger is looked up lazily, to reduce startup time.
+                LoggerFactory.getLogger(ClientListener.class).warn("a client listener threw an exception", fault);
             }
         }
     }

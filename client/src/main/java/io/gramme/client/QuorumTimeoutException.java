@@ -1,6 +1,6 @@
 package io.gramme.client;
 
-/** Time ran out before the quorum was known (504, or the client's own deadline): a write may have succeeded. */
+/** Thrown if the server (504) or the client timed out before a quorum responded. A write may have succeeded. */
 public final class QuorumTimeoutException extends GrammeException {
     private static final long serialVersionUID = 1L;
 

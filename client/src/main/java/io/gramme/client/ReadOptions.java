@@ -3,31 +3,31 @@ package io.gramme.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to read.
+ * The options of a read. Start with {@link #defaults()} and override individual settings.
  *
- * @param r replicas that must answer, or {@code null} for the bucket's
- * @param pr owners that must answer, or {@code null} for the bucket's
- * @param consistent whether what is read is first put on R owners
+ * @param r the number of replicas that must respond, or {@code null} for the bucket's setting
+ * @param pr the number of owners that must respond, or {@code null} for the bucket's setting
+ * @param consistent whether the result is stored on R owners before it is returned
  */
 public record ReadOptions(@Nullable Integer r, @Nullable Integer pr, boolean consistent) {
     private static final ReadOptions DEFAULTS = new ReadOptions(null, null, false);
 
-    /** As the bucket says. */
+    /** Returns the options that use the bucket's settings. */
     public static ReadOptions defaults() {
         return DEFAULTS;
     }
 
-    /** So many replicas must answer. */
+    /** Returns a copy that requires responses from the given number of replicas (R). */
     public ReadOptions withR(int replicas) {
         return new ReadOptions(replicas, pr, consistent);
     }
 
-    /** So many owners must be among them. */
+    /** Returns a copy that requires the given number of responses to come from owners (PR). */
     public ReadOptions withPr(int owners) {
         return new ReadOptions(r, owners, consistent);
     }
 
-    /** Later consistent or quorum reads see nothing older. */
+    /** Returns a copy that makes the read consistent: no later consistent or quorum read returns older data. */
     public ReadOptions withConsistent() {
         return new ReadOptions(r, pr, true);
     }

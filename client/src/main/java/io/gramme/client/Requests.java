@@ -9,12 +9,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Runs logical requests: what they share, and the bound on how many there are at once. Thread-safe. */
+/** Starts logical requests, holds their shared state and limits how many are pending. Thread-safe. */
 final class Requests {
     private static final double RETRY_SHARE = 0.1;
     private static final double HEDGE_SHARE = 0.05;
     private static final double MOST_TOKENS = 10;
-    /** Endpoints to which there are connections before the first request. */
+    /** The number of endpoints to connect to before the first request. */
     private static final int PREPARED = 4;
 
     private final ClientSettings settings;
@@ -31,13 +31,13 @@ final class Requests {
     private final Set<Attempts> underWay = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    /** @param tracer {@code null} where nobody follows requests */
+    /** @param tracer {@code null} if requests are not traced */
     Requests(ClientSettings settings, Wire wire, ClientListener listener, @Nullable ClientTracer tracer) {
         this.settings = settings;
         this.wire = wire;
         this.listener = listener;
         this.tracer = tracer;
-        // What one node owed when it died is asked for again elsewhere, all of it.
+        // Large enough to retry every request that was in flight on a failed node.
         this.retries = new RetryBudget(RETRY_SHARE, Math.max(MOST_TOKENS, settings.maxInFlightPerNode()));
         this.nodes = new Nodes(settings, wire);
         this.waiting = new WaitingLine(nodes);
@@ -45,7 +45,7 @@ final class Requests {
         wire.hear(nodes);
     }
 
-    /** Connects to nodes ahead of the first request, and does not wait for it. */
+    /** Starts connecting to nodes before the first request, without blocking. */
     void prepare() {
         int left = PREPARED;
         for (URI endpoint : settings.endpoints()) {
@@ -56,9 +56,9 @@ final class Requests {
     }
 
     /**
-     * Runs a request to its end: an answer that another attempt would not better, or an exception.
+     * Executes a request until it gets a non-retryable response or fails.
      *
-     * @param span of the request, where it is traced
+     * @param span the request's span, or {@code null} if it is not traced
      */
     CompletableFuture<Answered> run(Call call, ClientTracer.@Nullable RequestSpan span) {
         if (closed) {
@@ -81,14 +81,14 @@ final class Requests {
         return result;
     }
 
-    /** One has ended, or is just about to be told so; may be said twice. */
+    /** Releases a request that has completed or is about to. Idempotent. */
     void onEnd(Attempts attempts) {
         if (underWay.remove(attempts)) {
             pending.decrementAndGet();
         }
     }
 
-    /** The same exception with what all attempts together may have left behind. */
+    /** Returns a copy of the exception with the combined outcome of all attempts. */
     static GrammeException withOutcome(GrammeException exception, Outcome outcome) {
         Failure failure = exception.failure().withOutcome(outcome);
         if (exception instanceof QuorumTimeoutException) {
@@ -107,7 +107,7 @@ final class Requests {
 
     void close() {
         closed = true;
-        // The wire's timers end with it, so nobody else would end what waits for one.
+        // Closing the wire cancels its timers, so requests that wait for one would never complete.
         underWay.forEach(Attempts::onClosed);
         wire.close();
     }

@@ -4,20 +4,22 @@ import java.util.List;
 import java.util.function.BinaryOperator;
 
 /**
- * Makes one value of concurrent ones. The result must not depend on the order of the siblings, and resolving a result
- * again with its parts must change nothing; {@link ResolverLaws} checks that. Called by several threads at once: those that wait
- * for synchronous calls, and the callback executor's.
+ * Merges the siblings (concurrent values) of a key into one value.
+ *
+ * <p>The result must not depend on the order of the siblings, and resolving a result again together with its inputs
+ * must not change it. Use {@link ResolverLaws} to test this. Implementations must be thread-safe, because the callers
+ * of synchronous requests and the callback executor invoke them concurrently.
  */
 @FunctionalInterface
 public interface Resolver<V> {
     /**
-     * Resolves.
+     * Merges siblings into one value.
      *
-     * @param siblings two or more
+     * @param siblings two or more values
      */
     V resolve(List<V> siblings);
 
-    /** From a merge of two that is commutative, associative and idempotent. */
+    /** Returns a resolver based on a binary merge function, which must be commutative, associative and idempotent. */
     static <V> Resolver<V> merging(BinaryOperator<V> merge) {
         return siblings -> {
             V merged = siblings.get(0);

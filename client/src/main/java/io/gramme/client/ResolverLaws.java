@@ -4,15 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** Checks a {@link Resolver} against samples, for tests. Values are compared with {@code equals}. */
+/** Tests that a {@link Resolver} meets its contract on sample values, which are compared with {@code equals}. */
 public final class ResolverLaws {
     private ResolverLaws() {}
 
     /**
-     * Checks order, grouping and repetition over every pair and triple of the samples.
+     * Checks commutativity, associativity, idempotence and absorption over all pairs and triples of the samples.
      *
-     * @param samples a few different values; cost grows with the third power
-     * @throws AssertionError naming the broken law and the values
+     * @param samples a few distinct values; the cost is cubic in their number
+     * @throws AssertionError if a law is violated; the message names the law and the values
      */
     public static <V> void check(Resolver<V> resolver, List<V> samples) {
         for (V a : samples) {

@@ -1,8 +1,9 @@
 package io.gramme.client;
 
 /**
- * A token bucket that keeps retries (or hedges) a fixed share of the load: each request puts a share in, each extra attempt
- * takes one whole token. When a cluster is down, the load on it grows by that share and no more. Thread-safe.
+ * A token bucket that limits retries or hedges to a fixed fraction of requests. Each request adds that fraction of a
+ * token, and each extra attempt takes a whole token. During an outage, the load on the cluster therefore grows by at
+ * most that fraction. Thread-safe.
  */
 final class RetryBudget {
     private final double share;
@@ -10,10 +11,10 @@ final class RetryBudget {
     private double tokens;
 
     /**
-     * A full bucket.
+     * Creates a full bucket.
      *
-     * @param share extra attempts per request in the long run, such as 0.1
-     * @param most tokens it holds, and starts with
+     * @param share the long-term ratio of extra attempts to requests, such as 0.1
+     * @param most the capacity in tokens
      */
     RetryBudget(double share, double most) {
         this.share = share;

@@ -10,35 +10,35 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The ring as a node told it.
+ * The ring as reported by one node.
  *
- * @param epoch its name, as in {@code Gramme-Ring-Epoch}
- * @param etag for asking whether it changed, empty when none
- * @param partitions how the hash space is cut
- * @param members all of them
- * @param rows per partition the owners' places in {@code members}
+ * @param epoch the identifier of the ring version, as in the {@code Gramme-Ring-Epoch} header
+ * @param etag the ETag for conditional requests, or an empty string
+ * @param partitions the division of the hash space
+ * @param members all ring members
+ * @param rows the replica set of each partition, as indexes into {@code members}
  */
 public record RingView(
         String epoch, String etag, Partitions partitions, List<RingMember> members, List<List<Integer>> rows) {
     /**
-     * One member.
+     * One ring member.
      *
-     * @param name unique in the cluster
-     * @param data host and port of its data listener
-     * @param admin host and port of its admin listener
-     * @param state alive, suspect, dead, left or unknown, as the asked node sees it
+     * @param name the node's name, which is unique in the cluster
+     * @param data the host and port of its data listener
+     * @param admin the host and port of its admin listener
+     * @param state alive, suspect, dead, left or unknown, as seen by the reporting node
      */
     public record RingMember(String name, String zone, String data, String admin, String state) {}
 
-    /** The owners of a key, in the order of the row. */
+    /** Returns the owners of a key, in the order of its replica set. */
     public List<RingMember> owners(Key key) {
         return rows.get(partitions.of(key)).stream().map(members::get).toList();
     }
 
     /**
-     * Reads the document of {@code /v1/ring}.
+     * Parses the response of {@code /v1/ring}.
      *
-     * @throws IOException when it is none
+     * @throws IOException if the document is not a valid ring
      */
     static RingView parse(byte[] body, String etag) throws IOException {
         Json json = Json.of(body);
@@ -56,7 +56,7 @@ public record RingView(
         int count = json.at("partitions").number(0);
         List<Json> table = json.at("rows").items();
         if (table.size() != count || Integer.bitCount(count) != 1 || count > Partitions.MAX) {
-            throw new IOException("a ring of " + count + " partitions with " + table.size() + " rows");
+            throw new IOException("a ring of " + count + " partitions with " + table.size() + " replica sets");
         }
         List<List<Integer>> rows = new ArrayList<>(count);
         for (Json owners : table) {
@@ -64,7 +64,7 @@ public record RingView(
             for (Json owner : owners.items()) {
                 Integer place = places.get(owner.number(-1));
                 if (place == null) {
-                    throw new IOException("the ring names an owner that is no member: " + owner.text(""));
+                    throw new IOException("the ring lists an owner that is not a member: " + owner.text(""));
                 }
                 row.add(place);
             }

@@ -20,8 +20,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's settings as a file of properties or the environment has them. Those that the tool has too have its names, in its
- * profiles and in the environment.
+ * Loads a client's settings from a properties file or the environment. Settings shared with the CLI have the same names
+ * as in its profiles and environment variables.
  */
 final class SavedSettings {
     private static final String OWN = "gramme.";
@@ -29,7 +29,10 @@ final class SavedSettings {
     private static final String CERT = "cert";
     private static final String KEY = "key";
 
-    /** What each setting does to a builder, in this order: a token counts more than its file. Certificate and key go together. */
+    /**
+     * The setter of each setting, applied in this order so that {@code token} overrides {@code token-file}. The
+     * certificate and key are applied together afterwards.
+     */
     private static final Map<String, BiConsumer<GrammeClient.Builder, String>> SETTINGS = new LinkedHashMap<>();
 
     /** Settings that name a file. */
@@ -53,7 +56,7 @@ final class SavedSettings {
 
     private SavedSettings() {}
 
-    /** Sets what a file of properties says. Names may have {@code gramme.} before them, and be written in any case. */
+    /** Applies a properties file. Names are case-insensitive and may have the prefix {@code gramme.}. */
     static void load(GrammeClient.Builder builder, Path file) {
         Properties saved = new Properties();
         try {
@@ -67,7 +70,7 @@ final class SavedSettings {
             if (name == null) {
                 String hint = Suggestions.didYouMean(written, SETTINGS.keySet());
                 throw new IllegalArgumentException(file + " has an unknown setting " + written + "; "
-                        + (hint.isEmpty() ? "known are " + String.join(", ", SETTINGS.keySet()) : hint));
+                        + (hint.isEmpty() ? "valid settings are " + String.join(", ", SETTINGS.keySet()) : hint));
             }
             String value = saved.getProperty(written).strip();
             settings.put(name, FILES.contains(name) && !value.isEmpty() ? beside(file, value) : value);
@@ -75,7 +78,7 @@ final class SavedSettings {
         apply(builder, settings, name -> name + " in " + file);
     }
 
-    /** UTF-8 or UTF-16 as editors save it now; properties used to be Latin-1. */
+    /** Reads the file as UTF-8 or UTF-16, falling back to Latin-1, the traditional encoding of properties. */
     private static String text(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         try {
@@ -97,13 +100,13 @@ final class SavedSettings {
         return name.replace("-", "").replace("_", "").toLowerCase(Locale.ROOT);
     }
 
-    /** A file that is named without its folder lies beside the settings, if it is there. */
+    /** Resolves a file name against the settings file's directory, if the file exists there. */
     private static String beside(Path settings, String name) {
         Path near = settings.toAbsolutePath().resolveSibling(name);
         return Files.exists(near) ? near.toString() : name;
     }
 
-    /** Sets what variables such as {@code GRAMME_ENDPOINTS} say. */
+    /** Applies environment variables such as {@code GRAMME_ENDPOINTS}. */
     static void environment(GrammeClient.Builder builder, Map<String, String> variables) {
         Map<String, String> settings = new LinkedHashMap<>();
         for (String name : SETTINGS.keySet()) {
@@ -115,7 +118,7 @@ final class SavedSettings {
         apply(builder, settings, SavedSettings::variable);
     }
 
-    /** What to say where the environment names no node. */
+    /** Returns the error message for an environment without endpoints. */
     static String noEndpoint(Map<String, String> variables) {
         String meant = variables.keySet().stream()
                 .filter(name -> name.startsWith(VARIABLE + "E"))
@@ -123,14 +126,14 @@ final class SavedSettings {
                 .map(name -> ", but " + name + " is")
                 .orElse("");
         return "GRAMME_ENDPOINTS is not set" + meant
-                + ": it names the data addresses of some nodes, such as http://10.0.0.1:7070,http://10.0.0.2:7070";
+                + ": set it to the data addresses of some nodes, such as http://10.0.0.1:7070,http://10.0.0.2:7070";
     }
 
     private static String variable(String name) {
         return VARIABLE + name.replace('-', '_').toUpperCase(Locale.ROOT);
     }
 
-    /** Says where a setting stands. */
+    /** Describes the source of a setting, for error messages. */
     private interface Origin {
         String of(String name);
     }
@@ -157,9 +160,9 @@ final class SavedSettings {
         try {
             setting.accept(builder, value);
         } catch (NumberFormatException none) {
-            throw new IllegalArgumentException(name + " is no whole number: " + value, none);
+            throw new IllegalArgumentException(name + " is not an integer: " + value, none);
         } catch (IllegalArgumentException wrong) {
-            // A wrong token is no less secret than a right one.
+            // Even an invalid token is a secret, so it must not appear in the message.
             String told = name.toLowerCase(Locale.ROOT).contains("token") ? "" : " is " + value;
             throw new IllegalArgumentException(name + told + ": " + wrong.getMessage(), wrong);
         }

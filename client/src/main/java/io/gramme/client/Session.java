@@ -5,11 +5,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Reads of a session see what it wrote and what it read before, for the last 10 000 keys it touched, whichever nodes answer:
- * each read demands at least the context seen last ({@code Gramme-Read-After}), or fails with {@link StaleReadException}.
+ * Provides read-your-writes and monotonic reads for the 10,000 most recently used keys, whichever nodes serve the
+ * requests. Each read requires at least the last context that the session saw for the key ({@code Gramme-Read-After}),
+ * and fails with {@link StaleReadException} if no reachable replica has it.
  *
- * <p>A write that brings no context replaces the demand by its own value alone: give writes the context of the read before
- * them. Thread-safe; the order of requests under way at once is not defined.
+ * <p>After a write without a context, reads are guaranteed to see only that write, so pass the context of the preceding
+ * read to each write. Thread-safe; the order of concurrent requests is undefined.
  */
 public final class Session {
     private static final int KEPT = 10_000;

@@ -3,23 +3,23 @@ package io.gramme.client;
 import java.util.List;
 
 /**
- * All that is live under a key.
+ * All live values of a key.
  *
- * @param all none when nothing is stored; the server's order
- * @param context covers all of them, and deletions before them
- * @param etag of the whole, empty when nothing is stored
+ * @param all the siblings in the server's order; empty if the key has no value
+ * @param context the causal context that covers all siblings and earlier deletes
+ * @param etag the ETag of the whole record; empty if the key has no value
  */
 public record Siblings<V>(List<Sibling<V>> all, Context context, String etag) {
     public Siblings {
         all = List.copyOf(all);
     }
 
-    /** Whether nothing is stored. */
+    /** Returns whether the key has no value. */
     public boolean isEmpty() {
         return all.isEmpty();
     }
 
-    /** Whether there is more than one value. */
+    /** Returns whether the key has more than one value. */
     public boolean isConflict() {
         return all.size() > 1;
     }

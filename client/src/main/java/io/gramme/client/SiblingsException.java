@@ -1,6 +1,6 @@
 package io.gramme.client;
 
-/** A key has several concurrent values and the bucket has no {@link Resolver}; all of them are here, with the context. */
+/** Thrown if a key has siblings and the bucket has no {@link Resolver}. Carries the siblings and their context. */
 public final class SiblingsException extends GrammeException {
     private static final long serialVersionUID = 1L;
 
@@ -12,7 +12,7 @@ public final class SiblingsException extends GrammeException {
         this.siblings = siblings;
     }
 
-    /** The values, of the bucket's type. */
+    /** Returns the siblings, whose values have the bucket's value type. */
     public Siblings<?> siblings() {
         return siblings;
     }

@@ -1,6 +1,6 @@
 package io.gramme.client;
 
-/** No reachable replica has what this session has already seen (503 stale). */
+/** Thrown if no reachable replica has the versions that the {@link Session} has already seen (503 stale). */
 public final class StaleReadException extends GrammeException {
     private static final long serialVersionUID = 1L;
 

@@ -1,6 +1,6 @@
 package io.gramme.client;
 
-/** No answer came: connection refused, reset, or closed. */
+/** Thrown if no valid response arrived, for example because the connection was refused, reset or closed. */
 public final class TransportException extends GrammeException {
     private static final long serialVersionUID = 1L;
 

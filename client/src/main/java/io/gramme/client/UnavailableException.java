@@ -1,6 +1,9 @@
 package io.gramme.client;
 
-/** Too few replicas (503), or the node cannot serve now; {@link Failure#required()} and {@link Failure#received()} say how many. */
+/**
+ * Thrown if too few replicas are available (503), or if the node currently cannot serve requests.
+ * {@link Failure#required()} and {@link Failure#received()} give the replica counts.
+ */
 public final class UnavailableException extends GrammeException {
     private static final long serialVersionUID = 1L;
 

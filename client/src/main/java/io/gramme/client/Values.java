@@ -12,14 +12,14 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Answers as values: one raw (200), several as a document (300), none (404). */
+/** Decodes responses: one raw value (200), a JSON document of siblings (300), or no value (404). */
 final class Values {
     private Values() {}
 
     /**
-     * What an answer to a GET shows.
+     * Decodes the response to a GET.
      *
-     * @throws GrammeException for any other status
+     * @throws GrammeException if the response is an error
      */
     static <V> Siblings<V> siblings(Answered answered, Codec<V> codec) {
         RawAnswer answer = answered.answer();
@@ -46,15 +46,15 @@ final class Values {
             return Json.of(answered.answer().body());
         } catch (IOException e) {
             throw new TransportException(
-                    Failure.local("bad-answer", "an answer cannot be read: " + e.getMessage(), Outcome.NONE, true)
+                    Failure.local("bad-answer", "the response cannot be parsed: " + e.getMessage(), Outcome.NONE, true)
                             .withNode(answered.node()));
         }
     }
 
     /**
-     * What an answer to a listing shows.
+     * Decodes the response to a list request.
      *
-     * @throws GrammeException when it is no page
+     * @throws GrammeException if the response is not a page of keys
      */
     static <K> KeyPage<K> keys(Answered answered, Codec<K> codec) {
         RawAnswer answer = answered.answer();
@@ -74,7 +74,7 @@ final class Values {
         return new KeyPage<>(keys, next, header(answer, "gramme-coverage").equals("full"));
     }
 
-    /** The siblings of a document that has them: an answer of 300, a result of a batch. */
+    /** Decodes the siblings in a 300 response or a batch result. */
     static <V> List<Sibling<V>> siblings(Json json, Codec<V> codec) {
         List<Sibling<V>> all = new ArrayList<>();
         for (Json one : json.at("siblings").items()) {
@@ -87,7 +87,7 @@ final class Values {
         return all;
     }
 
-    /** A sibling's value as it was stored: JSON may stand there inline, beside its bytes where they are not one line. */
+    /** Returns a sibling's stored bytes. JSON may be inline; if it spans lines, Base64 is included too. */
     private static byte[] bytes(Json sibling) {
         for (String name : List.of("valueBase64", "base64")) {
             if (!sibling.at(name).isMissing()) {
@@ -99,9 +99,9 @@ final class Values {
     }
 
     /**
-     * What an answer to a PUT, POST or DELETE achieved.
+     * Decodes the response to a PUT, POST or DELETE.
      *
-     * @throws GrammeException when it is no success
+     * @throws GrammeException if the response is an error
      */
     static WriteResult written(Answered answered) {
         RawAnswer answer = answered.answer();
@@ -123,7 +123,7 @@ final class Values {
         return at < 0 ? 0 : number(parts, at + name.length());
     }
 
-    /** What stands from there to the next semicolon; 0 where that is no small number. */
+    /** Parses the number that ends at the next semicolon; returns 0 unless it is a small integer. */
     private static int number(String parts, int from) {
         int end = parts.indexOf(';', from);
         String digits = parts.substring(from, end < 0 ? parts.length() : end).strip();

@@ -4,19 +4,19 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value and what is needed to replace it.
+ * A value together with the causal context needed to replace it.
  *
- * @param context give it to the put or delete that follows
- * @param lastModified of the newest sibling, in whole seconds
- * @param extras for the SDK; {@link #expires()} is in there
+ * @param context the context to pass to the next put or delete of the key
+ * @param lastModified the time of the newest sibling, in whole seconds
+ * @param extras internal to the SDK; holds {@link #expires()}
  */
 public record Versioned<V>(V value, Context context, String etag, Instant lastModified, Extras extras) {
-    /** One that does not expire. */
+    /** Creates a value that does not expire. */
     public Versioned(V value, Context context, String etag, Instant lastModified) {
         this(value, context, etag, lastModified, Extras.NONE);
     }
 
-    /** When the value is gone by itself, of siblings the first; {@code null} for never. */
+    /** Returns the time at which the value, or the first of its siblings, expires; {@code null} if there is no TTL. */
     public @Nullable Instant expires() {
         return extras.get(Sibling.EXPIRES, Instant.class);
     }

@@ -5,8 +5,8 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests that wait until a node has room for one more, first come, first served. Never longer than the client's bound on
- * pending requests, since each of them is one. Thread-safe.
+ * A FIFO queue of requests that wait for a free slot on a node. It is bounded by the client's limit on pending
+ * requests. Thread-safe.
  */
 final class WaitingLine implements Runnable {
     private final Deque<Attempts> line = new ArrayDeque<>();
@@ -31,8 +31,8 @@ final class WaitingLine implements Runnable {
     }
 
     /**
-     * A node may have room: lets in as many as there is room for. Called under no lock; a call from within one, or beside
-     * one, leaves its work to that one.
+     * Resumes as many requests as there are free slots. Must be called without holding a lock. A reentrant or
+     * concurrent call leaves its work to the call in progress.
      */
     void onRoom() {
         if (!begin()) {

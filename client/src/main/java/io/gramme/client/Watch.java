@@ -15,9 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows one key by long polls: a request waits at a node until the key changes. Tells what is stored first, then after each
- * change; changes that follow each other quickly may be told as one, and the last one always is. A node that does not
- * answer is replaced by another, after a pause that grows. Ends with {@link #close} or the client. Thread-safe.
+ * Watches one key by long polling, until {@link #close} is called or the client is closed. Thread-safe.
+ *
+ * <p>The listener first receives the current state and is then called after each change. Rapid changes may be
+ * coalesced, but the latest state is always delivered. If a node does not respond, the watch fails over to another node
+ * with exponential backoff.
  */
 public final class Watch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
@@ -34,7 +36,7 @@ public final class Watch implements AutoCloseable {
     private boolean closed;
     private @Nullable CompletableFuture<RawAnswer> asked;
 
-    /** @param onChange hears each changed answer: 200, 300 or 404 */
+    /** @param onChange receives each response that shows a change: 200, 300 or 404 */
     Watch(Calls calls, Key key, Consumer<Answered> onChange) {
         this.calls = calls;
         this.requests = calls.requests();
@@ -47,7 +49,7 @@ public final class Watch implements AutoCloseable {
         return this;
     }
 
-    /** Nothing is told after this returns, but what is being told. Idempotent. */
+    /** Stops the watch. A listener call in progress may finish, but no new one starts. Idempotent. */
     @Override
     public void close() {
         CompletableFuture<RawAnswer> last;
@@ -56,7 +58,7 @@ public final class Watch implements AutoCloseable {
             last = asked;
         }
         if (last != null) {
-            // The node need not wait for a change any more.
+            // Cancel the long poll on the node.
             last.cancel(false);
         }
     }
@@ -81,7 +83,7 @@ public final class Watch implements AutoCloseable {
             again();
             return;
         }
-        // Not counted as a request of that node's: it waits there and costs it nothing.
+        // Not counted against the node's in-flight limit, because a waiting poll causes no load.
         Duration timeout = WAIT.plus(requests.settings().attemptTimeout());
         CompletableFuture<RawAnswer> poll =
                 requests.wire().send(node.address(), RawRequest.of("GET", Paths.of("/v1/kv/", key), headers), timeout);
@@ -138,7 +140,7 @@ public final class Watch implements AutoCloseable {
         }
     }
 
-    /** A listener or codec that throws must not end the watch: the next change is told again. */
+    /** Calls the listener. An exception from it or from the codec is logged, and the watch continues. */
     private void tell(Answered answered) {
         if (isClosed()) {
             return;
@@ -146,7 +148,7 @@ public final class Watch implements AutoCloseable {
         try {
             onChange.accept(answered);
         } catch (RuntimeException | Error fault) {
-            LOG.warn("a listener of a watch failed", fault);
+            LOG.warn("a watch listener threw an exception", fault);
         }
     }
 

@@ -4,13 +4,15 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to write. Begin with {@link #defaults()} and say what differs: {@code WriteOptions.defaults().withTtl(lifetime)}.
+ * The options of a write. Start with {@link #defaults()} and override individual settings:
+ * {@code WriteOptions.defaults().withTtl(ttl)}.
  *
- * @param w durable copies before the answer, or {@code null} for the bucket's
- * @param pw owners among them, or {@code null} for the bucket's
- * @param ttl after which the value is gone, or {@code null} for the bucket's
- * @param rejectSiblings whether to fail instead of standing beside a concurrent value
- * @param extras for the SDK; {@link #requestId()} is in there
+ * @param w the number of durable copies required before the write is acknowledged, or {@code null} for the bucket's
+ *     setting
+ * @param pw the number of those copies that must be on owners, or {@code null} for the bucket's setting
+ * @param ttl the time after which the value expires, or {@code null} for the bucket's setting
+ * @param rejectSiblings whether to fail instead of creating a sibling of a concurrent value
+ * @param extras internal to the SDK; holds {@link #requestId()}
  */
 public record WriteOptions(
         @Nullable Integer w, @Nullable Integer pw, @Nullable Duration ttl, boolean rejectSiblings, Extras extras) {
@@ -18,40 +20,46 @@ public record WriteOptions(
     private static final String REQUEST_ID = "requestId";
     private static final int LONGEST_ID = 255;
 
-    /** Without extras: programs made options so before there were any. */
+    /** Creates options without a request id. */
     public WriteOptions(@Nullable Integer w, @Nullable Integer pw, @Nullable Duration ttl, boolean rejectSiblings) {
         this(w, pw, ttl, rejectSiblings, Extras.NONE);
     }
 
-    /** As the bucket says. */
+    /** Returns the options that use the bucket's settings. */
     public static WriteOptions defaults() {
         return DEFAULTS;
     }
 
-    /** Answered at so many durable copies. */
+    /** Returns a copy that requires the given number of durable copies (W). */
     public WriteOptions withW(int copies) {
         return new WriteOptions(copies, pw, ttl, rejectSiblings, extras);
     }
 
-    /** So many of them on owners. */
+    /** Returns a copy that requires the given number of copies to be on owners (PW). */
     public WriteOptions withPw(int owners) {
         return new WriteOptions(w, owners, ttl, rejectSiblings, extras);
     }
 
-    /** The value is gone after that time. */
+    /** Returns a copy with which the value expires after the given time. */
     public WriteOptions withTtl(Duration lifetime) {
         return new WriteOptions(w, pw, lifetime, rejectSiblings, extras);
     }
 
-    /** Best effort: what the coordinator does not see yet cannot be rejected. */
+    /**
+     * Returns a copy that fails with {@link ConflictException} instead of creating a sibling. This is best effort: the
+     * coordinator cannot detect a concurrent write that it has not received yet.
+     */
     public WriteOptions rejectingSiblings() {
         return new WriteOptions(w, pw, ttl, true, extras);
     }
 
     /**
-     * Names the write. The same write sent again under its name is still one write, so one that failed with {@link
-     * Outcome#UNKNOWN} can be repeated, by another process too. Of one key, with the same value and context; each further
-     * write needs a name of its own. Without this call the client makes one for each call.
+     * Returns a copy with the given request id (idempotency key). Sending a write again with the same id does not
+     * create a second version, so a write that failed with {@link Outcome#UNKNOWN} can safely be retried, even by
+     * another process.
+     *
+     * <p>A retry must have the same key, value and context, and every other write needs its own id. By default the
+     * client generates an id for each call.
      *
      * @param id 1 to 255 visible ASCII characters, such as a UUID
      */
@@ -64,7 +72,7 @@ public record WriteOptions(
         return new WriteOptions(w, pw, ttl, rejectSiblings, extras.with(REQUEST_ID, id));
     }
 
-    /** The write's name, or {@code null} where the client makes one. */
+    /** Returns the request id, or {@code null} if the client generates one. */
     public @Nullable String requestId() {
         return extras.get(REQUEST_ID, String.class);
     }

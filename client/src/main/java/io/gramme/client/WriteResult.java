@@ -1,13 +1,13 @@
 package io.gramme.client;
 
 /**
- * What a write achieved.
+ * The result of a successful write.
  *
- * @param context covers the given context and the new value, no more: good for the next write of the same holder
- * @param etag of the record after the write, as its coordinator knew it
- * @param durable copies that were fsynced before the answer
- * @param owners how many of them on owners
- * @param hinted how many of them kept for an owner that could not be reached
- * @param requestId the server's name for the request
+ * @param context covers exactly the write's context and the new value; the same writer can use it for its next write
+ * @param etag the ETag of the record after the write, as seen by the coordinator
+ * @param durable the number of copies that were fsynced before the response
+ * @param owners the number of those copies that are on owners
+ * @param hinted the number of those copies that are hints for unreachable owners
+ * @param requestId the server's identifier for the request
  */
 public record WriteResult(Context context, String etag, int durable, int owners, int hinted, String requestId) {}

@@ -1,12 +1,14 @@
 /**
- * The Java SDK: ring-aware, non-blocking, with the causal context in every signature.
+ * The Java SDK for Gramme: a ring-aware, non-blocking client whose reads and writes carry an explicit causal context.
+ * Start with {@link io.gramme.client.GrammeClient}.
  *
- * <p>{@link io.gramme.client.GrammeClient} is the door. Policies ({@code RetryBudget}, {@code Backoff}, {@code Latencies},
- * {@code NodeChoice}) are pure and get time and chance as arguments; {@code Attempts} is the life of one request; the
- * world comes in through {@link io.gramme.client.transport.Wire}. Everything public is thread-safe unless it says otherwise.
+ * <p>Public types are thread-safe unless documented otherwise. The SDK's own threads perform I/O and run timers.
+ * Codecs, resolvers and callbacks run on the calling thread or on the
+ * {@linkplain io.gramme.client.GrammeClient.Builder#executor callback executor}.
  *
- * <p>The SDK's own threads read, write and keep time, and run no code of a user's. That runs on the thread that waits for a
- * synchronous call, or on the {@linkplain io.gramme.client.GrammeClient.Builder#executor callback executor}.
+ * <p>Internally, {@code Attempts} executes one request. The policies ({@code RetryBudget}, {@code Backoff},
+ * {@code Latencies}, {@code NodeChoice}) take time and randomness as arguments, and all I/O goes through
+ * {@link io.gramme.client.transport.Wire}.
  */
 @NullMarked
 package io.gramme.client;

@@ -7,8 +7,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A value in a JSON document, which is looked for when somebody asks: a member that is not there, or is of another kind, gives
- * what the caller names instead. Holds the document; immutable.
+ * A lazily parsed value in a JSON document. If a member is missing or has the wrong type, accessors return the caller's
+ * default. Retains the whole document. Immutable.
  */
 public final class Json {
     private static final byte[] NOTHING = {};
@@ -28,18 +28,18 @@ public final class Json {
      * Reads a document.
      *
      * @param document shared, not copied
-     * @throws IOException when it is no JSON, or not all of it
+     * @throws IOException if the bytes are not exactly one complete JSON value
      */
     public static Json of(byte[] document) throws IOException {
         int from = space(document, 0);
         int to = end(document, from);
         if (to < 0 || space(document, to) < document.length) {
-            throw new IOException("no JSON");
+            throw new IOException("invalid JSON");
         }
         return new Json(document, from, to);
     }
 
-    /** What stands in for a document that there is none of. */
+    /** Returns the placeholder for a missing value. */
     public static Json missing() {
         return MISSING;
     }
@@ -52,7 +52,7 @@ public final class Json {
         return from < to && bytes[from] == first;
     }
 
-    /** The first member of that name, or a missing value. */
+    /** Returns the first member with the given name, or a missing value. */
     public Json at(String name) {
         if (!is('{')) {
             return MISSING;
@@ -73,7 +73,7 @@ public final class Json {
         return MISSING;
     }
 
-    /** The elements of an array; none of anything else. */
+    /** Returns the elements of an array, or an empty list for any other value. */
     public List<Json> items() {
         List<Json> items = new ArrayList<>();
         int at = is('[') ? space(bytes, from + 1) : to;
@@ -88,7 +88,7 @@ public final class Json {
         return items;
     }
 
-    /** A text; a number, {@code true} and {@code false} as they stand there. */
+    /** Returns the value of a string, or the literal text of a number or boolean. */
     public String text(String otherwise) {
         if (isMissing() || is('{') || is('[') || is('n')) {
             return otherwise;
@@ -123,7 +123,7 @@ public final class Json {
         return out.toString();
     }
 
-    /** A whole number that an {@code int} holds. */
+    /** Returns the value if it is an integer that fits in an {@code int}. */
     public int number(int otherwise) {
         boolean negative = is('-');
         long number = 0;
@@ -142,7 +142,7 @@ public final class Json {
         return is('t') || (otherwise && !is('f'));
     }
 
-    /** The value as it stands in the document: somebody's own JSON keeps its digits, escapes and spaces. */
+    /** Returns the value's original bytes, preserving the digits, escapes and whitespace of stored JSON. */
     public byte[] raw() {
         return Arrays.copyOfRange(bytes, from, to);
     }
@@ -155,7 +155,7 @@ public final class Json {
         return at;
     }
 
-    /** Behind the value that begins there; -1 when none does, or it has no end. However deep it is, this is no deeper. */
+    /** Returns the offset after the value at {@code from}, or -1 if it is invalid. Does not recurse. */
     private static int end(byte[] bytes, int from) {
         int depth = 0;
         int at = from;
@@ -201,7 +201,7 @@ public final class Json {
         return -1;
     }
 
-    /** A number, {@code true}, {@code false} or {@code null}. */
+    /** Returns the offset after a number, {@code true}, {@code false} or {@code null}; otherwise -1. */
     private static int wordEnd(byte[] bytes, int from) {
         int at = from;
         while (at < bytes.length && (Character.isLetterOrDigit(bytes[at]) || "+-.".indexOf(bytes[at]) >= 0)) {

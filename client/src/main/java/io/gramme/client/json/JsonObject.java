@@ -2,14 +2,14 @@ package io.gramme.client.json;
 
 import org.jspecify.annotations.Nullable;
 
-/** An object for a node, written member by member. Not thread-safe. */
+/** Builds a JSON object for a request, member by member. Not thread-safe. */
 public final class JsonObject {
     private final StringBuilder text = new StringBuilder("{");
 
     /**
      * Adds a member.
      *
-     * @param value a number or truth value as it is, anything else as text; {@code null} adds nothing
+     * @param value written as a literal if it is a number or boolean, otherwise as a string; {@code null} is omitted
      */
     public JsonObject put(String name, @Nullable Object value) {
         if (value != null) {
@@ -38,7 +38,7 @@ public final class JsonObject {
         text.append('"');
     }
 
-    /** The document so far. */
+    /** Returns the JSON text of the members added so far. */
     @Override
     public String toString() {
         return text + "}";

@@ -9,17 +9,16 @@ import java.net.URI;
 import java.time.Duration;
 
 /**
- * A client's metrics in a registry of Dropwizard Metrics. Their names begin with a prefix, {@code
- * io.gramme.client.GrammeClient} unless another is given:
- *
+ * Records a client's metrics in a Dropwizard Metrics registry. All names have a prefix, by default
+ * {@code io.gramme.client.GrammeClient}.
  * <table>
  * <caption>Metrics</caption>
- * <tr><td>{@code requests.OPERATION.RESULT}</td><td>timer: whole requests, retries and waits included, by both words of
- * {@link ClientListener#onRequest}</td></tr>
- * <tr><td>{@code attempts.NODE.STATUS}</td><td>timer: exchanges with one node, such as {@code attempts.10_0_0_1_7070.200};
- * the status is {@code none} without an answer</td></tr>
- * <tr><td>{@code retries}</td><td>counter: attempts after failed ones</td></tr>
- * <tr><td>{@code hedges}</td><td>counter: slow reads that were asked a second time</td></tr>
+ * <tr><td>{@code requests.OPERATION.RESULT}</td><td>timer: whole requests, including retries and backoff, by the
+ * operation and result of {@link ClientListener#onRequest}</td></tr>
+ * <tr><td>{@code attempts.NODE.STATUS}</td><td>timer: attempts on one node, such as {@code attempts.10_0_0_1_7070.200};
+ * the status is {@code none} if there was no response</td></tr>
+ * <tr><td>{@code retries}</td><td>counter: retries after failed attempts</td></tr>
+ * <tr><td>{@code hedges}</td><td>counter: slow reads that were also sent to another node</td></tr>
  * </table>
  *
  * <pre>{@code
@@ -32,12 +31,12 @@ public final class DropwizardListener implements ClientListener {
     private final Counter retries;
     private final Counter hedges;
 
-    /** With the usual prefix. */
+    /** Creates a listener with the default prefix. */
     public DropwizardListener(MetricRegistry registry) {
         this(registry, GrammeClient.class.getName());
     }
 
-    /** @param prefix of all names, for an application that has several clients */
+    /** Creates a listener with a custom prefix, to distinguish several clients in one application. */
     public DropwizardListener(MetricRegistry registry, String prefix) {
         requests = new Meters<>(
                 Meters.Request.OTHERS,
@@ -51,7 +50,7 @@ public final class DropwizardListener implements ClientListener {
         hedges = registry.counter(MetricRegistry.name(prefix, "hedges"));
     }
 
-    /** Dots part a name, and other signs have meanings where metrics are sent to. */
+    /** Replaces dots, which separate name segments, and other characters that are special to metrics backends. */
     private static String part(String text) {
         return text.replaceAll("[^A-Za-z0-9_-]+", "_");
     }

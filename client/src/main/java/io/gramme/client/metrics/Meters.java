@@ -6,10 +6,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * Meters by what they count, each made when it is first needed. Nodes come and go and a proxy may answer anything, so there
- * is a bound: what is new beyond it counts together as one.
+ * A bounded cache of lazily created meters. Nodes change and a proxy may return any status, so new keys beyond the
+ * bound share one meter. Thread-safe.
  *
- * @param <K> what is counted apart
+ * @param <K> the key that identifies a meter
  */
 final class Meters<K, M> {
     static final int MOST = 1_000;
@@ -19,12 +19,12 @@ final class Meters<K, M> {
     private final K others;
     private final Function<K, M> making;
 
-    /** Requests by what was asked and how it ended. */
+    /** The key of a request timer. */
     record Request(String operation, String result) {
         static final Request OTHERS = new Request(OTHER, OTHER);
     }
 
-    /** Attempts by who was asked and what HTTP status came, if one did. */
+    /** The key of an attempt timer: the node and the HTTP status, if any. */
     record Attempt(String node, String status) {
         static final Attempt OTHERS = new Attempt(OTHER, OTHER);
 

@@ -10,16 +10,15 @@ import java.net.URI;
 import java.time.Duration;
 
 /**
- * A client's metrics in a Micrometer registry:
- *
+ * Records a client's metrics in a Micrometer registry.
  * <table>
  * <caption>Meters</caption>
- * <tr><td>{@code gramme.client.requests}</td><td>timer: whole requests, retries and waits included; {@code operation} and
- * {@code result} as in {@link ClientListener#onRequest}</td></tr>
- * <tr><td>{@code gramme.client.attempts}</td><td>timer: exchanges with one node; {@code node} (host and port) and
- * {@code status} (of HTTP, {@code none} without an answer)</td></tr>
- * <tr><td>{@code gramme.client.retries}</td><td>counter: attempts after failed ones</td></tr>
- * <tr><td>{@code gramme.client.hedges}</td><td>counter: slow reads that were asked a second time</td></tr>
+ * <tr><td>{@code gramme.client.requests}</td><td>timer: whole requests, including retries and backoff; tagged with
+ * {@code operation} and {@code result} as in {@link ClientListener#onRequest}</td></tr>
+ * <tr><td>{@code gramme.client.attempts}</td><td>timer: attempts on one node; tagged with {@code node} (host and port)
+ * and {@code status} (the HTTP status, or {@code none} if there was no response)</td></tr>
+ * <tr><td>{@code gramme.client.retries}</td><td>counter: retries after failed attempts</td></tr>
+ * <tr><td>{@code gramme.client.hedges}</td><td>counter: slow reads that were also sent to another node</td></tr>
  * </table>
  *
  * <pre>{@code
@@ -32,33 +31,33 @@ public final class MicrometerListener implements ClientListener {
     private final Counter retries;
     private final Counter hedges;
 
-    /** Without further tags. */
+    /** Creates a listener without additional tags. */
     public MicrometerListener(MeterRegistry registry) {
         this(registry, Tags.empty());
     }
 
-    /** @param tags on every meter, such as the client's name where an application has several */
+    /** Creates a listener that adds tags to every meter, for example to distinguish several clients. */
     public MicrometerListener(MeterRegistry registry, Iterable<Tag> tags) {
         requests = new Meters<>(
                 Meters.Request.OTHERS,
                 request -> Timer.builder("gramme.client.requests")
-                        .description("Whole requests, their retries and waits included")
+                        .description("Whole requests, including retries and backoff")
                         .tags(tags)
                         .tags("operation", request.operation(), "result", request.result())
                         .register(registry));
         attempts = new Meters<>(
                 Meters.Attempt.OTHERS,
                 attempt -> Timer.builder("gramme.client.attempts")
-                        .description("Exchanges with one node")
+                        .description("Attempts on one node")
                         .tags(tags)
                         .tags("node", attempt.node(), "status", attempt.status())
                         .register(registry));
         retries = Counter.builder("gramme.client.retries")
-                .description("Attempts after failed ones")
+                .description("Retries after failed attempts")
                 .tags(tags)
                 .register(registry);
         hedges = Counter.builder("gramme.client.hedges")
-                .description("Slow reads that were asked a second time")
+                .description("Slow reads that were also sent to another node")
                 .tags(tags)
                 .register(registry);
     }

@@ -1,6 +1,6 @@
 /**
- * What a client does, as metrics of the libraries that applications have: a {@link io.gramme.client.ClientListener} for each.
- * The SDK brings neither library along. Listeners are thread-safe.
+ * {@link io.gramme.client.ClientListener} implementations that record client metrics in Micrometer and Dropwizard
+ * Metrics. Both libraries are optional dependencies that the application provides. The listeners are thread-safe.
  */
 @NullMarked
 package io.gramme.client.metrics;

@@ -15,19 +15,19 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom a client trusts, and the certificate that it shows. Immutable; the files are read when it is made.
+ * A client's trusted certificate authorities (CAs) and its own certificate. Immutable; files are read on creation.
  *
- * @param trust {@code null} for the authorities that Java knows
- * @param keys {@code null} to show nothing
+ * @param trust {@code null} for the JVM's default trust store
+ * @param keys {@code null} to present no client certificate
  */
 public record ClientTls(
         @Nullable TrustManagerFactory trust, @Nullable KeyManagerFactory keys) {
-    /** The authorities that Java knows, no certificate of its own. */
+    /** The JVM's default trust store, without a client certificate. */
     public static final ClientTls USUAL = new ClientTls(null, null);
 
     private static final char[] NO_PASSWORD = {};
 
-    /** The same client, which trusts whom the authorities in this PEM file have signed, and nobody else. */
+    /** Returns a copy that trusts only the CAs in the given PEM file. */
     public ClientTls trusting(Path authorities) throws IOException {
         PemFile file = PemFile.read(authorities);
         List<X509Certificate> all = file.certificates();
@@ -45,10 +45,10 @@ public record ClientTls(
     }
 
     /**
-     * The same client with a certificate to show.
+     * Returns a copy that presents a client certificate.
      *
-     * @param certificate a PEM file with it, then those that lead to its authority, if any
-     * @param key a PEM file with its private key; may be the same file
+     * @param certificate a PEM file with the certificate, followed by any intermediate certificates
+     * @param key a PEM file with the private key; may be the same file
      */
     public ClientTls showing(Path certificate, Path key) throws IOException {
         List<X509Certificate> chain = PemFile.read(certificate).certificates();
@@ -92,7 +92,7 @@ public record ClientTls(
         return store;
     }
 
-    /** For the JDK's own clients. */
+    /** Creates an {@link SSLContext} for the JDK's sockets and clients. */
     public SSLContext context() throws GeneralSecurityException {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(

@@ -5,14 +5,14 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/** Private keys as openssl wrote them before PKCS#8, put into that form, which is the only one that Java reads. */
+/** Converts private keys from OpenSSL's legacy formats to PKCS#8, the only format that Java reads. */
 final class OldKeys {
     private static final int SEQUENCE = 0x30;
     private static final int OCTETS = 0x04;
-    /** Where SEC 1 names the curve. */
+    /** The tag of the SEC 1 field that names the curve. */
     private static final int PARAMETERS = 0xa0;
 
-    /** The longest length that is one byte. */
+    /** The largest length that DER encodes in one byte. */
     private static final int SHORT = 0x7f;
 
     private static final byte[] VERSION = HexFormat.of().parseHex("020100");
@@ -21,12 +21,12 @@ final class OldKeys {
 
     private OldKeys() {}
 
-    /** PKCS#1. */
+    /** Converts a PKCS#1 key. */
     static byte[] ofRsa(byte[] key) {
         return wrapped(RSA, key);
     }
 
-    /** SEC 1; the curve has to be named in it, as openssl does. */
+    /** Converts a SEC 1 key, which must name its curve, as OpenSSL's keys do. */
     static byte[] ofCurve(byte[] key) throws IOException {
         int at = header(key, 0);
         while (at < key.length && (key[at] & 0xff) != PARAMETERS) {
@@ -52,7 +52,7 @@ final class OldKeys {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.write(tag);
         int length = body.size();
-        // Two bytes of length reach for every key there is; Java refuses one more than needed.
+        // Two length bytes suffice for any key; Java rejects a length that is not minimally encoded.
         if (length > 0xff) {
             out.write(0x82);
             out.write(length >> 8);
@@ -64,7 +64,7 @@ final class OldKeys {
         return out.toByteArray();
     }
 
-    /** Where the content of the element at that place begins. */
+    /** Returns the offset of the content of the element at {@code at}. */
     private static int header(byte[] der, int at) {
         int first = byteAt(der, at + 1);
         return at + 2 + (first > SHORT ? first & SHORT : 0);

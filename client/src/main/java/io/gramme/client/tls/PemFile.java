@@ -20,9 +20,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A PEM file: blocks between BEGIN and END lines, with any text around them, as openssl, browsers and editors write it.
+ * A parsed PEM file: blocks between BEGIN and END lines. Surrounding text, as OpenSSL or browsers add, is ignored.
  *
- * @param name the file, for messages
+ * @param name the file name, for error messages
  */
 public record PemFile(String name, List<Block> blocks) {
     private static final Pattern BLOCK =
@@ -39,7 +39,7 @@ public record PemFile(String name, List<Block> blocks) {
      */
     public record Block(String type, byte[] der) {}
 
-    /** @throws IOException with a message for people */
+    /** @throws IOException with a user-facing message */
     public static PemFile read(Path file) throws IOException {
         String name = file.toString();
         byte[] bytes;
@@ -49,7 +49,7 @@ public record PemFile(String name, List<Block> blocks) {
             throw new IOException(FileFaults.words(name, unreadable), unreadable);
         }
         if (bytes.length > 1 && bytes[0] == DER_SEQUENCE && bytes[1] < 0) {
-            // A certificate as browsers save it too (.cer, .der): the same without the text around it.
+            // A binary DER certificate (.cer, .der), as browsers export it.
             return new PemFile(name, List.of(new Block("CERTIFICATE", bytes)));
         }
         return of(name, SavedText.of(bytes));
@@ -61,20 +61,20 @@ public record PemFile(String name, List<Block> blocks) {
         while (found.find()) {
             String type = found.group(1);
             String body = found.group(2);
-            // Old files say in headers what new ones say in the type.
+            // Legacy files mark encryption in a header rather than in the block type.
             boolean isLocked = body.contains("Proc-Type: 4,ENCRYPTED");
             String base64 = HEADER.matcher(body).replaceAll("");
             try {
                 blocks.add(new Block(
                         isLocked ? LOCKED + type : type, Base64.getMimeDecoder().decode(base64)));
             } catch (IllegalArgumentException damaged) {
-                throw new IOException(name + " is damaged: its " + type + " is no Base64", damaged);
+                throw new IOException(name + " is damaged: its " + type + " is not valid Base64", damaged);
             }
         }
         return new PemFile(name, blocks);
     }
 
-    /** All certificates, at least one, in the file's order. */
+    /** Returns all certificates in file order; throws if there is none. */
     public List<X509Certificate> certificates() throws IOException {
         List<X509Certificate> all = new ArrayList<>();
         for (Block block : blocks) {
@@ -83,7 +83,7 @@ public record PemFile(String name, List<Block> blocks) {
             }
         }
         if (all.isEmpty()) {
-            throw new IOException(name + " holds no certificate" + what());
+            throw new IOException(name + " contains no certificate" + what());
         }
         return all;
     }
@@ -93,18 +93,18 @@ public record PemFile(String name, List<Block> blocks) {
             return (X509Certificate)
                     CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
         } catch (CertificateException damaged) {
-            throw new IOException(name + " holds a certificate that cannot be read: " + damaged.getMessage(), damaged);
+            throw new IOException(name + " contains a certificate that cannot be read: " + damaged.getMessage(), damaged);
         }
     }
 
-    /** The only, or first, private key. */
+    /** Returns the first private key. */
     public PrivateKey key() throws IOException {
         for (Block block : blocks) {
             if (block.type().endsWith("PRIVATE KEY")) {
                 return key(block);
             }
         }
-        throw new IOException(name + " holds no private key" + what());
+        throw new IOException(name + " contains no private key" + what());
     }
 
     private PrivateKey key(Block block) throws IOException {
@@ -120,18 +120,18 @@ public record PemFile(String name, List<Block> blocks) {
                     return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(der));
                 }
             } catch (GeneralSecurityException another) {
-                // the next algorithm, or the message below
+                // Try the next algorithm, or fail below.
             }
         }
-        throw new IOException(name + " holds a private key that "
+        throw new IOException(name + " contains a private key that "
                 + (block.type().startsWith(LOCKED) ? "is protected by a password" : "cannot be read")
-                + "; this writes one that can: openssl pkey -in " + name + " -out plain.key");
+                + "; convert it with: openssl pkey -in " + name + " -out plain.key");
     }
 
     private String what() {
         if (blocks.isEmpty()) {
-            return ": it is no PEM file, whose blocks begin with -----BEGIN";
+            return ": it is not a PEM file (no -----BEGIN line)";
         }
-        return ", but " + String.join(", ", blocks.stream().map(Block::type).toList());
+        return ", only " + String.join(", ", blocks.stream().map(Block::type).toList());
     }
 }

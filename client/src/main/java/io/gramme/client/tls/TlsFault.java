@@ -11,18 +11,18 @@ import java.util.Optional;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Why no TLS connection came about, in words for people. */
+/** The reasons that a TLS handshake can fail, with user-facing descriptions. */
 public enum TlsFault {
-    UNKNOWN_AUTHORITY("its certificate is of an authority that is not trusted here"),
-    OTHER_NAME("its certificate is for other names than this one"),
+    UNKNOWN_AUTHORITY("its certificate was issued by an untrusted certificate authority"),
+    OTHER_NAME("its certificate does not match this host name"),
     EXPIRED("its certificate has expired"),
-    NOT_YET_VALID("its certificate is not valid yet: does a clock go wrong?"),
-    NO_TLS("it speaks no TLS: write http://"),
-    NO_HANDSHAKE("it ended the connection when TLS was to begin: if it speaks none, write http://"),
-    CERTIFICATE_WANTED("it wants a certificate from its clients, and was shown none"),
-    CERTIFICATE_REFUSED("it does not trust the certificate that this client shows"),
-    CERTIFICATE_ENDED("the certificate that this client shows has expired"),
-    OTHER("TLS fails");
+    NOT_YET_VALID("its certificate is not valid yet: check the clocks"),
+    NO_TLS("it does not use TLS: use http://"),
+    NO_HANDSHAKE("it closed the connection during the TLS handshake: if it does not use TLS, use http://"),
+    CERTIFICATE_WANTED("it requires a client certificate, but none was presented"),
+    CERTIFICATE_REFUSED("it does not trust the client certificate"),
+    CERTIFICATE_ENDED("the client certificate has expired"),
+    OTHER("the TLS connection failed");
 
     private static final int DEEPEST = 12;
 
@@ -51,12 +51,12 @@ public enum TlsFault {
         return words;
     }
 
-    /** Whether it is about what the client shows. */
+    /** Whether the fault concerns the client certificate. */
     public boolean isOfClient() {
         return this == CERTIFICATE_WANTED || this == CERTIFICATE_REFUSED || this == CERTIFICATE_ENDED;
     }
 
-    /** The fault whose words are in a message, or {@code null}. */
+    /** Returns the fault whose description the message contains, or {@code null}. */
     public static @Nullable TlsFault told(String message) {
         for (TlsFault fault : values()) {
             if (fault != OTHER && message.contains(fault.words)) {
@@ -66,7 +66,7 @@ public enum TlsFault {
         return null;
     }
 
-    /** What a failure says about TLS; nothing when it is about something else. */
+    /** Classifies a failure; returns empty if it is unrelated to TLS. */
     public static Optional<TlsFault> of(Throwable failure) {
         Throwable cause = failure;
         boolean isTls = false;
@@ -88,7 +88,7 @@ public enum TlsFault {
         if (cause instanceof CertificateNotYetValidException) {
             return NOT_YET_VALID;
         }
-        // The JDK has no types for the others, and neither has Netty.
+        // Neither the JDK nor Netty has exception types for the other faults, so match on the message.
         String said = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
         for (Map.Entry<String, TlsFault> one : SAID) {
             if (said.contains(one.getKey())) {

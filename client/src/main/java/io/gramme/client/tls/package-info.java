@@ -1,7 +1,7 @@
 /**
- * What a client of nodes that speak TLS trusts and shows: PEM files as people have them, read with the JDK alone, and the
- * faults of a handshake in words. For this client and the {@code gramme} tool; applications name files in {@link
- * io.gramme.client.GrammeClient.Builder}.
+ * Client-side TLS support: reads certificates and keys from PEM files using only the JDK, and explains handshake
+ * failures. Used by the SDK and the CLI; applications configure TLS through
+ * {@link io.gramme.client.GrammeClient.Builder}. Instances may be shared between threads.
  */
 @NullMarked
 package io.gramme.client.tls;

@@ -19,20 +19,20 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's spans in OpenTelemetry, named as its conventions for databases say:
- *
+ * Records a client's spans in OpenTelemetry, following its semantic conventions for databases.
  * <table>
  * <caption>Spans</caption>
- * <tr><td>{@code get cart}</td><td>a whole request, retries and waits included: {@code db.system.name} ({@code gramme}), {@code
- * db.operation.name}, {@code db.collection.name} (the bucket); of a failed one {@code error.type}, such as {@code
- * quorum-timeout}, and {@code db.response.status_code}</td></tr>
- * <tr><td>{@code get 10.0.0.1:7070}</td><td>below it, one for each exchange with a node: {@code server.address}, {@code
- * server.port}, {@code http.request.method}, {@code http.response.status_code}, {@code http.request.resend_count}, {@code
- * error.type}</td></tr>
+ * <tr><td>{@code get cart}</td><td>a whole request, including retries and backoff, with {@code db.system.name}
+ * ({@code gramme}), {@code db.operation.name} and {@code db.collection.name} (the bucket); on failure also
+ * {@code error.type}, such as {@code quorum-timeout}, and {@code db.response.status_code}</td></tr>
+ * <tr><td>{@code get 10.0.0.1:7070}</td><td>a child span for each attempt, with {@code server.address},
+ * {@code server.port}, {@code http.request.method}, {@code http.response.status_code},
+ * {@code http.request.resend_count} and {@code error.type}</td></tr>
  * </table>
  *
- * <p>Requests belong to the span that is current where they are made, and that one is current again in what is chained to their
- * futures. Keys and values are not told. Nodes learn of the span by {@code traceparent}.
+ * <p>A request's parent is the caller's current span, which is made current again in the dependent stages of the
+ * request's future. Keys and values are not recorded. The trace context is propagated to nodes in the
+ * {@code traceparent} header.
  *
  * <pre>{@code
  * GrammeClient.builder().tracer(new OpenTelemetryTracer(openTelemetry))
@@ -55,7 +55,7 @@ public final class OpenTelemetryTracer implements ClientTracer {
 
     private final Tracer tracer;
 
-    /** Spans go where this one's do, as many of them as it samples. */
+    /** Creates a tracer that uses the sampler and exporters of the given instance. */
     public OpenTelemetryTracer(OpenTelemetry telemetry) {
         tracer = telemetry.getTracer("io.gramme.client");
     }
@@ -123,7 +123,7 @@ public final class OpenTelemetryTracer implements ClientTracer {
         }
 
         @Override
-        @SuppressWarnings("MustBeClosed") // by whoever resumes
+        @SuppressWarnings("MustBeClosed") // closed by the caller
         public Runnable resume() {
             Scope scope = caller.makeCurrent();
             return scope::close;

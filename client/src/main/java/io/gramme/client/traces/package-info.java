@@ -1,6 +1,6 @@
 /**
- * What a client does, as spans of the library that applications have: a {@link io.gramme.client.ClientTracer} for it. The SDK
- * does not bring the library along.
+ * A thread-safe {@link io.gramme.client.ClientTracer} for OpenTelemetry, which is an optional dependency that the
+ * application provides.
  */
 @NullMarked
 package io.gramme.client.traces;

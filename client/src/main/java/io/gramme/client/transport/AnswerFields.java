@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Header fields of an answer by name in lower case, as they came: few, and fewer are asked for. */
+/** A map view of a response's headers by lower-case name. Lookups are linear, because there are few of them. */
 final class AnswerFields extends AbstractMap<String, String> {
     private final Fields fields;
 

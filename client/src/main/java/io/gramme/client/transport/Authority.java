@@ -3,22 +3,22 @@ package io.gramme.client.transport;
 import java.net.URI;
 
 /**
- * Host and port of a node's address. {@code URI} itself knows neither when the name has an underscore, as those of containers
- * often have. What stands before an {@code @} is no part of it.
+ * The host and port of a node's address, without user information. {@code URI} parses neither if the host name contains
+ * an underscore, as container names often do.
  *
- * @param host as it stands there; an IPv6 address in its brackets
- * @param port the scheme's own where none is named
+ * @param host the host as written; an IPv6 address includes its brackets
+ * @param port the scheme's default port if the address has none
  */
 public record Authority(String host, int port) {
     private static final int LONGEST_PORT = 5;
 
-    /** @throws IllegalArgumentException when the address names no host */
+    /** @throws IllegalArgumentException if the address has no host */
     public static Authority of(URI address) {
         String authority = address.getRawAuthority();
         if (address.getScheme() == null || authority == null) {
             throw none(address);
         }
-        // By hand: a regular expression is dear in a process that has used none yet.
+        // Parsed by hand, because the first use of a regular expression slows down startup.
         String place = authority.substring(authority.indexOf('@') + 1);
         int end = place.startsWith("[") ? place.indexOf(']') + 1 : place.indexOf(':');
         String host = end < 0 ? place : place.substring(0, end);
@@ -42,7 +42,7 @@ public record Authority(String host, int port) {
         return !host.isEmpty();
     }
 
-    /** Nothing, or a colon and digits, of which there may be none. */
+    /** Whether the text is empty, or a colon followed by zero or more digits. */
     private static boolean isPort(String port) {
         for (int i = 0; i < port.length(); i++) {
             char c = port.charAt(i);
@@ -54,6 +54,6 @@ public record Authority(String host, int port) {
     }
 
     private static IllegalArgumentException none(URI address) {
-        return new IllegalArgumentException(address + " is no address such as http://127.0.0.1:7070");
+        return new IllegalArgumentException(address + " is not a valid address: use the form http://127.0.0.1:7070");
     }
 }

@@ -14,26 +14,26 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One client stream: requests of all threads on one connection, answers as they are ready. Thread-safe.
+ * A client stream: one connection that multiplexes all threads' requests, with responses in any order. Thread-safe.
  *
- * <p>The thread that opened it reads; {@link StreamWriter} says who writes.
+ * <p>The thread that opened the stream reads from it. See {@link StreamWriter} for writing.
  */
 final class ClientStream implements Exchange.Carrier {
-    /** With so many under way a second stream helps. */
+    /** The number of requests in flight at which a second stream is opened. */
     private static final int CROWD = 100;
 
     private static final long QUIET_NANOS = 1_000_000_000L;
-    /** So often somebody looks whether anything comes, while requests wait for it. */
+    /** The interval of the liveness check while requests are in flight. */
     private static final long LOOK_NANOS = 500_000_000L;
-    /** A node that has answered none of so many pings in a row is not there. */
+    /** The number of consecutive unanswered pings after which the connection is considered dead. */
     private static final int MOST_PINGS = 2;
 
-    /** An answer that no frame can carry, though HTTP can. */
+    /** The status for a response that fits in HTTP but not in a frame. */
     private static final int UNFIT_STATUS = 406;
 
     private static final int READ_BYTES = 64 << 10;
     private static final int MOST_ANSWER_BYTES = 1 << 30;
-    /** What a frame has beside texts and body, at most. */
+    /** The maximum overhead of a frame, excluding its strings and body. */
     private static final int FRAME_BYTES = 64;
 
     private final NodeLink link;
@@ -41,7 +41,7 @@ final class ClientStream implements Exchange.Carrier {
     private final String token;
     private final StreamWriter out;
     private final Map<Integer, Exchange> underWay = new HashMap<>();
-    /** Beyond what the node takes at once. */
+    /** Requests that exceed the node's concurrency limit. */
     private final Deque<Exchange> held = new ArrayDeque<>();
 
     private boolean open = true;
@@ -51,19 +51,19 @@ final class ClientStream implements Exchange.Carrier {
     private int polls;
     private int mostRequests = Integer.MAX_VALUE;
     private int mostBytes = Integer.MAX_VALUE;
-    /** Since when something is asked for and nothing has come; 0 when something has. */
+    /** The time since which requests have been waiting with no data received; 0 after data arrives. */
     private volatile long quietSince;
 
-    /** What became of a request that was to be sent. */
+    /** The result of submitting a request. */
     enum Fate {
         TAKEN,
-        /** The stream ends. */
+        /** The stream is closed or closing. */
         CLOSED,
-        /** No stream can carry it, or this one must not. */
+        /** The request cannot, or must not, be sent on this stream. */
         UNFIT
     }
 
-    /** @param token in whose name it was opened: requests in the same name need not say so */
+    /** @param token the credentials that opened the stream; requests with the same credentials omit them */
     ClientStream(NodeLink link, Connection connection, String token) throws IOException {
         this.link = link;
         this.token = token;
@@ -77,7 +77,7 @@ final class ClientStream implements Exchange.Carrier {
             if (!open || retired) {
                 return Fate.CLOSED;
             }
-            // Who waits for a change must not keep others from their turn.
+            // Long polls must not starve other requests.
             if (isTooLong(request) || (isPoll(exchange) && polls >= mostRequests / 2)) {
                 return Fate.UNFIT;
             }
@@ -122,7 +122,7 @@ final class ClientStream implements Exchange.Carrier {
             }
         }
         if (!inItsName && fields.get("Authorization") == null) {
-            throw new IllegalArgumentException("a request in nobody's name on a stream in somebody's");
+            throw new IllegalArgumentException("an anonymous request cannot use an authenticated stream");
         }
         do {
             lastId = lastId == Integer.MAX_VALUE ? 1 : lastId + 1;
@@ -155,7 +155,7 @@ final class ClientStream implements Exchange.Carrier {
     /**
      * Reads until the connection ends.
      *
-     * @param first what has come already, at most {@value #READ_BYTES} bytes
+     * @param first bytes that were already received, at most {@value #READ_BYTES}
      */
     void read(byte[] first) {
         new IdleWatch().watch();
@@ -171,14 +171,14 @@ final class ClientStream implements Exchange.Carrier {
                 deliver(reader);
             }
         } catch (IOException | RuntimeException | Error broken) {
-            // Whatever it is, also that there is no memory for an answer: nobody reads any more.
+            // Any failure, even an OutOfMemoryError, ends the only reader, so the stream must close.
             Throwable why = out.fault();
             end = why == null ? broken : why;
         }
         close(end);
     }
 
-    /** This thread counts as a waking caller meanwhile, in place of those whom it has yet to wake. */
+    /** Delivers frames. Meanwhile this thread counts as a waking caller, for the callers that it has yet to wake. */
     private void deliver(FrameReader reader) throws IOException {
         WakingCallers callers = link.links().callers();
         callers.onWoken();
@@ -208,7 +208,7 @@ final class ClientStream implements Exchange.Carrier {
             out.add(new Frame.Pong(ping.id()));
             out.flush();
         } else if (frame instanceof Frame.Malformed malformed) {
-            throw new IOException("an answer cannot be read: " + malformed.why());
+            throw new IOException("the response cannot be parsed: " + malformed.why());
         }
     }
 
@@ -226,19 +226,19 @@ final class ClientStream implements Exchange.Carrier {
             isLast = onRoom();
         }
         if (exchange != null && answer.status() == UNFIT_STATUS) {
-            // Header fields, say, of which a frame has no room for as many. A write is known again by its key.
+            // For example, too many headers for a frame. The idempotency key makes resending a write safe.
             link.sendPlain(exchange);
         } else if (exchange != null) {
             exchange.answer(new RawAnswer(answer.status(), new AnswerFields(answer.fields()), answer.body()));
         }
         if (isLast) {
-            close(new EOFException("the stream is over"));
+            close(new EOFException("the stream has ended"));
         } else if (wereHeld) {
             out.flush();
         }
     }
 
-    /** @return whether this was the last request of a stream that takes no more */
+    /** @return whether the stream is retired and its last request has ended */
     private boolean onRoom() {
         while (underWay.size() < mostRequests && !held.isEmpty()) {
             Exchange next = held.remove();
@@ -253,7 +253,7 @@ final class ClientStream implements Exchange.Carrier {
         return retired && underWay.isEmpty();
     }
 
-    /** A connection of which nothing comes may lead nowhere, though nobody has said so. */
+    /** Retires the stream if no data has arrived for a while, because the connection may be silently dead. */
     @Override
     public void onLate(Exchange exchange) {
         synchronized (this) {
@@ -283,16 +283,16 @@ final class ClientStream implements Exchange.Carrier {
             isLast = onRoom();
         }
         if (isLast) {
-            close(new EOFException("nothing came over the connection"));
+            close(new EOFException("no data was received on the connection"));
         } else {
             out.flush();
         }
     }
 
     /**
-     * Asks for a sign of life while requests wait and nothing comes. Without one the connection leads nowhere, though nobody has
-     * said so: it ends, and what waits may go elsewhere. Not while much is on its way to the node, which may be all that keeps
-     * an answer; nor while something has come that the thread that reads has no time for.
+     * Pings the node while requests are waiting and no data arrives. If the pings go unanswered, it closes the
+     * connection so that the requests can be retried elsewhere. The check is skipped while a large upload is in flight,
+     * which may explain the delay, and while received data is still unread.
      */
     private final class Pulse implements Runnable {
         private int pings;
@@ -319,7 +319,7 @@ final class ClientStream implements Exchange.Carrier {
                 }
             }
             if (isDead) {
-                out.fail(new IOException("nothing comes over the connection"));
+                out.fail(new IOException("the node did not respond to pings on the connection"));
             } else {
                 out.flush();
                 link.links().timers().after(LOOK_NANOS, this);
@@ -327,7 +327,7 @@ final class ClientStream implements Exchange.Carrier {
         }
     }
 
-    /** Closes it when nothing was asked between two looks. */
+    /** Closes the stream if no request was sent between two checks. */
     private final class IdleWatch implements Runnable {
         private int lastSeen;
 
@@ -343,7 +343,7 @@ final class ClientStream implements Exchange.Carrier {
                 }
             }
             if (isIdle) {
-                close(new EOFException("nobody needed the connection"));
+                close(new EOFException("the connection was idle"));
             } else {
                 watch();
             }
@@ -362,7 +362,7 @@ final class ClientStream implements Exchange.Carrier {
         return underWay.size() + held.size();
     }
 
-    /** Ends it; what is under way fails for this reason. */
+    /** Closes the stream and fails all its requests with the given cause. */
     void close(Throwable why) {
         List<Exchange> ended;
         synchronized (this) {

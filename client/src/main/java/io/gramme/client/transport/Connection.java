@@ -6,21 +6,24 @@ import java.io.OutputStream;
 import java.net.Socket;
 import java.util.Collection;
 
-/** A connection to a node, encrypted or not. One thread reads, one at a time writes, any may close it; so does to run it. */
+/**
+ * A plain or TLS connection to a node. One thread reads, one thread at a time writes, and any thread may close it.
+ * Running it as a task closes it.
+ */
 final class Connection implements Runnable {
     private final Socket socket;
     private final Socket below;
     private final Collection<Connection> open;
-    /** Whom it is to, without the brackets of an IPv6 address; and where that was found. */
+    /** The host name (without IPv6 brackets) and the address that it resolved to. */
     final String host;
 
     final String address;
 
     /**
-     * Is one of the open ones until it is closed.
+     * Creates a connection, which is a member of {@code open} until it is closed.
      *
-     * @param socket what is read from and written to
-     * @param below the TCP socket, which may be the same
+     * @param socket the socket to read and write
+     * @param below the underlying TCP socket, which may be the same
      */
     Connection(Socket socket, Socket below, String host, String address, Collection<Connection> open) {
         this.socket = socket;
@@ -43,7 +46,7 @@ final class Connection implements Runnable {
         return socket.getOutputStream();
     }
 
-    /** Whether something has come that nobody has read yet. */
+    /** Whether received data is waiting to be read. */
     boolean hasUnread() {
         try {
             return below.getInputStream().available() > 0;
@@ -57,13 +60,13 @@ final class Connection implements Runnable {
         close();
     }
 
-    /** At once, also under a thread that writes or shakes hands: TLS would have its last word first, and wait for its turn. */
+    /** Closes the TCP socket directly, because closing TLS would block behind a write or a handshake. */
     void close() {
         open.remove(this);
         try {
             below.close();
         } catch (IOException gone) {
-            // so it is closed
+            // The socket is closed regardless.
         }
     }
 }

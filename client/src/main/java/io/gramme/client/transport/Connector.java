@@ -16,7 +16,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Opens connections, on the thread that asks for one, and knows those that are open. Thread-safe. */
+/** Opens connections on the calling thread and tracks the open ones. Thread-safe. */
 final class Connector {
     private static final int CONNECT_MILLIS = 1_000;
     private static final long HANDSHAKE_NANOS = 30_000_000_000L;
@@ -34,15 +34,15 @@ final class Connector {
         this.timers = timers;
     }
 
-    /** To the first of the host's addresses that takes a connection. */
+    /** Connects to the first of the host's addresses that accepts the connection. */
     Connection open(URI node) throws IOException {
         requireOpen();
         Authority at = Authority.of(node);
         String host =
                 at.host().startsWith("[") ? at.host().substring(1, at.host().length() - 1) : at.host();
-        IOException refused = new UnknownHostException("nothing knows the host name " + host);
+        IOException refused = new UnknownHostException("cannot resolve the host name " + host);
         for (String address : names.addresses(host)) {
-            // What a process has for the world outside, by -DsocksProxyHost, is not for its nodes.
+            // Bypass any SOCKS proxy (-DsocksProxyHost), which is meant for external traffic.
             Socket socket = new Socket(Proxy.NO_PROXY);
             try {
                 socket.setTcpNoDelay(true);
@@ -56,7 +56,7 @@ final class Connector {
             names.reached(host, address);
             Connection plain = new Connection(socket, socket, host, address, open);
             if (closed) {
-                // Perhaps too late for close() to see it, and a handshake may wait for ever.
+                // close() may have missed this connection, and a handshake could block indefinitely.
                 plain.close();
             }
             requireOpen();
@@ -72,7 +72,7 @@ final class Connector {
     }
 
     private Connection secured(Connection plain, int port) throws IOException {
-        // Who takes a connection and says nothing must not keep this thread.
+        // A peer that accepts the connection but stays silent must not block this thread.
         Runnable late = timers.after(HANDSHAKE_NANOS, plain);
         boolean done = false;
         try {
@@ -99,19 +99,19 @@ final class Connector {
             try {
                 known = tls.context().getSocketFactory();
             } catch (GeneralSecurityException missing) {
-                throw new IOException("this Java speaks no TLS: " + missing.getMessage(), missing);
+                throw new IOException("TLS is not available in this JVM: " + missing.getMessage(), missing);
             }
             secured = known;
         }
         return known;
     }
 
-    /** What a connection led to has broken or does not answer: another address may do better. */
+    /** Records that a connection broke or is unresponsive, so that other addresses of the host are preferred. */
     void doubt(Connection connection) {
         names.doubt(connection.host, connection.address);
     }
 
-    /** Closes all there are, and those that are being opened. */
+    /** Closes all connections, including those being opened. */
     void close() {
         closed = true;
         open.forEach(Connection::close);

@@ -6,27 +6,27 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** One request to one node and the future of its answer; ends once: answered, failed, out of time or cancelled. Thread-safe. */
+/** One request to one node and its future, which ends by response, failure, timeout or cancellation. Thread-safe. */
 final class Exchange extends CompletableFuture<RawAnswer> implements Runnable {
     final URI node;
     final RawRequest request;
     private @Nullable Runnable timer;
     private volatile @Nullable Carrier carrier;
     private boolean sent;
-    /** Whoever asked knows whether it was sent, and so that stays as it is. */
+    /** Whether {@code sent} has been reported to the caller and must no longer change. */
     private boolean settled;
 
-    /** Fields of the {@link ClientStream} that carries it, under that one's lock. */
+    /** State of the carrying {@link ClientStream}, guarded by that stream's lock. */
     int id;
 
     long endsAt;
 
-    /** Who has the request now. */
+    /** The connection that currently carries the request. */
     interface Carrier {
-        /** Nobody waits for this answer any more. */
+        /** Abandons the request, because the caller no longer waits for it. */
         void forget(Exchange exchange);
 
-        /** Its time is over, and its caller is about to be told: what that asks next may have to go another way. */
+        /** Called just before the caller learns of a timeout, so that its retry can avoid this connection. */
         default void onLate(Exchange exchange) {}
     }
 
@@ -35,28 +35,28 @@ final class Exchange extends CompletableFuture<RawAnswer> implements Runnable {
         this.request = request;
     }
 
-    /** @param cancel ends the timer that {@linkplain #run runs} this when its time is over */
+    /** @param cancel cancels the timer that {@linkplain #run runs} this exchange on timeout */
     void timer(Runnable cancel) {
         timer = cancel;
     }
 
-    /** Whether anybody still waits; from now on the carrier is told when that ends. */
+    /** Registers the carrier to notify on timeout or cancellation. Returns whether the caller is still waiting. */
     boolean carriedBy(Carrier now) {
         carrier = now;
         return !isDone();
     }
 
     /**
-     * Asked before its first byte is written: from then on the node may have it.
+     * Called before the first byte is written, after which the node may have received the request.
      *
-     * @return false when whoever asked was told that it has not
+     * @return false if the request was already reported as unsent and so must not be sent
      */
     synchronized boolean beginSend() {
         sent |= !settled;
         return !settled;
     }
 
-    /** No byte of it was written after all. */
+    /** Records that no byte was written after all. */
     synchronized void onUnsent() {
         sent = false;
     }
@@ -71,14 +71,14 @@ final class Exchange extends CompletableFuture<RawAnswer> implements Runnable {
         complete(answer);
     }
 
-    /** Its time is over. */
+    /** Fails the exchange with a timeout. */
     @Override
     public void run() {
         Carrier now = carrier;
         if (now != null && !isDone()) {
             now.onLate(this);
         }
-        if (completeExceptionally(new WireException("no answer from " + node + " in time", settleSent(), true))) {
+        if (completeExceptionally(new WireException("no response from " + node + " within the timeout", settleSent(), true))) {
             forgotten();
         }
     }
@@ -111,7 +111,7 @@ final class Exchange extends CompletableFuture<RawAnswer> implements Runnable {
     void fail(Throwable cause) {
         stopTimer();
         Optional<TlsFault> fault = TlsFault.of(cause);
-        // A certificate that the node refuses is refused after the client has begun to send.
+        // The node rejects a client certificate only after the client has started to send.
         boolean wasSent = settleSent() && fault.orElse(TlsFault.OTHER) == TlsFault.OTHER;
         String words = fault.filter(known -> known != TlsFault.OTHER)
                 .map(TlsFault::words)

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * What the nodes' host names stand for, by the rules of {@link NameBook}. The JDK looks them up and remembers an answer itself
- * for as long as {@code networkaddress.cache.ttl} says (30 s). Thread-safe.
+ * Resolves the nodes' host names by the rules of {@link NameBook}. The JDK performs the lookups and caches their
+ * results for {@code networkaddress.cache.ttl} (30 s). Thread-safe.
  */
 final class HostNames {
     private final Executor threads;
@@ -20,19 +20,19 @@ final class HostNames {
     private final NameBook book = new NameBook();
     private final Map<String, CompletableFuture<List<String>>> lookups = new HashMap<>();
 
-    /** Asks the name service; may take its time. */
+    /** A DNS lookup, which may block. */
     @FunctionalInterface
     interface Lookup {
         InetAddress[] find(String host) throws UnknownHostException;
     }
 
-    /** @param threads for lookups that nobody waits for */
+    /** @param threads runs background lookups */
     HostNames(Executor threads, Lookup lookup) {
         this.threads = threads;
         this.lookup = lookup;
     }
 
-    /** A host's addresses, the most promising first: what is known at once, else waits for a lookup; none if unknown. */
+    /** Returns a host's addresses, best first; empty if it is unknown. Blocks only if none are cached. */
     List<String> addresses(String host) {
         if (NameBook.isAddress(host)) {
             return List.of(host);
@@ -78,14 +78,14 @@ final class HostNames {
         return book.addresses(host);
     }
 
-    /** An address of the host took a connection. */
+    /** Records that an address of the host accepted a connection. */
     synchronized void reached(String host, String address) {
         if (!NameBook.isAddress(host)) {
             book.reached(host, address);
         }
     }
 
-    /** An address of the host took none, or what it took broke. */
+    /** Records that a connection to an address of the host was refused or broke. */
     synchronized void doubt(String host, String address) {
         if (!NameBook.isAddress(host)) {
             book.doubt(host, address);

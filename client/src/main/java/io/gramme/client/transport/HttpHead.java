@@ -4,11 +4,11 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-/** The head of an HTTP/1.1 request. */
+/** Builds the request line and headers of an HTTP/1.1 request. */
 final class HttpHead {
     private final StringBuilder text = new StringBuilder(256);
 
-    /** @throws IllegalArgumentException for a method or target that would not be one word of the line */
+    /** @throws IllegalArgumentException if the method or target contains a space, control or non-ASCII character */
     HttpHead(String method, String target, URI node) {
         word(method);
         text.append(' ');
@@ -22,20 +22,20 @@ final class HttpHead {
     private void word(String word) {
         for (int i = 0; i < word.length(); i++) {
             if (word.charAt(i) <= ' ' || word.charAt(i) > '~') {
-                throw new IllegalArgumentException("a request for a path that is not percent-encoded: " + word);
+                throw new IllegalArgumentException("the request path is not percent-encoded: " + word);
             }
         }
         text.append(word);
     }
 
-    /** @throws IllegalArgumentException for a value that would be more than a line, or that ISO 8859-1 does not have */
+    /** @throws IllegalArgumentException if the value contains a control character or is not ISO 8859-1 */
     HttpHead field(String name, String value) {
         word(name);
         text.append(": ");
         for (int i = 0; i < value.length(); i++) {
             char c = value.charAt(i);
             if ((c < ' ' && c != '\t') || c > 0xff) {
-                throw new IllegalArgumentException("a character that no header field can carry, in " + name);
+                throw new IllegalArgumentException("invalid character in the header " + name);
             }
         }
         text.append(value).append("\r\n");
@@ -49,7 +49,7 @@ final class HttpHead {
         return this;
     }
 
-    /** With the line that ends it, and the body after it. */
+    /** Returns the complete request: the head, the blank line and the body. */
     byte[] with(byte[] body) {
         byte[] head = text.append("\r\n").toString().getBytes(StandardCharsets.ISO_8859_1);
         byte[] all = new byte[head.length + body.length];

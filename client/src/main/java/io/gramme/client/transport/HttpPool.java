@@ -8,13 +8,13 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * HTTP/1.1 to one node: connections with one request at a time, each on a thread that blocks while it lasts; further requests
- * wait for their turn. For nodes that offer no stream. Thread-safe.
+ * A pool of HTTP/1.1 connections to one node, used if it offers no client stream. Each connection carries one request
+ * at a time on a blocking thread; further requests are queued. Thread-safe.
  */
 final class HttpPool {
     private static final int MOST_QUEUED = 4_096;
     private static final long IDLE_NANOS = 15_000_000_000L;
-    /** One that has rested for longer may have been closed at the other end, and is looked at first. */
+    /** A connection that has been idle for longer is checked before reuse, because the peer may have closed it. */
     private static final long FRESH_NANOS = 1_000_000_000L;
 
     private final Links links;
@@ -25,14 +25,14 @@ final class HttpPool {
     private int busy;
     private boolean sweeps;
 
-    /** @param most connections */
+    /** @param most the maximum number of connections */
     HttpPool(Links links, URI node, int most) {
         this.links = links;
         this.node = node;
         this.most = most;
     }
 
-    /** One connection and what it carries. */
+    /** One connection and its current request. */
     private final class Line implements Exchange.Carrier {
         final Connection connection;
         final HttpReader in;
@@ -63,7 +63,7 @@ final class HttpPool {
             }
             byte[] bytes = head.with(request.body());
             if (!exchange.beginSend()) {
-                throw new IOException("nobody waits for it");
+                throw new IOException("the request was abandoned");
             }
             connection.out().write(bytes);
             return in.answer(request.method());
@@ -107,7 +107,7 @@ final class HttpPool {
             }
         }
         if (refused) {
-            IOException why = new IOException("too many requests wait for it");
+            IOException why = new IOException("too many requests are queued for this node");
             links.end(() -> exchange.fail(why));
         } else if (!links.run(() -> work(exchange))) {
             synchronized (this) {
@@ -157,7 +157,7 @@ final class HttpPool {
                 line.connection.close();
                 links.connector().doubt(line.connection);
             }
-            // The node may have closed it just before: a read does no harm twice.
+            // The node may have just closed the idle connection; a read is safe to repeat.
             if (reused
                     && broken instanceof IOException
                     && exchange.request.method().equals("GET")) {
@@ -182,7 +182,7 @@ final class HttpPool {
         }
     }
 
-    /** Before its exchange is told, so that who follows finds it. */
+    /** Returns a connection to the pool. Called before its exchange completes, so the next request can reuse it. */
     private void rest(Line line) {
         line.carry(null);
         if (!line.in.goesOn()) {

@@ -10,9 +10,9 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** Reads HTTP/1.1 answers off a connection, one after the other (RFC 9112). */
+/** Reads consecutive HTTP/1.1 responses from a connection (RFC 9112). Not thread-safe. */
 final class HttpReader {
-    /** A node takes requests with a head of 64 KiB, and gives the metadata in them back beside headers of its own. */
+    /** A node accepts 64 KiB of request headers and returns their metadata in addition to its own headers. */
     private static final int MOST_HEAD_BYTES = 128 << 10;
 
     private static final int FIRST_FINAL = 200;
@@ -30,17 +30,17 @@ final class HttpReader {
         this.in = in;
     }
 
-    /** Whether another request may follow on the connection: not where more has come than was asked for. */
+    /** Whether the connection can be reused. It cannot if unexpected extra bytes have arrived. */
     boolean goesOn() {
         return goesOn && at == end;
     }
 
-    /** What has come beyond the last answer. */
+    /** Returns the bytes received after the last response. */
     byte[] rest() {
         return Arrays.copyOfRange(bytes, at, end);
     }
 
-    /** @param method of the request: a HEAD is answered without the body that it tells of */
+    /** @param method the request's method; the response to a HEAD has no body */
     RawAnswer answer(String method) throws IOException {
         headLeft = MOST_HEAD_BYTES;
         int status;
@@ -66,7 +66,7 @@ final class HttpReader {
                 return status;
             }
         }
-        throw new IOException("what came back is no HTTP");
+        throw new IOException("the response is not HTTP");
     }
 
     private Map<String, String> fields() throws IOException {
@@ -111,16 +111,16 @@ final class HttpReader {
                 return number;
             }
         } catch (NumberFormatException none) {
-            // as one below zero
+            // Handled below, like a negative number.
         }
-        throw new IOException("an answer of a length that is no number: " + text);
+        throw new IOException("the response has an invalid length: " + text);
     }
 
     private void take(long count, ByteArrayOutputStream to) throws IOException {
         long left = count;
         while (left > 0) {
             if (at == end && !fill()) {
-                throw new EOFException("the connection ended in the middle of an answer");
+                throw new EOFException("the connection was closed in the middle of a response");
             }
             int now = (int) Math.min(left, end - at);
             to.write(bytes, at, now);
@@ -129,7 +129,7 @@ final class HttpReader {
         }
     }
 
-    /** A line of the head without its end. */
+    /** Reads one line of the head, without its terminator. */
     private String line() throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream(64);
         while (true) {
@@ -140,14 +140,14 @@ final class HttpReader {
             line.write(bytes, from, at - from);
             headLeft -= at - from;
             if (headLeft < 0) {
-                throw new IOException("an answer with a head of more than " + (MOST_HEAD_BYTES >> 10) + " KiB");
+                throw new IOException("the response headers exceed " + (MOST_HEAD_BYTES >> 10) + " KiB");
             }
             if (at < end) {
                 at++;
                 return line.toString(StandardCharsets.ISO_8859_1).stripTrailing();
             }
             if (!fill()) {
-                throw new EOFException("the connection ended without an answer");
+                throw new EOFException("the connection was closed without a response");
             }
         }
     }

@@ -16,15 +16,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ways to all nodes, and what they share: threads, timers, names. Knows nothing of the {@link SocketWire} that it serves,
- * so that one that is forgotten can be collected, and this be closed. Thread-safe.
+ * The links to all nodes and their shared threads, timers and name resolution. Holds no reference to its
+ * {@link SocketWire}, so that an abandoned wire can be garbage-collected, which closes this. Thread-safe.
  */
 final class Links implements ThreadFactory, Executor {
-    /** Addresses kept; beyond, those without a connection go. */
+    /** The number of links above which idle ones are evicted. */
     private static final int MOST_LINKS = 1_024;
 
     private static final int THREAD_REST_SECONDS = 5;
-    /** How long requests wait for callers that were woken and do not run. */
+    /** The longest time that requests wait for woken callers to run. */
     private static final long LONGEST_WAKING_NANOS = 10_000_000;
 
     private final Settings settings;
@@ -38,11 +38,11 @@ final class Links implements ThreadFactory, Executor {
     private volatile WeakReference<@Nullable NodeNews> news = new WeakReference<>(null);
 
     /**
-     * What differs between wires.
+     * The settings of one wire.
      *
-     * @param connections by HTTP to one node
-     * @param idleNanos after which an unused stream is closed; up to twice that
-     * @param askAgainNanos after which a node that offers no stream is asked for one again
+     * @param connections the maximum number of HTTP connections per node
+     * @param idleNanos an unused stream is closed after one to two times this period
+     * @param askAgainNanos the delay before requesting a stream again from a node that offered none
      */
     record Settings(int connections, long idleNanos, long askAgainNanos) {}
 
@@ -72,7 +72,7 @@ final class Links implements ThreadFactory, Executor {
         return news.get();
     }
 
-    /** @param listener held weakly: it knows the wire */
+    /** @param listener held weakly, because it references the wire */
     void hear(NodeNews listener) {
         news = new WeakReference<>(listener);
     }
@@ -97,7 +97,7 @@ final class Links implements ThreadFactory, Executor {
         return thread;
     }
 
-    /** On another thread if there is one to be had. */
+    /** Runs the task on another thread if one is available, and otherwise inline. */
     @Override
     public void execute(Runnable task) {
         if (!run(task)) {
@@ -105,7 +105,7 @@ final class Links implements ThreadFactory, Executor {
         }
     }
 
-    /** On a thread that may block; not at all once closed, or while the system gives this process no more threads. */
+    /** Runs the task on a thread that may block. Returns false if closed or if no thread can be created. */
     boolean run(Runnable task) {
         try {
             io.execute(task);
@@ -115,14 +115,14 @@ final class Links implements ThreadFactory, Executor {
         }
     }
 
-    /** Why {@link #run} did not. */
+    /** Returns the reason that {@link #run} failed. */
     IOException noThread() {
-        return new IOException(io.isShutdown() ? "the client is closed" : "this process can have no more threads");
+        return new IOException(io.isShutdown() ? "the client is closed" : "this process cannot create more threads");
     }
 
     /**
-     * Tells somebody that a request has failed, always, and on another thread than the one that asked: that may hold locks which
-     * whoever is told wants too.
+     * Delivers a request's failure. It always runs, and never on the requesting thread, which may hold locks that the
+     * callback needs.
      */
     void end(Runnable telling) {
         if (run(telling)) {
@@ -135,7 +135,7 @@ final class Links implements ThreadFactory, Executor {
         }
     }
 
-    /** Ends connections, timers and threads; what is under way fails. */
+    /** Stops all connections, timers and threads. Requests in flight fail. */
     void close() {
         timers.close();
         io.shutdown();

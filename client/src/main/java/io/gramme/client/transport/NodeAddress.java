@@ -5,8 +5,8 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * A node's address as people write it: {@code https://10.0.0.1:7070}, {@code node1:7070}, {@code 10.0.0.1}, {@code [::1]:7070}.
- * What follows the port is left out.
+ * Parses a node's address as users write it: {@code https://10.0.0.1:7070}, {@code node1:7070}, {@code 10.0.0.1} or
+ * {@code [::1]:7070}. Anything after the port is ignored.
  */
 public final class NodeAddress {
     private static final Set<String> SCHEMES = Set.of("http", "https");
@@ -15,11 +15,12 @@ public final class NodeAddress {
     private NodeAddress() {}
 
     /**
-     * The address as a URI of scheme, host and port.
+     * Returns the address as a URI with a scheme, host and port.
      *
-     * @param scheme of one that names none
-     * @param port of one that names neither port nor scheme; with a scheme it is that scheme's own, as in a browser
-     * @throws IllegalArgumentException when it is none; the message says what to write
+     * @param scheme the default scheme
+     * @param port the default port for an address without a scheme; an address with a scheme defaults to that scheme's
+     *     port
+     * @throws IllegalArgumentException if the address is invalid
      */
     public static URI of(String text, String scheme, int port) {
         String plain = text.strip();
@@ -28,12 +29,12 @@ public final class NodeAddress {
         String rest = colon < 0 ? plain : plain.substring(colon + 3);
         String place = place(rest);
         if (!place.startsWith("[") && place.indexOf(':') != place.lastIndexOf(':')) {
-            throw wrong(text, "an IPv6 address stands in brackets, as in [::1]:7070");
+            throw wrong(text, "put an IPv6 address in brackets, as in [::1]:7070");
         }
-        // What is left of http//host or http:/host is no host called http.
+        // Do not mistake http//host or http:/host for a host named http.
         boolean mistyped = colon < 0 && !rest.endsWith(place) && !rest.endsWith(place + "/");
         if (mistyped || (colon >= 0 && !SCHEMES.contains(named))) {
-            throw wrong(text, "write http://127.0.0.1:7070");
+            throw wrong(text, "use the form http://127.0.0.1:7070");
         }
         boolean hasPort = place.lastIndexOf(':') > place.lastIndexOf(']');
         try {
@@ -43,12 +44,12 @@ public final class NodeAddress {
                 return address;
             }
         } catch (IllegalArgumentException broken) {
-            // said better below
+            // Reported below with a better message.
         }
-        throw wrong(text, "write http://127.0.0.1:7070");
+        throw wrong(text, "use the form http://127.0.0.1:7070");
     }
 
-    /** Host and port, without a user before and a path after them. */
+    /** Extracts the host and port, without user information or path. */
     private static String place(String rest) {
         int end = 0;
         while (end < rest.length() && "/?#".indexOf(rest.charAt(end)) < 0) {
@@ -58,6 +59,6 @@ public final class NodeAddress {
     }
 
     private static IllegalArgumentException wrong(String text, String remedy) {
-        return new IllegalArgumentException("'" + text + "' is no address: " + remedy);
+        return new IllegalArgumentException("'" + text + "' is not a valid address: " + remedy);
     }
 }

@@ -12,17 +12,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ways to one node: client streams where it offers them, else HTTP, and what is known of that. A node that offers none
- * (an older one, or a proxy before it) is asked again after a while, and soon after it was away, since nodes are upgraded;
- * requests do not wait for that. Thread-safe.
+ * The connections to one node: client streams if it offers them, and HTTP otherwise. Thread-safe.
+ *
+ * <p>If a node offers no streams (an older version, or one behind a proxy), the upgrade is retried periodically and
+ * soon after an outage, because the node may have been upgraded. Requests do not wait for these retries.
  */
 final class NodeLink {
     private static final int MOST_STREAMS = 2;
     private static final long PATIENCE_NANOS = 1_000_000_000L;
-    /** Who waits for a connection for longer, as with a node that stands still, has another one opened beside it. */
+    /** If opening a stream takes longer, as with a paused node, a second attempt starts in parallel. */
     private static final long COMPANY_NANOS = 2_000_000_000L;
 
-    /** Who has not answered the question for a stream at all is asked again after this. */
+    /** The delay before retrying an upgrade request that got no response. */
     private static final long SILENCE_NANOS = 5_000_000_000L;
 
     private static final int SWITCHED = 101;
@@ -32,7 +33,7 @@ final class NodeLink {
     private final Links links;
     private final URI node;
     private final HttpPool http;
-    /** Requests that wait at a node have connections of their own: they must not keep others from theirs. */
+    /** Long polls have their own connections, so that they cannot starve other requests. */
     private final HttpPool polls;
 
     private volatile ClientStream[] streams = {};
@@ -40,7 +41,7 @@ final class NodeLink {
     private boolean opens;
     private long opensSince;
     private boolean isPlain;
-    /** When it may be asked for a stream that requests can do without. */
+    /** The earliest time to open a stream that no request depends on. */
     private long asksAt = System.nanoTime();
 
     NodeLink(Links links, URI node, int connections) {
@@ -54,7 +55,7 @@ final class NodeLink {
         return links;
     }
 
-    /** Throws nothing: who asks hears of the end of what it is given, and of nothing else. */
+    /** Sends a request. Never throws: every failure is reported through the exchange. */
     void send(Exchange exchange) {
         try {
             give(exchange);
@@ -86,7 +87,7 @@ final class NodeLink {
         return fate != ClientStream.Fate.CLOSED;
     }
 
-    /** @return false if a stream has opened since the caller looked */
+    /** @return false if a stream has opened since the caller checked */
     private boolean giveWithoutStream(Exchange exchange) {
         boolean plain;
         boolean asks;
@@ -110,10 +111,10 @@ final class NodeLink {
     }
 
     /**
-     * Whether the caller is to open a stream now. Deciding and claiming are one step: a refusal that came between the two would
-     * be overlooked, and the node be asked again at once.
+     * Returns whether the caller should open a stream now. Checking and claiming are atomic; otherwise a rejection
+     * between the two would be missed and the upgrade retried immediately.
      *
-     * @param isNeeded whether requests cannot do without it, so that no pause counts
+     * @param isNeeded whether requests depend on the stream, in which case the backoff is ignored
      */
     private synchronized boolean claimOpening(boolean isNeeded) {
         long now = System.nanoTime();
@@ -135,15 +136,15 @@ final class NodeLink {
         return known[0].pending() <= known[1].pending() ? known[0] : known[1];
     }
 
-    /** By HTTP, whatever else the node offers. */
+    /** Sends a request over HTTP even if the node offers streams. */
     void sendPlain(Exchange exchange) {
         (exchange.request.headers().containsKey("Prefer") ? polls : http).send(exchange);
     }
 
     /**
-     * Begins to open a stream, unless somebody has just begun.
+     * Starts opening a stream, unless another thread has just started.
      *
-     * @param headers of a request: the stream is asked for in the same name
+     * @param headers a request's headers, which supply the stream's credentials
      */
     void open(Map<String, String> headers) {
         if (claimOpening(true)) {
@@ -196,8 +197,8 @@ final class NodeLink {
             settlePlain(status < 500 ? links.settings().askAgainNanos() : PATIENCE_NANOS);
         } catch (IOException | RuntimeException | Error broken) {
             if (patience.isOver) {
-                // Others serve those who wait here. The next ones go by HTTP, in case something between cannot do more.
-                settle(new IOException("no answer to the question for a client stream"));
+                // Waiting requests fail over to other nodes. Later ones use HTTP, in case a proxy blocks the upgrade.
+                settle(new IOException("no response to the client stream upgrade request"));
                 settlePlain(SILENCE_NANOS);
             } else if (TlsFault.of(broken).isPresent()) {
                 settle(broken);
@@ -210,7 +211,7 @@ final class NodeLink {
         }
     }
 
-    /** A node that stands still takes connections too: nobody waits for its word for long. */
+    /** Times out the upgrade request, because a paused node still accepts connections. */
     private static final class Patience implements Runnable {
         private final Connection connection;
         volatile boolean isOver;
@@ -236,7 +237,7 @@ final class NodeLink {
         return head.with(NOTHING);
     }
 
-    /** What says in whose name a request is sent; empty for nobody's. */
+    /** Returns the {@code Authorization} header, or an empty string if there is none. */
     private static String token(Map<String, String> headers) {
         for (Map.Entry<String, String> field : headers.entrySet()) {
             if (field.getKey().equalsIgnoreCase("Authorization")) {
@@ -246,7 +247,7 @@ final class NodeLink {
         return "";
     }
 
-    /** No connection came about. */
+    /** Fails the waiting requests because the connection could not be opened. */
     private void settle(Throwable refused) {
         synchronized (this) {
             asksAt = System.nanoTime() + PATIENCE_NANOS;
@@ -256,7 +257,7 @@ final class NodeLink {
         }
     }
 
-    /** @return whether it is of use: others may have come about meanwhile */
+    /** @return false if the stream is not needed because others have opened in the meantime */
     private boolean settle(ClientStream stream) {
         boolean isUseful;
         synchronized (this) {
@@ -300,7 +301,7 @@ final class NodeLink {
         }
     }
 
-    /** @param lost what it had when requests were under way */
+    /** @param lost the stream's connection if requests were in flight, otherwise {@code null} */
     void onEnd(ClientStream stream, @Nullable Connection lost) {
         drop(stream);
         if (lost != null) {
@@ -312,7 +313,7 @@ final class NodeLink {
         onEnd(stream, connection);
     }
 
-    /** It takes no connection by HTTP: when it does again, it may be a newer one. */
+    /** Called when an HTTP connection is refused. The node may return with a newer version, so retry the upgrade. */
     synchronized void onAway() {
         asksAt = System.nanoTime();
     }

@@ -5,34 +5,34 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one node owes a client and how fast it has answered of late: what tells a node that is cold, or that has a failing
- * disk, from its healthy peers. Thread-safe.
+ * Tracks one node's requests in flight and its recent latency, to distinguish a cold node or one with a failing disk
+ * from its healthy peers. Thread-safe.
  *
- * <p>The latency is a moving average (an eighth of each new one, as TCP smooths its round trips, RFC 6298) that fades by
- * half in {@value #HALF_LIFE_MILLIS} ms without answers, so that a node that is spared is tried again soon.
+ * <p>The latency is a moving average with a gain of 1/8, like TCP's smoothed round-trip time (RFC 6298). Without
+ * responses it halves every {@value #HALF_LIFE_MILLIS} ms, so an avoided node is soon tried again.
  */
 public final class NodeLoad {
     private static final long HALF_LIFE_MILLIS = 1_000;
     private static final double HALF_LIFE_NANOS = HALF_LIFE_MILLIS * 1e6;
-    /** So young an answer has not faded by a hundredth. */
+    /** Below this age the decay is less than 1% and is skipped. */
     private static final long FRESH_NANOS = 10_000_000;
 
     private static final double GAIN = 1.0 / 8;
-    /** Slow is who takes this many times as long as another one, */
+    /** A node is slow if its latency exceeds another node's by this factor and by {@link #SLOW_NANOS}. */
     private static final double SLOW_TIMES = 4;
-    /** and longer by this much: below it the number of outstanding requests says more. */
+    /** For smaller latency differences, the number of requests in flight is the better signal. */
     private static final double SLOW_NANOS = 2e6;
 
     private int pending;
     private double meanNanos;
     private long answeredAt;
 
-    /** A request is sent to it. */
+    /** Records that a request was sent. */
     public synchronized void onSend() {
         pending++;
     }
 
-    /** It has done what was asked. */
+    /** Records a completed request and its latency. */
     public synchronized void onAnswer(long elapsedNanos, long nowNanos) {
         pending--;
         double faded = latency(nowNanos);
@@ -40,12 +40,12 @@ public final class NodeLoad {
         answeredAt = nowNanos;
     }
 
-    /** It has refused, quickly for all we know, or has not answered: that says nothing about how fast it works. */
+    /** Records a rejected or unanswered request, whose duration does not reflect the node's speed. */
     public synchronized void onEnd() {
         pending--;
     }
 
-    /** Requests sent that have not ended. */
+    /** Returns the number of requests in flight. */
     public synchronized int pending() {
         return pending;
     }
@@ -57,7 +57,7 @@ public final class NodeLoad {
         return meanNanos * Math.pow(0.5, Math.max(0, nowNanos - answeredAt) / HALF_LIFE_NANOS);
     }
 
-    /** Beside one that has not answered of late nobody is slow: it may be slower still, or not there. */
+    /** No node is slow compared with one that has not responded recently, which may be slower still or down. */
     private boolean isSlowBeside(NodeLoad other, long nowNanos) {
         double own = latency(nowNanos);
         double others = other.latency(nowNanos);
@@ -69,12 +69,13 @@ public final class NodeLoad {
     }
 
     /**
-     * The better one of two that chance names: the one that is not slow beside the other, else the one that owes less.
-     * Two, not the best of all: many clients would all find the same one (Mitzenmacher, 2001).
+     * Picks two nodes at random and returns the less loaded one: the one that is not slow compared with the other, or
+     * else the one with fewer requests in flight. Picking the best of all would send every client to the same node (the
+     * power of two choices; Mitzenmacher, 2001).
      *
-     * @param first from 0 to below 1
-     * @param second the same
-     * @return {@code null} of none
+     * @param first a random number from 0 (inclusive) to 1 (exclusive)
+     * @param second another such number
+     * @return {@code null} if the list is empty
      */
     public static <T> @Nullable T lighter(
             List<T> nodes, Function<T, NodeLoad> load, double first, double second, long nowNanos) {
@@ -88,7 +89,7 @@ public final class NodeLoad {
         return load.apply(a).isLighter(load.apply(b), nowNanos) ? a : b;
     }
 
-    /** Whether the next request belongs there rather than to the other one. */
+    /** Whether this node should receive the next request rather than the other. */
     public boolean isLighter(NodeLoad other, long nowNanos) {
         if (isSlowBeside(other, nowNanos)) {
             return false;

@@ -2,14 +2,14 @@ package io.gramme.client.transport;
 
 import java.net.URI;
 
-/** Hears what nodes tell unasked. Called on the wire's threads: must be quick and must not throw. */
+/** Receives the events that nodes push. Called on the wire's threads; must return quickly and must not throw. */
 public interface NodeNews {
-    /** The node knows a newer ring than it last told of. */
+    /** The node has a newer ring than it last reported. */
     void onRingChanged(URI node, String epoch);
 
-    /** The node will stop: new requests belong elsewhere. */
+    /** The node is draining, so new requests should go elsewhere. */
     void onDraining(URI node);
 
-    /** The node serves: told of each new connection first, and when it drains no more. */
+    /** The node is serving. Sent first on each new connection, and when draining ends. */
     void onServing(URI node);
 }

@@ -5,14 +5,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One HTTP answer as it came, whatever its status.
+ * An unprocessed HTTP response with any status.
  *
- * @param status HTTP status
- * @param headers by name in lower case
+ * @param status the HTTP status
+ * @param headers the headers, by lower-case name
  * @param body may be empty; shared, not copied
  */
 public record RawAnswer(int status, Map<String, String> headers, byte[] body) {
-    /** A header's value by its name in any case, or {@code null}. */
+    /** Returns the value of a header, ignoring the case of its name, or {@code null}. */
     public @Nullable String header(String name) {
         return headers.get(name.toLowerCase(Locale.ROOT));
     }

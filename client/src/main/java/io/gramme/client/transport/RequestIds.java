@@ -4,14 +4,14 @@ import java.security.SecureRandom;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Names that nobody else gives: 64 random bits of this process, 64 more that never repeat in it. Thread-safe. */
+/** Generates unique request ids: 64 random bits per process and 64 bits that never repeat within it. Thread-safe. */
 final class RequestIds {
     private static final long GOLDEN = 0x9e3779b97f4a7c15L;
     private static final AtomicLong NEXT = new AtomicLong();
 
     private RequestIds() {}
 
-    /** What takes a new process longest, ahead of the first write. */
+    /** Initializes the generator, which is slow in a new process, before the first write. */
     static final class Ahead implements Runnable {
         @Override
         public void run() {
@@ -19,7 +19,7 @@ final class RequestIds {
         }
     }
 
-    /** Drawn at first use. */
+    /** The random seeds, initialized on first use. */
     private static final class Drawn {
         static final long NAME;
         static final long FIRST;
@@ -32,7 +32,7 @@ final class RequestIds {
     }
 
     static String next() {
-        // Each step of the mix can be undone, so that different numbers stay different (SplitMix64).
+        // Every mixing step is invertible, so distinct inputs stay distinct (SplitMix64).
         long mixed = Drawn.FIRST + NEXT.getAndAdd(GOLDEN);
         mixed = (mixed ^ (mixed >>> 30)) * 0xbf58476d1ce4e5b9L;
         mixed = (mixed ^ (mixed >>> 27)) * 0x94d049bb133111ebL;

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@link Wire} on the JDK alone: blocking sockets and daemon threads. To a node that offers client streams one or two
- * connections carry everything; with others it speaks HTTP/1.1. Connections are opened when they are needed and closed when
- * nobody needs them.
+ * A {@link Wire} that uses only the JDK: blocking sockets and daemon threads. One or two connections carry all requests
+ * to a node that offers client streams; other nodes are reached over HTTP/1.1. Connections are opened on demand and
+ * closed when idle.
  */
 public final class SocketWire implements Wire {
     private static final Cleaner CLEANER = Cleaner.create();
@@ -30,20 +30,20 @@ public final class SocketWire implements Wire {
     private final Links links;
     private final Guard guard;
     private final Cleaner.Cleanable cleanable;
-    /** Here it lives as long as the wire; what the wire's threads know does not keep it. */
+    /** Keeps the listener alive as long as the wire, because the wire's threads reference it only weakly. */
     @SuppressWarnings("FieldCanBeLocal")
     private @Nullable NodeNews news;
 
-    /** @param maxInFlightPerNode requests that one node may have outstanding; above zero */
+    /** @param maxInFlightPerNode the limit on requests in flight per node; must be positive */
     public SocketWire(int maxInFlightPerNode) {
         this(maxInFlightPerNode, ClientTls.USUAL);
     }
 
     /**
-     * A wire for nodes that may speak TLS.
+     * Creates a wire that supports TLS.
      *
-     * @param maxInFlightPerNode requests that one node may have outstanding; above zero
-     * @param tls whom to trust at {@code https} addresses, and what to show there
+     * @param maxInFlightPerNode the limit on requests in flight per node; must be positive
+     * @param tls the trusted CAs and the client certificate for {@code https} addresses
      */
     public SocketWire(int maxInFlightPerNode, ClientTls tls) {
         this(
@@ -66,7 +66,7 @@ public final class SocketWire implements Wire {
         cleanable = CLEANER.register(this, guard);
     }
 
-    /** Closes once; complains when the collector had to do it. Holds no reference to the wire. */
+    /** Closes the links, with a warning, if the wire is garbage-collected while open. Must not reference the wire. */
     private static final class Guard implements Runnable {
         private final Links links;
         private final AtomicBoolean closed = new AtomicBoolean();
@@ -79,7 +79,7 @@ public final class SocketWire implements Wire {
         public void run() {
             if (closed.compareAndSet(false, true)) {
                 LoggerFactory.getLogger(SocketWire.class)
-                        .warn("a Gramme client was dropped without close(): its connections are closed now");
+                        .warn("a Gramme client was garbage-collected without close(); closing its connections");
                 links.close();
             }
         }

@@ -14,9 +14,9 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's documents, in which stored JSON stands inline as {@code value}. That is somebody's bytes and stays the text it
- * is: a parser would give back other digits, escapes and spaces. Such a member is a {@link POJONode} of a {@link RawValue},
- * which Jackson writes as it is.
+ * Parses node responses that embed stored JSON as {@code value}. That member is user data and keeps its exact text,
+ * because parsing it could change digits, escapes and whitespace. It is represented as a {@link POJONode} of a
+ * {@link RawValue}, which Jackson writes verbatim.
  */
 public final class StoredJson {
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
@@ -28,7 +28,7 @@ public final class StoredJson {
         this.text = text;
     }
 
-    /** @throws IOException when it is no JSON */
+    /** @throws IOException if the document is not valid JSON */
     public static JsonNode read(byte[] document) throws IOException {
         return read(new String(document, StandardCharsets.UTF_8));
     }
@@ -36,8 +36,9 @@ public final class StoredJson {
     /**
      * Reads one document.
      *
-     * @return a missing node when there is nothing but space
-     * @throws IOException when it is no JSON, has one member twice (outside values), or goes on after its end
+     * @return a missing node if the document is blank
+     * @throws IOException if it is not valid JSON, has a duplicate member outside stored values, or has trailing
+     *     content
      */
     public static JsonNode read(String document) throws IOException {
         char[] text = document.toCharArray();
@@ -47,13 +48,13 @@ public final class StoredJson {
             }
             JsonNode whole = new StoredJson(text).node(in);
             if (in.currentLocation().getCharOffset() < document.stripTrailing().length()) {
-                throw new IOException("there is more after the end of its JSON");
+                throw new IOException("unexpected content after the end of the JSON");
             }
             return whole;
         }
     }
 
-    /** The text of an inline value of a document that {@link #read} gave; {@code null} where there is none. */
+    /** Returns the text of an inline value in a document from {@link #read}, or {@code null} if there is none. */
     public static @Nullable String inline(JsonNode sibling) {
         return sibling.get(VALUE) instanceof POJONode node && node.getPojo() instanceof RawValue raw
                 ? String.valueOf(raw.rawValue())
@@ -61,10 +62,10 @@ public final class StoredJson {
     }
 
     /**
-     * A sibling's value as it was stored.
+     * Returns a sibling's stored bytes.
      *
-     * @param sibling of a document that {@link #read} gave
-     * @throws IllegalArgumentException for base64 that is none
+     * @param sibling a sibling in a document from {@link #read}
+     * @throws IllegalArgumentException if its Base64 is invalid
      */
     public static byte[] bytes(JsonNode sibling) {
         String inline = inline(sibling);
@@ -97,7 +98,7 @@ public final class StoredJson {
             boolean whole = name.equals("metadata");
             JsonNode member = name.equals(VALUE) ? stored(in) : whole ? MAPPER.readTree(in) : node(in);
             if (object.replace(name, member) != null) {
-                throw new IOException(name + " is there twice");
+                throw new IOException(name + " appears twice");
             }
         }
         return object;

@@ -7,17 +7,17 @@ import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sending half of a {@link ClientStream}: queues frames, and has one thread at a time write all that is queued. Thread-safe;
- * takes no other lock under its own.
+ * The sending half of a {@link ClientStream}. It queues frames, and one thread at a time writes the whole queue.
+ * Thread-safe; takes no other lock while holding its own.
  *
- * <p>A caller writes where it can, which saves a change of threads; but only what the connection has room for whatever the node
- * does, so that nobody ever waits for a slow one. The rest is written by a thread of the wire's.
+ * <p>To save a thread switch, the caller writes directly if the data is certain to fit in the socket buffer, so it
+ * never blocks on a slow node. Otherwise one of the wire's threads writes.
  */
 final class StreamWriter {
-    /** A socket has room for this much that has not arrived. */
+    /** The number of unacknowledged bytes that a socket is certain to buffer. */
     private static final long SURE_BYTES = 32 << 10;
 
-    /** So often a caller writes what others have queued meanwhile. */
+    /** The maximum number of writes that one caller performs, including those for other threads. */
     private static final int MOST_WRITES = 8;
 
     private final Links links;
@@ -26,9 +26,9 @@ final class StreamWriter {
     private final FrameWriter frames = new FrameWriter();
     private final Turn ofCaller = new Turn(false);
     private final Turn ofWire = new Turn(true);
-    /** Whether a turn runs or is about to. Stays so after a fault. */
+    /** Whether a write is running or scheduled. Stays true after a failure. */
     private boolean writes;
-    /** Bytes given to the socket, and those of them that have certainly arrived. */
+    /** The bytes written to the socket, and the number of those known to have arrived. */
     private long written;
 
     private long arrived;
@@ -43,45 +43,45 @@ final class StreamWriter {
     /**
      * Queues a frame until the next flush.
      *
-     * @return where it ends in the stream
-     * @throws IllegalArgumentException for a request that no frame can carry
+     * @return the stream position at which the frame ends
+     * @throws IllegalArgumentException if the request does not fit in a frame
      */
     synchronized long add(Frame frame) {
         frames.write(frame);
         return written + frames.length();
     }
 
-    /** The node has answered the frame that ends there. */
+    /** Records that the node responded to the frame that ends at the given position. */
     synchronized void onArrived(long position) {
         arrived = Math.max(arrived, position);
     }
 
-    /** Whether the socket takes all that is queued, even if the node reads nothing. */
+    /** Whether the socket can buffer the whole queue, even if the node reads nothing. */
     synchronized boolean hasRoom() {
         return written + frames.length() - arrived <= SURE_BYTES;
     }
 
-    /** Has what is queued written by this caller, or by one that is {@linkplain WakingCallers waking}. Never blocks. */
+    /** Flushes on this thread or on a {@linkplain WakingCallers waking} caller's. Never blocks. */
     void flushAsCaller() {
         if (beginTurn()) {
             links.callers().afterThem(ofCaller);
         }
     }
 
-    /** Has what is queued written by a thread of the wire's. */
+    /** Flushes on one of the wire's threads. */
     void flush() {
         if (beginTurn()) {
             handOver();
         }
     }
 
-    /** Closes the connection. The thread that reads tells all who wait: this one may hold locks that they want. */
+    /** Closes the connection. The reader thread fails the requests, because this one may hold locks that they need. */
     void fail(Throwable why) {
         fault = why;
         connection.close();
     }
 
-    /** Why nothing more can be written, if that is so. */
+    /** Returns the failure that stopped writing, or {@code null}. */
     @Nullable
     Throwable fault() {
         return fault;
@@ -132,7 +132,7 @@ final class StreamWriter {
                     out.write(bytes);
                 } while (hasMore());
             } catch (IOException | RuntimeException | Error broken) {
-                // Whatever it is, also that there is no memory: nobody else writes any more.
+                // Any failure, even an OutOfMemoryError, stops all writing, so the stream must close.
                 fail(broken);
             }
         }

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Timers of which nearly all are cancelled before their time: a hashed wheel (Varghese and Lauck, 1987), where making and
- * cancelling one is a short list's work. Its thread begins with the first timer and wakes only for ticks that have one.
- * Runs late by up to two ticks, never early. Thread-safe.
+ * A hashed timing wheel (Varghese and Lauck, 1987). Scheduling and cancelling are cheap, which suits timeouts that
+ * rarely fire. Its thread starts with the first timer and wakes only for ticks that have one. Timers fire up to two
+ * ticks late, never early. Thread-safe.
  */
 final class TimerWheel implements Runnable {
     private static final long TICK_NANOS = 2_000_000;
@@ -20,18 +20,18 @@ final class TimerWheel implements Runnable {
     private final long start = System.nanoTime();
     private final String name;
     private @Nullable Thread thread;
-    /** The last tick whose timers run or have run. */
+    /** The latest tick whose timers are running or have run. */
     private volatile long reached;
 
     private volatile long wakesAt = NEVER;
     private volatile boolean closed;
 
-    /** Timers of every tick that falls here; also their lock. */
+    /** The timers of all ticks that hash to this slot; also their lock. */
     private static final class Slot {
         volatile @Nullable Timer first;
     }
 
-    /** A timer; to run it is to cancel it. */
+    /** A scheduled task. Calling {@code run} cancels it. */
     private static final class Timer implements Runnable {
         final long tick;
         private final Slot slot;
@@ -58,7 +58,7 @@ final class TimerWheel implements Runnable {
             take();
         }
 
-        /** Its task, for the first who asks. */
+        /** Unlinks the timer and returns its task; only the first call gets it. */
         @Nullable
         Runnable take() {
             synchronized (slot) {
@@ -73,8 +73,7 @@ final class TimerWheel implements Runnable {
                     if (after != null) {
                         after.before = before;
                     }
-                    // One that has reached the old generation would keep its neighbours from the collector, and they
-                    // theirs.
+                    // A dead timer in the old generation would otherwise keep a chain of its neighbours alive.
                     before = null;
                     after = null;
                 }
@@ -83,7 +82,7 @@ final class TimerWheel implements Runnable {
         }
     }
 
-    /** @param name of its thread */
+    /** @param name the name of the timer thread */
     TimerWheel(String name) {
         this.name = name;
         for (int i = 0; i < SLOTS; i++) {
@@ -100,14 +99,14 @@ final class TimerWheel implements Runnable {
     }
 
     /**
-     * Runs a task once, on this wheel's thread: it must be quick.
+     * Runs a task once on the wheel's thread. The task must return quickly.
      *
-     * @return cancels it
+     * @return an action that cancels the timer
      */
     Runnable after(long nanos, Runnable task) {
         long tick = (System.nanoTime() - start + Math.max(0, nanos)) / TICK_NANOS + 1;
         Timer timer = new Timer(tick, slot(tick), task);
-        // Its tick may have passed before it was there to be seen.
+        // The tick may have been processed before the timer was linked.
         while (timer.tick <= reached && timer.take() != null) {
             tick = reached + 1;
             timer = new Timer(tick, slot(tick), task);
@@ -140,7 +139,7 @@ final class TimerWheel implements Runnable {
             for (long tick = Math.max(from, now - SLOTS + 1); tick <= now && !closed; tick++) {
                 runDue(slot(tick), now);
             }
-            // Who adds a timer while the slots are looked at wakes this thread, or is seen.
+            // A timer added during the scan is either seen by it or wakes this thread.
             wakesAt = NEVER;
             long next = nextAfter(now);
             wakesAt = next;
@@ -177,18 +176,18 @@ final class TimerWheel implements Runnable {
                 }
             }
         }
-        // The newest is first in its slot.
+        // Slots are ordered newest first.
         for (int i = due.size() - 1; i >= 0; i--) {
             try {
                 due.get(i).run();
             } catch (RuntimeException | Error fault) {
-                // Without this thread no request would end by its time.
-                LoggerFactory.getLogger(TimerWheel.class).error("a timer's task failed", fault);
+                // This thread must survive, or no request would time out.
+                LoggerFactory.getLogger(TimerWheel.class).error("a timer task failed", fault);
             }
         }
     }
 
-    /** No timer runs any more, but for one that runs just now. */
+    /** Stops the wheel. A task that is already running may finish. */
     void close() {
         closed = true;
         LockSupport.unpark(thread());

@@ -7,24 +7,24 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The former name of {@link SocketWire}, which it is.
+ * Delegates to {@link SocketWire}.
  *
- * @deprecated Vert.x is no part of it any more
+ * @deprecated use {@link SocketWire}; the SDK no longer uses Vert.x
  */
 @Deprecated
 public final class VertxWire implements Wire {
     private final SocketWire wire;
 
-    /** @param maxInFlightPerNode requests that one node may have outstanding; above zero */
+    /** @param maxInFlightPerNode the limit on requests in flight per node; must be positive */
     public VertxWire(int maxInFlightPerNode) {
         this(maxInFlightPerNode, ClientTls.USUAL);
     }
 
     /**
-     * A wire for nodes that may speak TLS.
+     * Creates a wire that supports TLS.
      *
-     * @param maxInFlightPerNode requests that one node may have outstanding; above zero
-     * @param tls whom to trust at {@code https} addresses, and what to show there
+     * @param maxInFlightPerNode the limit on requests in flight per node; must be positive
+     * @param tls the trusted CAs and the client certificate for {@code https} addresses
      */
     public VertxWire(int maxInFlightPerNode, ClientTls tls) {
         this.wire = new SocketWire(maxInFlightPerNode, tls);

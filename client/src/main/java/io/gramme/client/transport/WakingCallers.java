@@ -6,26 +6,26 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Threads that have been woken with their answers and do not run yet, and the socket writes that wait for them. Answers come in
- * batches, and most callers ask again at once: when the last of them writes for all, requests leave in batches too, and so do a
- * node's messages to replicas and its fsyncs. Thread-safe.
+ * Batches socket writes by deferring them while callers have been woken by a response but are not running yet.
+ * Responses arrive in batches, and most callers immediately send another request. If the last of them writes for all,
+ * requests leave in batches too, and so do the node's replica messages and fsyncs. Thread-safe.
  *
- * <p>A write waits until nobody is waking, or {@value #MOST_AWAITED} callers have run; never for an answer. Should they not run, as
- * under a debugger, a timer writes, and nobody waits for them again.
+ * <p>A write is deferred until no caller is waking or {@value #MOST_AWAITED} callers have run; it never waits for a
+ * response. If the callers do not run, for example under a debugger, a timer flushes and resets the count.
  */
 final class WakingCallers {
-    /** In a busy application somebody is always waking. */
+    /** Bounds the wait, because in a busy application some caller is always waking. */
     static final int MOST_AWAITED = 32;
 
     private final UnaryOperator<Runnable> timer;
     private final List<Runnable> writes = new ArrayList<>();
     private int waking;
-    /** Callers that the batch still waits for, at most. */
+    /** The maximum number of callers that the current batch still waits for. */
     private int awaited;
 
     private @Nullable Runnable cancelTimer;
 
-    /** @param timer runs a task after the longest wait, unless what it returns is run before */
+    /** @param timer schedules a task after the maximum wait and returns an action that cancels it */
     WakingCallers(UnaryOperator<Runnable> timer) {
         this.timer = timer;
     }
@@ -34,7 +34,7 @@ final class WakingCallers {
         waking++;
     }
 
-    /** On the caller's thread, which may have to write now. */
+    /** Called on the woken caller's thread, which may then perform the deferred writes. */
     void onRunning() {
         List<Runnable> due;
         synchronized (this) {
@@ -48,9 +48,9 @@ final class WakingCallers {
     }
 
     /**
-     * Runs a write now, or once the callers run who are waking.
+     * Runs a write now, or after the waking callers have started to run.
      *
-     * @param write neither blocks nor throws
+     * @param write must neither block nor throw
      */
     void afterThem(Runnable write) {
         if (!defer(write)) {

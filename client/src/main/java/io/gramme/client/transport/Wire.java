@@ -5,56 +5,56 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** The SDK's view of the world outside. Thread-safe. */
+/** The SDK's port to the network, timers, the clock and randomness. Thread-safe. */
 public interface Wire extends AutoCloseable {
     /**
-     * Sends a request to one node, once.
+     * Sends a request to one node, without retries.
      *
-     * @param node scheme, host and port
-     * @param timeout from now to the last byte of the answer; above zero
-     * @return the answer of any status, or a {@link WireException}, on a thread that holds no lock of anybody's; to cancel it
-     *     tells the node that nobody waits any more
+     * @param node the scheme, host and port
+     * @param timeout the time allowed until the last byte of the response; must be positive
+     * @return a future that completes, on a thread that holds no locks, with a response of any status or a
+     *     {@link WireException}; cancelling it cancels the request on the node
      */
     CompletableFuture<RawAnswer> send(URI node, RawRequest request, Duration timeout);
 
-    /** The same as plain HTTP, whatever else the node offers: for admin ports, and for tools. */
+    /** Like {@link #send}, but always over plain HTTP. For admin ports and tools. */
     default CompletableFuture<RawAnswer> exchange(URI node, RawRequest request, Duration timeout) {
         return send(node, request, timeout);
     }
 
     /**
-     * Says that requests will go to a node soon: a connection may be opened now. Does not wait for it.
+     * Hints that requests to a node will follow, so a connection may be opened now. Does not block.
      *
-     * @param headers those that all requests have
+     * @param headers the headers common to all requests
      */
     default void prepare(URI node, Map<String, String> headers) {}
 
-    /** Names who hears from now on what nodes tell unasked, where they can. */
+    /** Sets the listener for events that nodes push, if the transport supports them. */
     default void hear(NodeNews listener) {}
 
-    /** A thread that waits for an answer is being woken. It may ask again, so requests may wait to leave together with its own. */
+    /** Signals that a caller is being woken, so that writes can be deferred and batched with its next request. */
     default void onCallerWoken() {}
 
-    /** On that thread, before it does anything else; once for each {@link #onCallerWoken}. */
+    /** Called first on the woken thread, once for each {@link #onCallerWoken}. */
     default void onCallerRunning() {}
 
     /**
-     * Runs a task once after a delay, unless closed before.
+     * Runs a task once after a delay, unless the wire is closed first.
      *
-     * @return forgets the task, if it has not run: until then the wire holds all that the task holds
+     * @return an action that cancels the task; until it is cancelled or has run, the wire retains the task
      */
     Runnable after(Duration delay, Runnable task);
 
-    /** Monotonic nanoseconds from an arbitrary start. */
+    /** Returns monotonic nanoseconds from an arbitrary origin. */
     long nanos();
 
-    /** A random number, 0 inclusive to 1 exclusive. */
+    /** Returns a random number from 0 (inclusive) to 1 (exclusive). */
     double random();
 
-    /** A new name for a logical write: 128 random bits as text. */
+    /** Returns a new request id for a logical write: 128 random bits as text. */
     String newId();
 
-    /** Ends connections and timers. What is under way fails. Idempotent. */
+    /** Stops all connections and timers. Requests in flight fail. Idempotent. */
     @Override
     void close();
 }

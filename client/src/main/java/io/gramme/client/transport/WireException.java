@@ -1,6 +1,6 @@
 package io.gramme.client.transport;
 
-/** An exchange without an answer. {@link #sent()} tells whether the request may have reached the node. */
+/** A request that got no response. {@link #sent()} reports whether it may have reached the node. */
 public final class WireException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -8,10 +8,10 @@ public final class WireException extends RuntimeException {
     private final boolean timeout;
 
     /**
-     * Describes what went wrong.
+     * Creates an exception.
      *
-     * @param sent false only when nothing can have reached the node, such as a refused connection
-     * @param timeout whether time ran out, rather than the connection
+     * @param sent false only if the request cannot have reached the node, as with a refused connection
+     * @param timeout whether the cause was a timeout rather than a connection failure
      */
     public WireException(String message, boolean sent, boolean timeout) {
         super(message);

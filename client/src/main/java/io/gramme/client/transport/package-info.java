@@ -1,14 +1,17 @@
 /**
- * What the SDK needs from outside: exchanges with nodes, time, timers, randomness, as one port ({@link Wire}) and its adapter
- * on the JDK's sockets ({@link SocketWire}). And, pure, what whoever sends by it needs: to tell a light node from a heavy one
- * ({@link NodeLoad}), to read the values in a node's documents ({@link StoredJson}).
+ * The SDK's transport layer. This package is internal and not meant for applications.
  *
- * <p>How it works: {@code NodeLink} knows what a node offers. A {@code ClientStream} carries the requests of all threads on one
- * connection; {@code HttpPool} speaks HTTP/1.1 where there is none. Not by the JDK's HTTP client, which refuses host names with
- * an underscore, tries one address of a name only, and cannot check a certificate for a name whose address it is given.
+ * <p>{@link Wire} is the port for requests, time, timers and randomness, and {@link SocketWire} implements it with JDK
+ * sockets. {@link NodeLoad} balances load between nodes, and {@link StoredJson} reads the stored values in a node's
+ * responses.
  *
- * <p>The only package of the SDK that reads a clock or makes threads. Answers and timers arrive on the adapter's threads:
- * whoever is called back there must not block.
+ * <p>{@code NodeLink} tracks which protocol a node offers. A {@code ClientStream} multiplexes all threads' requests on
+ * one connection; without one, {@code HttpPool} uses HTTP/1.1. The JDK's HTTP client is not used, because it rejects
+ * host names with an underscore, tries only one address per name, and cannot verify a certificate against a name when
+ * it is given the address.
+ *
+ * <p>This is the only SDK package that reads a clock or creates I/O and timer threads. Responses and timers are
+ * delivered on those threads, so callbacks must not block.
  */
 @NullMarked
 package io.gramme.client.transport;
