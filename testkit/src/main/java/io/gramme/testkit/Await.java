@@ -3,28 +3,29 @@ package io.gramme.testkit;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/** Asks again and again until nothing is missing, or the time is over. */
+/** Polls a condition until it holds or a timeout expires. */
 public final class Await {
     private static final long PAUSE_MILLIS = 25;
 
     private Await() {}
 
     /**
-     * Waits; blocks the caller.
+     * Blocks until a condition holds.
      *
-     * @param what starts the message of the failure
-     * @param missing what is still missing, in words; empty ends the waiting
-     * @return how long it took, for figures
-     * @throws AssertionError when the time is over, naming what was missing last
+     * @param what the start of the failure message
+     * @param patience the timeout
+     * @param missing describes why the condition does not hold yet, or returns an empty string once it does
+     * @return the time spent waiting
+     * @throws AssertionError on timeout, with the last description
      */
     public static Duration until(String what, Duration patience, Supplier<String> missing) {
         return until(what, patience, PAUSE_MILLIS, missing);
     }
 
     /**
-     * The same for questions that cost the nodes something.
+     * Like {@link #until(String, Duration, Supplier)}, with a custom interval for expensive checks.
      *
-     * @param pauseMillis between two
+     * @param pauseMillis the delay between two checks
      */
     public static Duration until(String what, Duration patience, long pauseMillis, Supplier<String> missing) {
         long begun = System.nanoTime();

@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The class path of this test, for a process of its own: of the JVM, or of the runner's class loader where that has one. */
+/** The test's class path, for child processes: that of the test runner's class loader, or else the JVM's. */
 public final class ClassPath {
     private ClassPath() {}
 
-    /** Entries as {@code java -cp} takes them. */
+    /** Returns the entries in the format of {@code java -cp}. */
     public static String text() {
         if (!(WatchedNode.class.getClassLoader() instanceof URLClassLoader loader)) {
             return System.getProperty("java.class.path");
@@ -23,7 +23,7 @@ public final class ClassPath {
                 entries.add(Path.of(url.toURI()).toString());
             }
         } catch (URISyntaxException broken) {
-            throw new IllegalStateException("a class path entry is no file", broken);
+            throw new IllegalStateException("a class path entry is not a file", broken);
         }
         return String.join(File.pathSeparator, entries);
     }

@@ -9,9 +9,8 @@ import java.net.SocketException;
 import java.util.Locale;
 
 /**
- * Ports for nodes on this machine. They lie below the range from which the system takes the ports of outgoing connections:
- * a killed node's port must still be free when the node returns. {@code -Dgramme.testkit.ports=9600-9899} names another
- * range.
+ * Allocates local ports for nodes. The range is below the ephemeral ports, so that a killed node's ports are still free
+ * when it restarts. {@code -Dgramme.testkit.ports=9600-9899} selects another range.
  */
 final class FreePorts {
     private static final String RANGE = System.getProperty("gramme.testkit.ports", "20000-29999");
@@ -20,7 +19,7 @@ final class FreePorts {
     private final int last;
     private int next;
 
-    /** @param start where in the range to begin, any number: test JVMs that run at once begin at different places */
+    /** @param start any number; selects the first port, so that concurrent test JVMs start at different ports */
     FreePorts(long start) {
         String[] ends = RANGE.split("-", 2);
         this.first = Integer.parseInt(ends[0]);
@@ -29,9 +28,9 @@ final class FreePorts {
     }
 
     /**
-     * A port that nobody listens at, by TCP or UDP, and that this object has not given before.
+     * Returns the next port in the range that is free for both TCP and UDP.
      *
-     * @throws IllegalStateException when the whole range is in use
+     * @throws IllegalStateException if the whole range is in use
      */
     int take() {
         for (int i = first; i <= last; i++) {
@@ -41,7 +40,7 @@ final class FreePorts {
                 return port;
             }
         }
-        throw new IllegalStateException(String.format(Locale.ROOT, "no port of %d-%d is free", first, last));
+        throw new IllegalStateException(String.format(Locale.ROOT, "no free port in the range %d-%d", first, last));
     }
 
     private static boolean isFree(int port) {

@@ -11,17 +11,19 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * A running cluster for tests: {@link WithGramme}, or a field of its own for what the annotation cannot say.
+ * A JUnit 5 extension that provides a running cluster. Use {@link WithGramme}, or register the extension in a static
+ * field if the cluster needs custom settings.
  *
  * <pre>{@code
  * @RegisterExtension
  * static final GrammeExtension GRAMME = GrammeExtension.of(RealCluster.builder().nodes(5).set("replication.n", "5"));
  * }</pre>
  *
- * <p>A cluster of the annotation is shared by all classes of the run that ask for as many nodes, and ends with the run; one
- * of a field starts before the first test of its class and ends after the last. Before each test, nodes that an earlier one
- * killed or paused run again and all are ready; what was stored stays, so a test takes a bucket of its own. After a failure
- * the folder with the logs is kept, and its name printed. The field must be static.
+ * <p>With the annotation, all test classes that request the same number of nodes share one cluster, which stops at the
+ * end of the test run. With a field, the cluster starts before the first test of the class and stops after the last.
+ *
+ * <p>Before each test, killed or paused nodes are brought back and all nodes are ready. Stored data is not cleared, so
+ * each test should use its own bucket. After a failure, the directory with the logs is kept and its path is printed.
  */
 public final class GrammeExtension
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback, ParameterResolver {
@@ -30,7 +32,7 @@ public final class GrammeExtension
     private final RealCluster.@Nullable Builder wanted;
     private @Nullable RealCluster cluster;
 
-    /** For {@link WithGramme}. */
+    /** Used by {@link WithGramme}. */
     GrammeExtension() {
         this.wanted = null;
     }
@@ -39,16 +41,16 @@ public final class GrammeExtension
         this.wanted = wanted;
     }
 
-    /** A cluster made as the builder says. */
+    /** Returns an extension that starts a cluster from the given builder. */
     public static GrammeExtension of(RealCluster.Builder builder) {
         return new GrammeExtension(builder);
     }
 
-    /** The cluster, while tests of the class run. */
+    /** Returns the cluster. Available only while the tests of the class are running. */
     public RealCluster cluster() {
         RealCluster running = cluster;
         if (running == null) {
-            throw new IllegalStateException("the cluster runs with the tests of a class: make the field static");
+            throw new IllegalStateException("the cluster is only available while the class's tests run: make the field static");
         }
         return running;
     }
@@ -67,7 +69,7 @@ public final class GrammeExtension
                 .cluster();
     }
 
-    /** Closed by the store, at the end of the run. */
+    /** Closed by JUnit's store at the end of the test run. */
     private record Shared(RealCluster cluster) implements AutoCloseable {
         @Override
         public void close() {

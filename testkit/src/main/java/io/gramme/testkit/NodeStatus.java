@@ -13,10 +13,10 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node's admin port tells of itself and of the others at one moment.
+ * A node's readiness and its view of the members, as read from its admin port.
  *
- * @param ready its readiness, or {@code null} when it does not answer
- * @param members as it sees them
+ * @param ready the readiness response, or {@code null} if the node did not respond
+ * @param members the members as this node sees them
  */
 record NodeStatus(String node, @Nullable RawAnswer ready, JsonNode members) {
     private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -40,13 +40,13 @@ record NodeStatus(String node, @Nullable RawAnswer ready, JsonNode members) {
                 .join();
     }
 
-    /** What keeps it from being ready and knowing all of them as alive; empty when nothing does. */
+    /** Returns why the node is not ready or does not see all expected nodes as alive; otherwise an empty string. */
     String missing(List<RealNode> expected) {
         if (ready == null) {
-            return node + " does not answer";
+            return node + " does not respond";
         }
         if (ready.status() != 200) {
-            return node + " waits for " + json(ready).path("waitingFor");
+            return node + " is waiting for " + json(ready).path("waitingFor");
         }
         for (RealNode other : expected) {
             if (!isAlive(other.name())) {
@@ -69,7 +69,7 @@ record NodeStatus(String node, @Nullable RawAnswer ready, JsonNode members) {
         try {
             return JSON.readTree(answer.body());
         } catch (IOException broken) {
-            throw new AssertionError("status " + answer.status() + " with a body that is no JSON", broken);
+            throw new AssertionError("status " + answer.status() + " with a body that is not JSON", broken);
         }
     }
 }

@@ -3,14 +3,14 @@ package io.gramme.testkit;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Settings by their dotted names as the text of a {@code gramme.yaml}. */
+/** Renders settings with dotted names as a {@code gramme.yaml} file. */
 final class NodeYaml {
     private NodeYaml() {}
 
     /**
-     * Writes them.
+     * Returns the YAML text.
      *
-     * @param settings {@code section.key} to value; a value that begins with {@code [} is a list
+     * @param settings values by {@code section.key}; a value that begins with {@code [} is a list
      */
     static String text(Map<String, String> settings) {
         StringBuilder text = new StringBuilder();
@@ -18,7 +18,7 @@ final class NodeYaml {
         for (Map.Entry<String, String> setting : new TreeMap<>(settings).entrySet()) {
             String[] name = setting.getKey().split("\\.", 2);
             if (name.length != 2) {
-                throw new IllegalArgumentException(setting.getKey() + " is no setting such as node.name");
+                throw new IllegalArgumentException(setting.getKey() + " is not a valid setting name: use the form section.key, as in node.name");
             }
             if (!name[0].equals(section)) {
                 section = name[0];

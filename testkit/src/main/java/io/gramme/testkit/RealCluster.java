@@ -20,17 +20,17 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Nodes of Gramme on this machine, each a process of its own, in a temporary folder: what a test needs to kill, pause and
- * restart them for real.
+ * A local Gramme cluster for tests. Each node is a separate process that a test can kill, pause and restart. All files
+ * are in a temporary directory. Thread-safe.
  *
- * <p>No process outlives the test: {@link #close} ends them all, a shutdown hook does so when the JVM goes first, and a node
- * whose test JVM was killed sees the end of its standard input and halts. The folder goes with {@link #close}, unless
- * {@link #keep} was called before: then it stays, with the logs. Thread-safe.
+ * <p>No process outlives the test: {@link #close} kills all nodes, a shutdown hook does so if the JVM exits first, and
+ * a node halts when its standard input closes because the test JVM was killed. {@link #close} also deletes the
+ * directory, including the logs, unless {@link #keep} was called.
  */
 public final class RealCluster implements AutoCloseable {
     private static final Duration STARTING = Duration.ofMinutes(3);
     private static final Duration EXCHANGE = Duration.ofSeconds(20);
-    /** Quick to start and small: a test kills and starts nodes all the time. */
+    /** Favours fast startup and a small heap, because tests restart nodes frequently. */
     private static final List<String> JVM = List.of(
             "-Xms32m", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError");
 
@@ -51,17 +51,17 @@ public final class RealCluster implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(lastResort);
     }
 
-    /** A cluster of {@code nodes} equal nodes with default settings, running and ready. */
+    /** Starts a cluster of {@code nodes} identical nodes with default settings and waits until it is ready. */
     public static RealCluster start(int nodes) {
         return builder().nodes(nodes).start();
     }
 
-    /** Settings of a cluster, with defaults. */
+    /** Returns a builder with the default settings. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** What a cluster is made with. Not thread-safe. */
+    /** Configures and creates a {@link RealCluster}. Not thread-safe. */
     public static final class Builder {
         private int count = 3;
         private List<String> jvm = JVM;
@@ -73,25 +73,25 @@ public final class RealCluster implements AutoCloseable {
             settings.put("node.shards", "1");
         }
 
-        /** How many nodes; 3. */
+        /** Sets the number of nodes. The default is 3. */
         public Builder nodes(int number) {
             count = number;
             return this;
         }
 
-        /** A setting of all nodes, such as {@code replication.n}. */
+        /** Sets a setting, such as {@code replication.n}, on all nodes. */
         public Builder set(String key, String value) {
             settings.put(key, value);
             return this;
         }
 
-        /** Options of the nodes' virtual machines, in place of those that make a node small and quick to start. */
+        /** Replaces the nodes' JVM options. The defaults favour fast startup and a small heap. */
         public Builder jvm(List<String> options) {
             jvm = List.copyOf(options);
             return this;
         }
 
-        /** Makes folders and settings; starts nothing. */
+        /** Creates the directories and settings without starting any node. */
         public RealCluster create() {
             try {
                 Path directory = Files.createTempDirectory("gramme-testkit-");
@@ -106,7 +106,7 @@ public final class RealCluster implements AutoCloseable {
                 }
                 return new RealCluster(directory, made, ports);
             } catch (IOException fault) {
-                throw new UncheckedIOException("no folder for the cluster", fault);
+                throw new UncheckedIOException("cannot create the cluster's directory", fault);
             }
         }
 
@@ -131,7 +131,7 @@ public final class RealCluster implements AutoCloseable {
             return new RealNode(number, own, ports, all, jvm);
         }
 
-        /** Makes the cluster, starts all nodes, waits until they are ready; ends what it started if they are not. */
+        /** Creates the cluster, starts all nodes and waits until they are ready. On failure, it kills them. */
         public RealCluster start() {
             RealCluster cluster = create();
             try {
@@ -146,44 +146,44 @@ public final class RealCluster implements AutoCloseable {
         }
     }
 
-    /** All nodes, running or not, in the order of their numbers. */
+    /** Returns all nodes, running or not, ordered by number. */
     public List<RealNode> nodes() {
         return nodes;
     }
 
-    /** The node with that number, from 1. */
+    /** Returns the node with the given number, starting at 1. */
     public RealNode node(int number) {
         return nodes.get(number - 1);
     }
 
-    /** The nodes whose processes live. */
+    /** Returns the nodes whose processes are alive. */
     public List<RealNode> running() {
         return nodes.stream().filter(RealNode::isRunning).toList();
     }
 
-    /** Where everything lies. */
+    /** Returns the directory that contains all nodes' files. */
     public Path directory() {
         return directory;
     }
 
-    /** The cluster's own client, closed with it. */
+    /** Returns the cluster's shared client, which is closed with the cluster. */
     public GrammeClient client() {
         return client;
     }
 
-    /** A client to be built with settings of the caller's; it knows all nodes. */
+    /** Returns a client builder that has all nodes as endpoints. */
     public GrammeClient.Builder clientBuilder() {
         GrammeClient.Builder builder = GrammeClient.builder();
         nodes.forEach(node -> builder.endpoint(node.data().toString()));
         return builder;
     }
 
-    /** Starts every node that does not run; does not wait. */
+    /** Starts every node that is not running, without waiting for readiness. */
     public void startAll() {
         nodes.forEach(RealNode::start);
     }
 
-    /** {@code kill -9} of all nodes at once. */
+    /** Kills all nodes simultaneously ({@code kill -9}). */
     public void killAll() {
         shootAll();
         nodes.forEach(RealNode::kill);
@@ -195,14 +195,14 @@ public final class RealCluster implements AutoCloseable {
     }
 
     /**
-     * One more node with the settings of the others, a folder and ports of its own. It is none of {@link #nodes()}: whoever
-     * makes it starts it, changes its settings before, and ends it, at the latest {@link #close} does.
+     * Creates an additional node with the cluster's settings and its own directory and ports. It is not included in
+     * {@link #nodes()}. The caller configures, starts and stops it; {@link #close} kills it if it is still running.
      */
     public RealNode more(String name) {
         return more(name, List.of());
     }
 
-    /** The same with more options of its virtual machine. */
+    /** Like {@link #more(String)}, with additional JVM options. */
     public RealNode more(String name, List<String> options) {
         try {
             Path own = Files.createDirectories(directory.resolve("more-" + more.size()));
@@ -219,22 +219,22 @@ public final class RealCluster implements AutoCloseable {
         }
     }
 
-    /** Every node runs, none is paused, all are ready: what a test may expect that follows another. */
+    /** Resumes paused nodes, starts stopped ones and waits until all are ready. */
     public void heal() {
         nodes.forEach(RealNode::resume);
         startAll();
         awaitReady();
     }
 
-    /** Waits until every running node is ready and knows the other running ones as alive; how long that took. */
+    /** Waits until every running node is ready and sees the other running nodes as alive. Returns the time taken. */
     public Duration awaitReady() {
         return awaitReady(STARTING);
     }
 
     /**
-     * The same with a patience of its own.
+     * Like {@link #awaitReady()}, with a custom timeout.
      *
-     * @throws AssertionError when the time is over, or a process ended; with the end of its log
+     * @throws AssertionError on timeout, or with the end of a node's log if its process exits
      */
     public Duration awaitReady(Duration patience) {
         List<RealNode> expected = running();
@@ -252,12 +252,12 @@ public final class RealCluster implements AutoCloseable {
     private String missing(RealNode node, List<RealNode> expected) {
         if (!node.isRunning()) {
             throw new AssertionError(
-                    node.name() + " ended:\n  " + String.join("\n  ", node.lastLines(20)) + "\n" + node.log());
+                    node.name() + " exited:\n  " + String.join("\n  ", node.lastLines(20)) + "\n" + node.log());
         }
         return NodeStatus.of(this, node).missing(expected);
     }
 
-    /** Writes that running nodes keep for others. */
+    /** Returns the total number of pending hints on the running nodes. */
     public long hints() {
         return running().stream()
                 .mapToLong(node ->
@@ -265,7 +265,7 @@ public final class RealCluster implements AutoCloseable {
                 .sum();
     }
 
-    /** A document of a node's admin port. */
+    /** Fetches a JSON document from a node's admin port. */
     public JsonNode adminJson(RealNode node, String path) {
         RawAnswer answer = client.exchange(node.admin(), RawRequest.of("GET", path, Map.of()), EXCHANGE)
                 .join();
@@ -273,15 +273,15 @@ public final class RealCluster implements AutoCloseable {
     }
 
     /**
-     * A request to one node's data port as it is: no routing, no retry.
+     * Sends a raw request to one node's data port, without routing or retries.
      *
-     * @throws CompletionException with the cause, when no answer comes within 20 s
+     * @throws CompletionException if no response arrives within 20 s
      */
     public RawAnswer exchange(RealNode node, RawRequest request) {
         return client.exchange(node.data(), request, EXCHANGE).join();
     }
 
-    /** The owners of a key, in the order of its row. */
+    /** Returns the owners of a key, in the order of its replica set. */
     public List<RealNode> owners(String bucket, String key) {
         JsonNode located = NodeStatus.json(
                 exchange(running().get(0), RawRequest.of("GET", "/v1/locate/" + bucket + "/" + key, Map.of())));
@@ -298,12 +298,12 @@ public final class RealCluster implements AutoCloseable {
                 .orElseThrow(() -> new IllegalStateException("this cluster has no node " + name));
     }
 
-    /** Lets the folder stay after {@link #close}: something failed, and the logs may tell why. */
+    /** Keeps the directory after {@link #close}, so that the logs of a failure can be inspected. */
     public synchronized void keep() {
         kept = true;
     }
 
-    /** Ends all nodes at once; deletes the folder unless it is kept. Idempotent. */
+    /** Kills all nodes and deletes the directory unless it is kept. Idempotent. */
     @Override
     public void close() {
         synchronized (this) {
@@ -330,7 +330,7 @@ public final class RealCluster implements AutoCloseable {
 
     private synchronized void delete() {
         if (kept) {
-            System.err.println("kept for you to look at: " + directory);
+            System.err.println("kept the cluster's files for inspection: " + directory);
             return;
         }
         try (Stream<Path> walked = Files.walk(directory)) {

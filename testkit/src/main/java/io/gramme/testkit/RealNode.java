@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node of a {@link RealCluster}: a folder, three ports, and a process that can be killed, paused and started again.
- * Thread-safe; what starts or ends the process returns when that has happened, not when others know.
+ * One node of a {@link RealCluster}: a directory, three ports, and a process that can be killed, paused and restarted.
+ * Methods that start or stop the process do not wait for other nodes to notice. Thread-safe.
  */
 public final class RealNode {
     private static final Duration ENDING = Duration.ofSeconds(30);
@@ -31,7 +31,7 @@ public final class RealNode {
     private @Nullable Path release;
     private @Nullable Process process;
 
-    /** @param jvm options of the virtual machine */
+    /** @param jvm the JVM options */
     RealNode(int number, Path directory, FreePorts ports, Map<String, String> settings, List<String> jvm) {
         this.number = number;
         this.directory = directory;
@@ -40,7 +40,7 @@ public final class RealNode {
         this.settings.putAll(settings);
     }
 
-    /** From 1. */
+    /** Returns the node's number, starting at 1. */
     public int number() {
         return number;
     }
@@ -49,32 +49,32 @@ public final class RealNode {
         return setting("node.name");
     }
 
-    /** Where clients send requests. */
+    /** Returns the address for client requests. */
     public URI data() {
         return URI.create("http://" + setting("listen.data"));
     }
 
-    /** Health, metrics, administration. */
+    /** Returns the address for health checks, metrics and administration. */
     public URI admin() {
         return URI.create("http://" + setting("listen.admin"));
     }
 
-    /** Host and port, TCP and UDP, for other nodes. */
+    /** Returns the host and port (TCP and UDP) for traffic between nodes. */
     public String peer() {
         return setting("listen.peer");
     }
 
-    /** The data directory. */
+    /** Returns the data directory. */
     public Path dataDirectory() {
         return Path.of(setting("node.dataDir"));
     }
 
-    /** All that the node's processes have said, the newest last. */
+    /** Returns the log file, to which every start of the node appends. */
     public Path log() {
         return directory.resolve("node.log");
     }
 
-    /** The last lines of the log; empty when there is none. */
+    /** Returns the last lines of the log, or an empty list if there is no log. */
     public List<String> lastLines(int count) {
         try {
             List<String> lines = new String(Files.readAllBytes(log()), StandardCharsets.UTF_8)
@@ -94,29 +94,29 @@ public final class RealNode {
         return value;
     }
 
-    /** Changes a setting, such as {@code listen.peer}; it holds from the next start. */
+    /** Changes a setting, such as {@code listen.peer}. Takes effect at the next start. */
     public synchronized RealNode set(String key, String value) {
         settings.put(key, value);
         return this;
     }
 
-    /** Takes a setting back, from the next start. */
+    /** Removes a setting. Takes effect at the next start. */
     public synchronized RealNode unset(String key) {
         settings.remove(key);
         return this;
     }
 
     /**
-     * Runs the program of an unpacked distribution from the next start on, not the classes of the test.
+     * Runs an unpacked distribution instead of the test's classes. Takes effect at the next start.
      *
-     * @param home the folder with {@code bin} and {@code lib}
+     * @param home the directory that contains {@code bin} and {@code lib}
      */
     public synchronized RealNode release(Path home) {
         release = home;
         return this;
     }
 
-    /** Takes three other free ports, from the next start. */
+    /** Moves the node to three other free ports. Takes effect at the next start. */
     public synchronized RealNode moveToOtherPorts() {
         for (String listener : List.of("listen.data", "listen.admin", "listen.peer")) {
             settings.put(listener, "127.0.0.1:" + ports.take());
@@ -132,12 +132,12 @@ public final class RealNode {
         return jvm;
     }
 
-    /** Whether its process lives; a paused one does. */
+    /** Returns whether the process is alive. A paused process is alive. */
     public synchronized boolean isRunning() {
         return process != null && process.isAlive();
     }
 
-    /** Starts its process unless it runs. */
+    /** Starts the process unless it is already running. */
     public synchronized RealNode start() {
         if (isRunning()) {
             return this;
@@ -146,7 +146,7 @@ public final class RealNode {
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
-        // A node refuses settings that it does not know, and none of the test's environment are meant for it.
+        // The test's GRAMME_ variables are not meant for the node, which rejects unknown settings.
         builder.environment().keySet().removeIf(key -> key.startsWith("GRAMME_"));
         if (release != null) {
             builder.environment().put("GRAMME_NODE_OPTS", String.join(" ", jvm));
@@ -181,7 +181,7 @@ public final class RealNode {
         return Path.of(System.getProperty("java.home"), "bin", "java").toString();
     }
 
-    /** {@code kill -9}: ends its process at once. */
+    /** Kills the process ({@code kill -9}) and waits for it to exit. */
     public synchronized void kill() {
         Process running = process;
         if (running != null) {
@@ -190,30 +190,30 @@ public final class RealNode {
         }
     }
 
-    /** Sends {@code kill -9} without waiting for the end. */
+    /** Sends {@code kill -9} without waiting for the process to exit. */
     synchronized void shoot() {
         if (process != null) {
             process.destroyForcibly();
         }
     }
 
-    /** SIGTERM: the node drains, writes everything, marks its directory clean. */
+    /** Stops the node gracefully (SIGTERM): it drains, flushes its data and marks its directory clean. */
     public synchronized void stop() {
         Process running = process;
         if (running != null && running.isAlive()) {
-            // Not Process.destroy(): it closes the node's standard input too, which tells the node to halt.
+            // Process.destroy() would also close the node's standard input, which makes it halt.
             running.toHandle().destroy();
             awaitEnd(running);
         }
     }
 
-    /** SIGSTOP: its process stands still on return, and its kernel still answers for it. */
+    /** Pauses the process (SIGSTOP) and waits until it has stopped. The kernel still accepts connections for it. */
     public void pause() {
         Path tasks = Path.of("/proc", Long.toString(signal("-STOP")), "task");
-        Await.until(name() + " does not stand still", ENDING, () -> standsStill(tasks) ? "" : "a thread runs");
+        Await.until(name() + " did not pause", ENDING, () -> standsStill(tasks) ? "" : "a thread is still running");
     }
 
-    /** The signal reaches thread after thread; where there is no /proc, nobody can tell. */
+    /** Whether all threads have stopped, which happens one by one. Assumed true if there is no /proc. */
     private static boolean standsStill(Path tasks) {
         try (Stream<Path> threads = Files.list(tasks)) {
             for (Path thread : threads.toList()) {
@@ -230,14 +230,14 @@ public final class RealNode {
         }
     }
 
-    /** SIGCONT after {@link #pause()}; nothing for a process that runs. */
+    /** Resumes the process after {@link #pause()} (SIGCONT). Has no effect if it is not paused. */
     public void resume() {
         if (isRunning()) {
             signal("-CONT");
         }
     }
 
-    /** Waits for the end of a process that ends by itself, such as one that may not start; its exit code. */
+    /** Waits for the process to exit on its own, for example if it refuses to start, and returns its exit code. */
     public int awaitExit(Duration patience) {
         Process running;
         synchronized (this) {
@@ -246,14 +246,14 @@ public final class RealNode {
         if (running == null) {
             throw new IllegalStateException(name() + " was never started");
         }
-        Await.until(name() + " does not end by itself", patience, () -> running.isAlive() ? "it runs" : "");
+        Await.until(name() + " did not exit", patience, () -> running.isAlive() ? "it is still running" : "");
         return running.exitValue();
     }
 
     private synchronized long signal(String signal) {
         Process running = process;
         if (running == null || !running.isAlive()) {
-            throw new IllegalStateException(name() + " does not run");
+            throw new IllegalStateException(name() + " is not running");
         }
         try {
             Process kill = new ProcessBuilder("kill", signal, Long.toString(running.pid())).start();
@@ -273,7 +273,7 @@ public final class RealNode {
         try {
             if (!ending.waitFor(ENDING.toSeconds(), TimeUnit.SECONDS)) {
                 ending.destroyForcibly();
-                throw new IllegalStateException(name() + " did not end within " + ENDING.toSeconds() + " s");
+                throw new IllegalStateException(name() + " did not exit within " + ENDING.toSeconds() + " s");
             }
         } catch (InterruptedException stop) {
             ending.destroyForcibly();

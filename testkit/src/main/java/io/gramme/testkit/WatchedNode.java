@@ -4,9 +4,8 @@ import io.gramme.node.app.Main;
 import java.io.IOException;
 
 /**
- * The process of a test's node: a node's own {@code Main}, which goes with the test. The test holds the other end of this
- * process's standard input; when the test's JVM ends, however it ends, that end closes and the node halts. A process that
- * is paused at that moment halts when it is continued.
+ * Runs a node's {@code Main} and halts it when the test ends. The test JVM holds the other end of this process's
+ * standard input, which closes however that JVM exits. A node that is paused at that moment halts when it is resumed.
  */
 final class WatchedNode {
     private static final int EXIT_ORPHANED = 3;
@@ -23,10 +22,10 @@ final class WatchedNode {
     private static void haltAtEnd() {
         try {
             while (System.in.read() >= 0) {
-                // Nothing is ever said; only the end counts.
+                // Nothing is ever written; only the end of the stream matters.
             }
         } catch (IOException gone) {
-            // As good as the end.
+            // Equivalent to the end of the stream.
         }
         Runtime.getRuntime().halt(EXIT_ORPHANED);
     }

@@ -7,8 +7,9 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Gives a test class a running cluster; its methods take a {@link RealCluster} or a {@link io.gramme.client.GrammeClient}.
- * Classes that ask for the same share one: {@link GrammeExtension} says how.
+ * Provides a running cluster to a test class, whose methods can take a {@link RealCluster} or a
+ * {@link io.gramme.client.GrammeClient} parameter. Classes that request the same number of nodes share a cluster; see
+ * {@link GrammeExtension}.
  *
  * <pre>{@code
  * @WithGramme
@@ -25,6 +26,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(GrammeExtension.class)
 public @interface WithGramme {
-    /** How many nodes. */
+    /** The number of nodes. */
     int nodes() default 3;
 }

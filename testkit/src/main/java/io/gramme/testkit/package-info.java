@@ -1,9 +1,9 @@
 /**
- * Real nodes for tests: a cluster of processes on this machine ({@link io.gramme.testkit.RealCluster}) and the JUnit 5
- * extension that gives it to a test ({@link io.gramme.testkit.WithGramme}, {@link io.gramme.testkit.GrammeExtension}).
+ * Real nodes for tests: a cluster of local processes ({@link io.gramme.testkit.RealCluster}) and a JUnit 5 extension
+ * that provides it ({@link io.gramme.testkit.WithGramme}, {@link io.gramme.testkit.GrammeExtension}).
  *
- * <p>This is the outside: it starts processes, reads clocks and waits. Everything public is thread-safe unless it says
- * otherwise; waiting always has an end.
+ * <p>This package starts processes, reads real clocks and blocks; every wait has a timeout. Public types are
+ * thread-safe unless documented otherwise.
  */
 @NullMarked
 package io.gramme.testkit;

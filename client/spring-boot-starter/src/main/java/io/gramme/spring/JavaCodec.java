@@ -10,18 +10,20 @@ import java.io.UncheckedIOException;
 import org.springframework.core.serializer.DefaultDeserializer;
 
 /**
- * Any {@link java.io.Serializable} object, as Java writes it. Who may write such bytes can have the reader run code of any
- * class that it has: let only the application write to the bucket, or set {@code -Djdk.serialFilter}.
+ * A codec for any {@link java.io.Serializable} object, using Java serialization.
+ *
+ * <p>Deserializing untrusted data can execute the code of any class on the class path. Allow only the application to
+ * write to the bucket, or set {@code -Djdk.serialFilter}.
  */
 public final class JavaCodec implements Codec<Object> {
     private final DefaultDeserializer reader;
 
-    /** @param classes of the objects that are read */
+    /** @param classes the class loader for deserialized objects */
     public JavaCodec(ClassLoader classes) {
         this.reader = new DefaultDeserializer(classes);
     }
 
-    /** @throws IllegalArgumentException when the object, or one in it, is not serializable; the message names its class */
+    /** @throws IllegalArgumentException if the object graph contains a class that is not serializable */
     @Override
     public byte[] encode(Object value) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(512);
@@ -38,7 +40,7 @@ public final class JavaCodec implements Codec<Object> {
         return bytes.toByteArray();
     }
 
-    /** @throws UncheckedIOException when the class is gone, or no longer the one that was written */
+    /** @throws UncheckedIOException if the class is missing or has changed incompatibly */
     @Override
     public Object decode(byte[] bytes, String contentType) {
         try {

@@ -1,4 +1,4 @@
-/** What cache and sessions share: objects as bytes. */
+/** The thread-safe Java serialization codec that caches and sessions share. */
 @NullMarked
 package io.gramme.spring;
 

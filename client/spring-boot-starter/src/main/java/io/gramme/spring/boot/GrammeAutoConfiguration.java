@@ -12,7 +12,10 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.context.properties.PropertyMapper;
 import org.springframework.context.annotation.Bean;
 
-/** A {@link GrammeClient} as the properties say, unless the application has its own; closed with the application. */
+/**
+ * Creates a {@link GrammeClient} from the {@code gramme.*} properties, unless the application defines its own. The
+ * client is closed with the application context.
+ */
 @AutoConfiguration
 @EnableConfigurationProperties(GrammeProperties.class)
 public class GrammeAutoConfiguration {
@@ -26,7 +29,7 @@ public class GrammeAutoConfiguration {
         GrammeClient.Builder builder = GrammeClient.builder();
         PropertyMapper map = PropertyMapper.get().alwaysApplyingWhenNonNull();
         map.from(properties.tokenFile()).to(builder::tokenFile);
-        // Empty where it stands for a variable that is not set.
+        // The property is empty if it refers to an unset variable.
         map.from(properties.token()).whenHasText().to(builder::token);
         map.from(properties.ca()).to(builder::trust);
         showCertificate(builder, properties.cert(), properties.key());

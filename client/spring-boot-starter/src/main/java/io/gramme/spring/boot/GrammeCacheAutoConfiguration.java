@@ -17,8 +17,8 @@ import org.springframework.cache.CacheManager;
 import org.springframework.context.annotation.Bean;
 
 /**
- * Caches in Gramme, with {@code gramme.cache.enabled=true} and no other {@link CacheManager}. Where {@code spring.cache.type}
- * names a kind of cache, or {@code none} for a test, that counts.
+ * Stores caches in Gramme if {@code gramme.cache.enabled=true} and there is no other {@link CacheManager}. An explicit
+ * {@code spring.cache.type}, such as {@code none} in a test, takes precedence.
  */
 @AutoConfiguration(after = GrammeAutoConfiguration.class, before = CacheAutoConfiguration.class)
 @ConditionalOnProperty("gramme.cache.enabled")

@@ -2,7 +2,7 @@ package io.gramme.spring.boot;
 
 import io.gramme.client.GrammeClient;
 
-/** A bean of this type has the last word on the client's settings, after the properties. */
+/** Customizes the auto-configured client. Beans of this type run after the properties have been applied. */
 @FunctionalInterface
 public interface GrammeClientCustomizer {
     void customize(GrammeClient.Builder builder);

@@ -11,14 +11,14 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 
-/** {@code gramme} in the application's health; {@code management.health.gramme.enabled=false} takes it out. */
+/** Adds the {@code gramme} health indicator, unless {@code management.health.gramme.enabled=false}. */
 @AutoConfiguration(after = GrammeAutoConfiguration.class)
 @ConditionalOnClass(ConditionalOnEnabledHealthIndicator.class)
 @ConditionalOnEnabledHealthIndicator("gramme")
 @ConditionalOnBean(GrammeClient.class)
 public class GrammeHealthAutoConfiguration
         extends CompositeHealthContributorConfiguration<GrammeHealthIndicator, GrammeClient> {
-    /** Made by Spring. */
+    /** Called by Spring. */
     public GrammeHealthAutoConfiguration() {
         super(GrammeHealthIndicator::new);
     }

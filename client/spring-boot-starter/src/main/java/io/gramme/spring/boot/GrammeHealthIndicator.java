@@ -5,13 +5,13 @@ import io.gramme.client.RingView;
 import org.springframework.boot.actuate.health.AbstractHealthIndicator;
 import org.springframework.boot.actuate.health.Health;
 
-/** Up while any node answers; says how many nodes there are, and how many of them live as that one sees it. */
+/** Reports UP if any node responds, with the number of ring members and how many that node considers alive. */
 public final class GrammeHealthIndicator extends AbstractHealthIndicator {
     private final GrammeClient client;
 
-    /** Of one client. */
+    /** Creates a health indicator for the given client. */
     public GrammeHealthIndicator(GrammeClient client) {
-        super("Gramme does not answer as it should");
+        super("Gramme health check failed");
         this.client = client;
     }
 

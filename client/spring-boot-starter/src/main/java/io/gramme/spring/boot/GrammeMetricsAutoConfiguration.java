@@ -12,7 +12,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 
-/** The client's and the caches' metrics, where the application has a registry for metrics. */
+/** Registers client and cache metrics if the application has a {@link MeterRegistry}. */
 @AutoConfiguration(after = CompositeMeterRegistryAutoConfiguration.class, before = GrammeAutoConfiguration.class)
 @ConditionalOnClass({MeterRegistry.class, CacheMeterBinderProvider.class})
 @ConditionalOnBean(MeterRegistry.class)

@@ -9,22 +9,24 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Settings of the client, the caches and the sessions.
+ * Configuration properties for the client, caches and sessions.
  *
- * @param endpoints Data addresses of two or three nodes; the client finds the others. The one of `gramme local up` unless set.
- * @param token Bearer token, sent with every request.
- * @param tokenFile File that holds the token, where it is not set itself.
- * @param ca PEM file with the authority of the nodes' certificates. Without it those that Java knows.
- * @param cert PEM file with the certificate to show to nodes that want one.
- * @param key PEM file with the private key of that certificate. Without it the certificate's own file.
- * @param requestTimeout For a whole request, its retries and waits. 2 s unless set.
- * @param attemptTimeout Until another node is asked beside one that has not answered. 1 s unless set.
- * @param maxAttempts Attempts of one request, 1 to 10. 8 unless set.
- * @param maxInFlightPerNode Requests outstanding at one node, beyond which others wait. 256 unless set.
- * @param maxPending Requests begun and not finished, beyond which others fail at once. 4096 unless set.
- * @param hedging Whether a slow read is asked a second time elsewhere. On unless set.
- * @param cache Caches of Spring's cache abstraction.
- * @param session HTTP sessions of Spring Session.
+ * @param endpoints Data addresses of two or three nodes; the client discovers the others. Defaults to the address of
+ *     `gramme local up`.
+ * @param token Access token, sent as a bearer token with every request.
+ * @param tokenFile File that contains the access token. Used if the token is not set directly.
+ * @param ca PEM file with the certificate authority of the nodes' certificates. Defaults to the JVM's trust store.
+ * @param cert PEM file with the client certificate, for nodes that require one.
+ * @param key PEM file with the private key of the client certificate. Defaults to the certificate's file.
+ * @param requestTimeout Timeout of a whole request, including retries and backoff. Defaults to 2 s.
+ * @param attemptTimeout Time to wait for a node before starting a parallel attempt on another node. Defaults to 1 s.
+ * @param maxAttempts Maximum number of attempts per request, from 1 to 10. Defaults to 8.
+ * @param maxInFlightPerNode Maximum number of requests in flight to one node; further requests are queued. Defaults to
+ *     256.
+ * @param maxPending Maximum number of unfinished requests; further requests fail immediately. Defaults to 4096.
+ * @param hedging Whether a slow read is also sent to another node. Enabled by default.
+ * @param cache Settings for Spring's cache abstraction.
+ * @param session Settings for Spring Session.
  */
 @ConfigurationProperties("gramme")
 public record GrammeProperties(
@@ -44,12 +46,12 @@ public record GrammeProperties(
         @DefaultValue Session session) {
 
     /**
-     * Caches.
+     * Cache settings.
      *
-     * @param enabled Whether methods with @Cacheable keep their values in Gramme.
-     * @param bucketPrefix How the names of the caches' buckets begin.
-     * @param timeToLive How long values are kept; 0 for ever.
-     * @param caches Settings of single caches, by their names.
+     * @param enabled Whether methods with @Cacheable store their values in Gramme.
+     * @param bucketPrefix Prefix of the caches' bucket names.
+     * @param timeToLive Time to live of cached values; 0 means no expiry.
+     * @param caches Settings of individual caches, by name.
      */
     public record Cache(
             @DefaultValue("false") boolean enabled,
@@ -58,17 +60,17 @@ public record GrammeProperties(
             @DefaultValue Map<String, One> caches) {}
 
     /**
-     * One cache.
+     * Settings of one cache.
      *
-     * @param timeToLive How long its values are kept, 0 for ever. As in all caches unless set.
+     * @param timeToLive Time to live of this cache's values; 0 means no expiry. Defaults to the setting for all caches.
      */
     public record One(@Nullable Duration timeToLive) {}
 
     /**
-     * HTTP sessions.
+     * HTTP session settings.
      *
-     * @param enabled Whether HTTP sessions are kept in Gramme.
-     * @param bucket Where they are.
+     * @param enabled Whether HTTP sessions are stored in Gramme.
+     * @param bucket Bucket that stores the sessions.
      */
     public record Session(
             @DefaultValue("false") boolean enabled,

@@ -22,7 +22,10 @@ import org.springframework.context.annotation.Import;
 import org.springframework.session.SessionRepository;
 import org.springframework.session.config.annotation.web.http.SpringHttpSessionConfiguration;
 
-/** HTTP sessions in Gramme, with {@code gramme.session.enabled=true} and no other {@link SessionRepository}. */
+/**
+ * Stores HTTP sessions in Gramme if {@code gramme.session.enabled=true} and there is no other
+ * {@link SessionRepository}.
+ */
 @AutoConfiguration(after = GrammeAutoConfiguration.class, before = SessionAutoConfiguration.class)
 @ConditionalOnClass(SpringHttpSessionConfiguration.class)
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)

@@ -9,7 +9,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.context.annotation.Bean;
 
-/** The client's requests in the application's traces, where it has OpenTelemetry: Boot's, its own starter's or a bean. */
+/**
+ * Traces the client's requests if the application has an {@link OpenTelemetry} bean, whether from Spring Boot, the
+ * OpenTelemetry starter or its own configuration.
+ */
 @AutoConfiguration(
         afterName = {
             "org.springframework.boot.actuate.autoconfigure.opentelemetry.OpenTelemetryAutoConfiguration",

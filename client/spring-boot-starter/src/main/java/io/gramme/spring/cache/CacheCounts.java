@@ -3,14 +3,14 @@ package io.gramme.spring.cache;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** What this process did with a cache, since it started. Thread-safe. */
+/** Counts this process's operations on one cache. Thread-safe. */
 final class CacheCounts {
     private final LongAdder hits = new LongAdder();
     private final LongAdder misses = new LongAdder();
     private final LongAdder puts = new LongAdder();
     private final LongAdder evictions = new LongAdder();
 
-    /** @return what was found, as given */
+    /** Counts a hit or a miss, and returns its argument. */
     @Nullable
     Object lookedUp(@Nullable Object found) {
         (found == null ? misses : hits).increment();

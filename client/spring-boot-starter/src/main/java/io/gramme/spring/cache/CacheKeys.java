@@ -17,15 +17,16 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cache.interceptor.SimpleKey;
 
 /**
- * Keys of Spring's cache abstraction, any objects, as text that is the same in every process and another one for each key. A
- * backslash marks what plain text would confuse: a comma inside an argument, the empty text, one too long for a key.
+ * Converts Spring cache keys, which may be any objects, to strings that are unique per key and identical in every
+ * process. A backslash escapes the ambiguous cases: a comma within an argument, the empty string, and the hash of a
+ * string that is too long for a key.
  */
 final class CacheKeys {
     private static final String MARK = "\\";
 
     private CacheKeys() {}
 
-    /** @throws IllegalArgumentException for an object whose text would be another one in each process */
+    /** @throws IllegalArgumentException if the key's string form would differ between processes */
     static String text(Object key) {
         String plain = plain(key);
         String text = plain.isEmpty() || plain.startsWith(MARK) ? MARK + plain : plain;
@@ -64,7 +65,8 @@ final class CacheKeys {
         if (text.equals(key.getClass().getName() + "@" + Integer.toHexString(key.hashCode()))) {
             throw new IllegalArgumentException(
                     "a cache key of type " + key.getClass().getName()
-                            + " needs a toString() that says what it is, or name a text with @Cacheable(key = ...)");
+                            + " needs a toString() based on its value; add one, or specify a string key with"
+ + " @Cacheable(key = ...)");
         }
         return text;
     }
@@ -83,7 +85,7 @@ final class CacheKeys {
                 : text.replace(MARK, MARK + MARK).replace(",", MARK + ",");
     }
 
-    /** What a method was called with, which Spring's key shows to nobody but whoever stores it. */
+    /** Extracts the method arguments from a {@link SimpleKey}, which exposes them only through serialization. */
     private static final class Arguments extends ObjectOutputStream {
         private Object[] found = {};
 

@@ -28,9 +28,11 @@ import org.springframework.cache.support.AbstractValueAdaptingCache;
 import org.springframework.cache.support.NullValue;
 
 /**
- * One cache, a bucket of its own. Of values put at the same time the newer one counts. A value that cannot be read any more,
- * since its class has changed, is told in the log and counts as missing, so that it is made anew. With {@code sync = true} a
- * value is made once at a time in each process. When the store fails, Spring's {@code CacheErrorHandler} decides. Thread-safe.
+ * A Spring cache stored in its own bucket. Thread-safe.
+ *
+ * <p>If values are put concurrently, the newest wins. A value that can no longer be decoded, for example because its
+ * class has changed, is logged and treated as a miss, so it is recomputed. With {@code sync = true}, only one thread
+ * per process computes a given value at a time. Failures of the store are passed to Spring's {@code CacheErrorHandler}.
  */
 public final class GrammeCache extends AbstractValueAdaptingCache {
     private static final Logger LOG = LoggerFactory.getLogger(GrammeCache.class);
@@ -49,10 +51,10 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
     private final ConcurrentMap<String, Making> making = new ConcurrentHashMap<>();
     private final CacheCounts counts = new CacheCounts();
 
-    /** A value that some thread makes while others wait for it. */
+    /** A value that one thread is loading while others wait for it. */
     private record Making(Thread maker, CompletableFuture<@Nullable Object> value) {}
 
-    /** Bytes with a type; what they mean is the cache's affair. */
+    /** A pass-through codec with a content type; the cache decodes the bytes itself. */
     private record Typed(String contentType) implements Codec<byte[]> {
         static final Typed NULL = new Typed("application/x-gramme-null");
 
@@ -86,7 +88,7 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
         return name;
     }
 
-    /** The bucket, with values as they are stored. */
+    /** Returns the underlying bucket, with values in their encoded form. */
     @Override
     public Bucket<String, byte[]> getNativeCache() {
         return values;
@@ -115,7 +117,7 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
             return codec.decode(stored.value(), stored.contentType());
         } catch (RuntimeException unreadable) {
             LOG.warn(
-                    "this release of the application cannot read {} of cache {}, and makes it anew: {}",
+                    "cannot decode the value of {} in cache {}; treating it as a cache miss: {}",
                     key,
                     name,
                     unreadable.getMessage());
@@ -137,7 +139,7 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
             return (T) waitFor(key, loader, other);
         }
         try {
-            // Another thread may have made it since.
+            // Another thread may have loaded it in the meantime.
             Object stored = value(text, values.getAll(text));
             T value = stored == null ? make(key, loader) : (T) fromStoreValue(stored);
             mine.value.complete(value);
@@ -163,7 +165,7 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
 
     private static @Nullable Object waitFor(Object key, Callable<?> loader, Making other) {
         if (other.maker == Thread.currentThread()) {
-            throw new IllegalStateException("the cached value of " + key + " needs itself");
+            throw new IllegalStateException("recursive load: the cached value of " + key + " depends on itself");
         }
         try {
             return await(other.value);
@@ -200,7 +202,7 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
         await(store(key, value));
     }
 
-    /** In place of all that is there. */
+    /** Stores a value, replacing all existing siblings. */
     private CompletableFuture<WriteResult> store(Object key, @Nullable Object value) {
         String text = CacheKeys.text(key);
         AsyncBucket<String, byte[]> bucket = bucket(value).async();
@@ -217,7 +219,7 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
         return value == null ? NOTHING : codec.encode(value);
     }
 
-    /** Two processes at the same time may both find nothing there; then the newer value counts. */
+    /** Not atomic: two processes may both find the key absent, in which case the newer value wins. */
     @Override
     public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
         try {
@@ -227,7 +229,7 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
         } catch (PreconditionFailedException there) {
             ValueWrapper found = get(key);
             if (found == null) {
-                // Gone since, or of a class that has changed.
+                // The value has since been removed or can no longer be decoded.
                 put(key, value);
             }
             return found;
@@ -254,7 +256,7 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
         });
     }
 
-    /** Lists the keys and deletes them, some at a time: what is put meanwhile may stay. */
+    /** Lists the keys and deletes them in groups. Values that are put concurrently may survive. */
     @Override
     public void clear() {
         Iterator<String> keys =

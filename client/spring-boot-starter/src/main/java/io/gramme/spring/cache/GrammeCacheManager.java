@@ -13,8 +13,8 @@ import org.springframework.cache.Cache;
 import org.springframework.cache.support.AbstractCacheManager;
 
 /**
- * Caches in Gramme, each in a bucket named after it; one that is not known is made when it is first asked for. What is set here
- * holds for caches made later: set it before the first use.
+ * Manages caches in Gramme, each in a bucket named after it. Caches are created on first use. Settings apply only to
+ * caches created afterwards, so configure the manager before using it.
  */
 public final class GrammeCacheManager extends AbstractCacheManager {
     private final GrammeClient client;
@@ -25,10 +25,10 @@ public final class GrammeCacheManager extends AbstractCacheManager {
     private Duration life = Duration.ofHours(1);
 
     /**
-     * Caches of one application, or of several that share them.
+     * Creates a manager. Applications that use the same prefix share their caches.
      *
-     * @param prefix of the buckets' names
-     * @param values of all caches that are given no other codec
+     * @param prefix the prefix of the bucket names
+     * @param values the default codec for cached values
      */
     public GrammeCacheManager(GrammeClient client, String prefix, Codec<Object> values) {
         this.client = client;
@@ -36,13 +36,13 @@ public final class GrammeCacheManager extends AbstractCacheManager {
         this.usual = values;
     }
 
-    /** How long values are kept in caches that have no time of their own; an hour, zero for ever. */
+    /** Sets the default TTL of cached values, initially one hour. Zero means no expiry. */
     public GrammeCacheManager setTimeToLive(Duration time) {
         life = checked(time);
         return this;
     }
 
-    /** How long values are kept in that cache; zero for ever. It is there from the start. */
+    /** Sets the TTL of one cache, which is then created at startup. Zero means no expiry. */
     public GrammeCacheManager setTimeToLive(String cache, Duration time) {
         lives.put(cache, checked(time));
         return this;
@@ -51,12 +51,12 @@ public final class GrammeCacheManager extends AbstractCacheManager {
     private static Duration checked(Duration time) {
         if (time.isNegative()) {
             throw new IllegalArgumentException(
-                    "a cache's time to live is " + time.toMillis() + " ms: give one above zero, or 0 for ever");
+                    "a cache's time to live is " + time.toMillis() + " ms: use a positive duration, or 0 for no expiry");
         }
         return time;
     }
 
-    /** How values of that cache are stored, such as {@code Codec.json(Book.class)}; it has no others. */
+    /** Sets the codec of one cache, such as {@code Codec.json(Book.class)}. All its values must have that type. */
     public <V> GrammeCacheManager setCodec(String cache, Codec<V> values) {
         codecs.put(cache, values);
         return this;

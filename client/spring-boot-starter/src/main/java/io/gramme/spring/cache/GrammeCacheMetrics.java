@@ -5,17 +5,17 @@ import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.binder.cache.CacheMeterBinder;
 import org.jspecify.annotations.Nullable;
 
-/** A cache's {@code cache.gets}, {@code cache.puts} and {@code cache.evictions}, of this process. */
+/** Publishes this process's {@code cache.gets}, {@code cache.puts} and {@code cache.evictions} for one cache. */
 public final class GrammeCacheMetrics extends CacheMeterBinder<GrammeCache> {
     private final GrammeCache cache;
 
-    /** Metrics of one cache. */
+    /** Creates the metrics of the given cache. */
     public GrammeCacheMetrics(GrammeCache cache, Iterable<Tag> tags) {
         super(cache, cache.getName(), tags);
         this.cache = cache;
     }
 
-    /** Not known: it would take a walk through the whole cluster. */
+    /** Returns {@code null}, because computing the size would require a scan of the whole cluster. */
     @Override
     protected @Nullable Long size() {
         return null;

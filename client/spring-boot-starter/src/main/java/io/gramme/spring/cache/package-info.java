@@ -1,4 +1,7 @@
-/** Spring's cache abstraction over Gramme: a bucket for each cache, shared by all processes of an application. */
+/**
+ * Implements Spring's cache abstraction on Gramme. Each cache is a bucket that all processes of an application share.
+ * Caches are thread-safe.
+ */
 @NullMarked
 package io.gramme.spring.cache;
 

@@ -4,13 +4,13 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thing that a session holds, as it was changed last.
+ * One field or attribute of a session: a last-writer-wins register.
  *
- * @param stamp when: milliseconds of the clock, but always more than anything that the writer had seen
- * @param value encoded, or {@code null} for removed
+ * @param stamp the timestamp in wall-clock milliseconds, but always later than any that the writer had seen
+ * @param value the encoded value, or {@code null} if it was removed
  */
 record Entry(long stamp, byte @Nullable [] value) {
-    /** The later change; of two at once, the same one for everybody. */
+    /** Returns the later entry. Ties are broken deterministically by value. */
     static Entry later(Entry one, Entry other) {
         if (one.stamp != other.stamp) {
             return one.stamp > other.stamp ? one : other;

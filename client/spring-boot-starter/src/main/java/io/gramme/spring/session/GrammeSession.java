@@ -17,20 +17,20 @@ import org.slf4j.LoggerFactory;
 import org.springframework.session.Session;
 
 /**
- * One request's view of a session: what was read, and what this request changed since. An attribute is stored when it is set:
- * after a change inside an object, set it again. For one request, as Spring Session uses it; not thread-safe.
+ * One request's view of a session: the state that it read, plus its own changes. An attribute is stored only when it is
+ * set, so set it again after modifying the object. Not thread-safe; Spring Session uses one instance per request.
  */
 public final class GrammeSession implements Session {
     private static final Logger LOG = LoggerFactory.getLogger(GrammeSession.class);
-    /** How long removed attributes are remembered: longer than any request lasts that has not seen the removal. */
+    /** How long attribute tombstones are kept; must outlast any request that has not seen the removal. */
     private static final Duration REMEMBERED = Duration.ofDays(1);
-    /** A last access is written down when it is later than the stored one by this part of the timeout. */
+    /** The last access time is written once it has advanced by more than the timeout divided by this. */
     private static final int PARTS = 30;
 
-    /** What sessions get from their repository. */
+    /** The dependencies that the repository provides to its sessions. */
     record Surroundings(Codec<Object> codec, Clock clock, RandomGenerator random) {}
 
-    /** What was set, and when; {@code null} for removed. */
+    /** A pending change to an attribute; a {@code null} value means removal. */
     private record Change(long stamp, @Nullable Object value) {}
 
     private final Surroundings surroundings;
@@ -58,7 +58,7 @@ public final class GrammeSession implements Session {
         this.stamp = stored.stamp();
     }
 
-    /** A new one, stored nowhere yet. */
+    /** Creates a session that is not stored yet. */
     static GrammeSession create(Surroundings surroundings, Duration timeout) {
         SessionId id = SessionId.create(surroundings.random);
         long now = surroundings.clock.millis();
@@ -72,7 +72,7 @@ public final class GrammeSession implements Session {
         return new GrammeSession(surroundings, id, empty, Context.none(), true);
     }
 
-    /** One that is stored. */
+    /** Wraps a stored session. */
     static GrammeSession of(Surroundings surroundings, SessionId id, StoredSession stored, Context context) {
         return new GrammeSession(surroundings, id, stored, context, false);
     }
@@ -85,7 +85,7 @@ public final class GrammeSession implements Session {
         return context;
     }
 
-    /** Whether there is something to write; of a mere last access, only now and then. */
+    /** Whether the session needs to be written. A new access time alone triggers a write only occasionally. */
     boolean isChanged() {
         long seconds = stored.timeoutSeconds();
         long overdue = (seconds < 0 ? Duration.ofHours(1).toSeconds() : seconds) * 1000 / PARTS;
@@ -96,7 +96,7 @@ public final class GrammeSession implements Session {
                 || accessed - stored.accessed() > overdue;
     }
 
-    /** What was read, with the changes of this request. */
+    /** Returns the stored state with this request's changes applied. */
     StoredSession changed() {
         long forgotten = surroundings.clock.millis() - REMEMBERED.toMillis();
         Map<String, Entry> attributes = new TreeMap<>(stored.attributes());
@@ -109,7 +109,7 @@ public final class GrammeSession implements Session {
                 stored.created(), Math.max(accessed, stored.accessed()), false, secret, timeout, attributes);
     }
 
-    /** That is stored now; objects that the request has stay the same. */
+    /** Records a successful write. Attribute objects that the request holds keep their identity. */
     void onWritten(StoredSession now, Context covering) {
         see(now, covering);
         isNew = false;
@@ -123,7 +123,7 @@ public final class GrammeSession implements Session {
         changes.clear();
     }
 
-    /** Others have written meanwhile: the changes of this request go on top of that. */
+    /** Rebases this request's changes on the state that concurrent requests have written. */
     void onRead(StoredSession now, Context covering) {
         see(now, covering);
         decoded.clear();
@@ -137,7 +137,7 @@ public final class GrammeSession implements Session {
         stamp = Math.max(stamp, now.stamp());
     }
 
-    /** Later than all that this request has seen, whatever the clocks of others say. */
+    /** Returns a timestamp later than any that this request has seen, regardless of clock skew. */
     private long next() {
         stamp = Math.max(stamp + 1, surroundings.clock.millis());
         return stamp;
@@ -172,7 +172,7 @@ public final class GrammeSession implements Session {
         return (T) (change != null ? change.value : decoded.computeIfAbsent(name, this::decode));
     }
 
-    /** An attribute whose class has changed is as if it were not there: its user goes on without it. */
+    /** Decodes an attribute. One that can no longer be decoded is logged and treated as absent. */
     private @Nullable Object decode(String name) {
         Entry entry = stored.attributes().get(name);
         byte[] value = entry == null ? null : entry.value();
@@ -183,7 +183,7 @@ public final class GrammeSession implements Session {
             return surroundings.codec.decode(value, surroundings.codec.contentType());
         } catch (RuntimeException unreadable) {
             LOG.warn(
-                    "this release of the application cannot read the session attribute {}, and goes on without it: {}",
+                    "cannot decode the session attribute {}; treating it as absent: {}",
                     name,
                     unreadable.getMessage());
             return null;

@@ -13,17 +13,18 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.session.SessionRepository;
 
 /**
- * Sessions in a bucket, a key for each. As in a servlet container's own memory, requests of one session at the same time see
- * each other's attributes in the end, the latest change of each counts, and a logout ends the session for all of them.
+ * Stores HTTP sessions in a bucket, one key per session. Thread-safe.
  *
- * <p>A request reads the session once, and writes it when it changed something. It brings the context of its read, so what
- * others wrote meanwhile stays beside it until the next reader merges both. A session ends by itself: the store drops it.
- * Thread-safe.
+ * <p>The semantics resemble a servlet container's in-memory sessions: concurrent requests of a session eventually see
+ * each other's attributes, the latest change to each attribute wins, and a logout ends the session for all of them.
+ *
+ * <p>A request reads the session once and writes it only if it has changed. The write carries the context of the read,
+ * so concurrent writes become siblings, which the next reader merges. Expired sessions are removed by their TTL.
  */
 public final class GrammeSessionRepository implements SessionRepository<GrammeSession> {
-    /** How much longer than valid a session is stored: no value goes while one beside it, written later, is valid. */
+    /** Added to the TTL, so that no sibling expires while a later sibling is still valid. */
     private static final Duration GRACE = Duration.ofMinutes(10);
-    /** The store takes no longer lives; such a session has none. */
+    /** The longest TTL to use, given the store's limit. A session with a longer timeout has no TTL. */
     private static final long LONGEST_SECONDS = Duration.ofDays(19 * 365).toSeconds();
 
     private static final int TRIES = 5;
@@ -33,11 +34,11 @@ public final class GrammeSessionRepository implements SessionRepository<GrammeSe
     private volatile Duration timeout = Duration.ofMinutes(30);
 
     /**
-     * Sessions of one application, or of several that share them.
+     * Creates a repository. Applications that use the same bucket share their sessions.
      *
-     * @param bucket for nothing else
-     * @param attributes each attribute by itself
-     * @param random makes ids: has to be a secure one
+     * @param bucket a bucket used only for sessions
+     * @param attributes the codec for individual attributes
+     * @param random generates session ids; must be cryptographically secure
      */
     public GrammeSessionRepository(
             GrammeClient client, String bucket, Codec<Object> attributes, Clock clock, RandomGenerator random) {
@@ -51,7 +52,7 @@ public final class GrammeSessionRepository implements SessionRepository<GrammeSe
         this.surroundings = surroundings;
     }
 
-    /** How long a new session lasts without a request; 30 minutes, negative for ever. */
+    /** Sets the idle timeout of new sessions. The default is 30 minutes; a negative value means no timeout. */
     public void setDefaultMaxInactiveInterval(Duration interval) {
         timeout = interval;
     }
@@ -98,10 +99,10 @@ public final class GrammeSessionRepository implements SessionRepository<GrammeSe
                 return;
             }
         }
-        throw new IllegalStateException("too many requests write to one session at the same time");
+        throw new IllegalStateException("cannot save the session: too many requests are writing to it concurrently");
     }
 
-    /** Returns false when the session has ended meanwhile: then there is nothing to write to. */
+    /** Reads the session again. Returns false if it has ended, in which case the write is dropped. */
     private boolean lookAgain(GrammeSession session) {
         Siblings<StoredSession> found = store.read(session.key());
         StoredSession now = merged(found).orElse(null);
@@ -112,7 +113,7 @@ public final class GrammeSessionRepository implements SessionRepository<GrammeSe
         return true;
     }
 
-    /** Ends it for requests under way too: what they still write stands beside the end, and the end counts. */
+    /** Ends the session, even for requests in flight: their writes become siblings, and the end wins the merge. */
     @Override
     public void deleteById(String text) {
         SessionId id = SessionId.parse(text).orElse(null);
@@ -121,14 +122,14 @@ public final class GrammeSessionRepository implements SessionRepository<GrammeSe
         }
         for (int tries = 0; tries < TRIES; tries++) {
             Siblings<StoredSession> found = store.read(id.key());
-            // Also where none is found: a replica that a logout did not find may show it again.
+            // Write the end even if no session is found, because a replica that this read missed may still have it.
             StoredSession ended =
                     merged(found).orElseGet(() -> createSession().changed()).ended();
             if (store.write(id.key(), ended, found.context(), life(ended)).isPresent()) {
                 return;
             }
         }
-        throw new IllegalStateException("too many requests write to the session that is to end");
+        throw new IllegalStateException("cannot delete the session: too many requests are writing to it concurrently");
     }
 
     private static @Nullable Duration life(StoredSession session) {

@@ -13,9 +13,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stored sessions as bytes: a version, then the fields in their order, numbers as {@link DataOutputStream} writes them, texts
- * and values after their length. Applications of two releases serve one session during a deployment, so a version stays as
- * it is.
+ * The binary format of a session: a version byte, then the fields in order. Numbers are written by
+ * {@link DataOutputStream}; strings and values are length-prefixed. A format version must never change, because two
+ * releases of an application serve the same session during a deployment.
  */
 final class SessionFormat implements Codec<StoredSession> {
     private static final int VERSION = 1;
@@ -61,7 +61,7 @@ final class SessionFormat implements Codec<StoredSession> {
             DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
             int version = in.readUnsignedByte();
             if (version != VERSION) {
-                throw new IOException("a session of format " + version + ", and this release knows " + VERSION);
+                throw new IOException("unsupported session format " + version + "; this release supports format " + VERSION);
             }
             long created = in.readLong();
             long accessed = in.readLong();
@@ -75,7 +75,7 @@ final class SessionFormat implements Codec<StoredSession> {
             }
             return new StoredSession(created, accessed, over, secret, timeout, attributes);
         } catch (IOException unreadable) {
-            throw new UncheckedIOException("the bucket holds what is no session: " + unreadable, unreadable);
+            throw new UncheckedIOException("the stored value is not a valid session: " + unreadable, unreadable);
         }
     }
 
@@ -89,7 +89,7 @@ final class SessionFormat implements Codec<StoredSession> {
             return null;
         }
         if (length < 0 || length > in.available()) {
-            throw new IOException("a value of " + length + " bytes where " + in.available() + " are left");
+            throw new IOException("a value of " + length + " bytes, but only " + in.available() + " are left");
         }
         return in.readNBytes(length);
     }

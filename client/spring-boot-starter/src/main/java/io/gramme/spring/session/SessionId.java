@@ -9,9 +9,11 @@ import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 
 /**
- * What a browser sends: the key under which the session is stored, then a secret of which only the hash is stored. A changed id
- * has the same key and another secret, so that requests under way with the old id still write to the session, and nobody
- * gets into it with the old one; and who can read the bucket cannot make an id.
+ * The session id that a browser sends: the session's key, followed by a secret of which only the hash is stored, so
+ * read access to the bucket is not enough to forge an id.
+ *
+ * <p>Changing the id keeps the key and replaces the secret. Requests in flight with the old id still write to the
+ * session, but new requests cannot open it with that id.
  */
 record SessionId(String key, String secret) {
     private static final int HALF = 22;
@@ -21,7 +23,7 @@ record SessionId(String key, String secret) {
         return new SessionId(half(random), half(random));
     }
 
-    /** Empty for what cannot be one: cookies come from anybody. */
+    /** Parses an id from an untrusted cookie; returns empty if it is malformed. */
     static Optional<SessionId> parse(String text) {
         return FORM.matcher(text).matches()
                 ? Optional.of(new SessionId(text.substring(0, HALF), text.substring(HALF)))
@@ -32,7 +34,7 @@ record SessionId(String key, String secret) {
         return new SessionId(key, half(random));
     }
 
-    /** 128 bits as text. */
+    /** Returns 128 random bits as text. */
     private static String half(RandomGenerator random) {
         byte[] bytes = new byte[16];
         random.nextBytes(bytes);

@@ -9,19 +9,19 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What sessions need of the store. */
+/** The storage operations that the session repository needs. */
 interface SessionStore {
     Siblings<StoredSession> read(String key);
 
     /**
-     * Writes in place of what the context covers.
+     * Writes a session, replacing the versions that the context covers.
      *
-     * @param life after which the value is gone, or {@code null} for never
-     * @return covers the value too; empty when nothing was written, since there are too many values beside it
+     * @param life the TTL, or {@code null} for none
+     * @return a context that also covers the new value, or empty if the key has too many siblings
      */
     Optional<Context> write(String key, StoredSession session, Context context, @Nullable Duration life);
 
-    /** A bucket of the store. */
+    /** Returns a store backed by a bucket. */
     static SessionStore of(Bucket<String, StoredSession> bucket) {
         return new SessionStore() {
             @Override

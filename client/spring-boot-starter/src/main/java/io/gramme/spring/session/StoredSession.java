@@ -6,15 +6,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A session as it is stored. {@link #merge} makes one of what concurrent requests wrote: of each attribute the latest change,
- * removals included, and an end is for good. It does not depend on their order. Immutable.
+ * The stored state of a session. {@link #merge} combines concurrent writes regardless of their order: the latest change
+ * to each attribute wins, including removals, and an ended session stays ended. Immutable.
  *
- * @param created milliseconds since 1970
- * @param accessed likewise, of the last request that was written down
- * @param over logged out: whoever still writes to it writes to nothing
- * @param secret hash of the second half of the session's id; another one once the id was changed
- * @param timeout seconds without a request after which it ends, as eight bytes; negative for never
- * @param attributes by name, removed ones for a while too
+ * @param created the creation time in epoch milliseconds
+ * @param accessed the last recorded access time in epoch milliseconds
+ * @param over whether the session was logged out; later writes have no effect
+ * @param secret the hash of the second half of the session id, which changes with the id
+ * @param timeout the idle timeout in seconds, as eight bytes; negative for none
+ * @param attributes the attributes by name, including tombstones of recently removed ones
  */
 record StoredSession(
         long created, long accessed, boolean over, Entry secret, Entry timeout, Map<String, Entry> attributes) {
@@ -45,7 +45,7 @@ record StoredSession(
                 merged);
     }
 
-    /** Nothing of it is left but that it is over. */
+    /** Returns an ended copy without attributes. */
     StoredSession ended() {
         return new StoredSession(created, accessed, true, secret, timeout, Map.of());
     }
@@ -54,7 +54,7 @@ record StoredSession(
         return seconds(timeout);
     }
 
-    /** Whether nobody gets into it any more. */
+    /** Whether the session has ended or expired. */
     boolean isOver(long now) {
         return over || isExpired(timeout, accessed, now);
     }
@@ -64,7 +64,7 @@ record StoredSession(
         return seconds >= 0 && now - accessed >= seconds * 1000;
     }
 
-    /** The latest change of anything. */
+    /** Returns the latest timestamp of any entry. */
     long stamp() {
         long latest = Math.max(secret.stamp(), timeout.stamp());
         for (Entry entry : attributes.values()) {

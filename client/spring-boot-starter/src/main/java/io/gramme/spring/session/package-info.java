@@ -1,8 +1,10 @@
 /**
- * HTTP sessions of Spring Session, kept in Gramme. A session is one key. Requests of one session at the same time write beside
- * each other, and whoever reads next merges what they wrote, attribute by attribute: {@link
- * io.gramme.spring.session.StoredSession} has the rules, {@link io.gramme.spring.session.GrammeSessionRepository} the order of
- * reads and writes. No clock and no randomness but those given.
+ * Stores Spring Session's HTTP sessions in Gramme, one key per session. Concurrent requests create siblings, which the
+ * next reader merges attribute by attribute. {@link io.gramme.spring.session.StoredSession} defines the merge, and
+ * {@link io.gramme.spring.session.GrammeSessionRepository} performs the reads and writes.
+ *
+ * <p>The clock and the source of randomness are injected. The repository is thread-safe; a session object is confined
+ * to one request.
  */
 @NullMarked
 package io.gramme.spring.session;
