@@ -6,7 +6,7 @@ import io.gramme.node.config.GrammeConfig;
 import io.gramme.node.requests.ServiceLevel;
 import io.gramme.node.requests.ServiceLevels;
 
-/** The objectives of buckets: their own, else the node's. On one shard's loop. */
+/** Resolves a bucket's objectives from its settings, falling back to the node's. Confined to one shard's event loop. */
 final class BucketLevels implements ServiceLevels {
     private static final long MILLI = 1_000_000;
 

@@ -8,17 +8,17 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * The keys that every replica has to share for ever, because hashes under them are stored. Where they come from: {@link
- * io.gramme.node.membership.SharedKeys}.
+ * The hash keys that all replicas share. They can never change, because hashes computed with them are stored.
+ * {@link io.gramme.node.membership.SharedKeys} provides them.
  *
- * @param trees of the anti-entropy trees
- * @param versions of records' version hashes
+ * @param trees the key for Merkle tree hashes
+ * @param versions the key for records' version hashes
  */
 record ClusterKeys(TreeKey trees, SipHash versions) {
-    /** @throws IOException when the kept keys are damaged */
+    /** @throws IOException if the stored keys are corrupt */
     static ClusterKeys of(byte[] bytes) throws IOException {
         if (bytes.length != ClusterMessage.KEYS_BYTES) {
-            throw new IOException("the cluster's keys in this data directory have " + bytes.length + " bytes");
+            throw new IOException("the cluster's keys in this data directory are corrupt: they have " + bytes.length + " bytes");
         }
         ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
         return new ClusterKeys(new TreeKey(in.getLong(), in.getLong()), SipHash.withKey(in.getLong(), in.getLong()));

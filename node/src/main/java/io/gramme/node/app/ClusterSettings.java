@@ -20,11 +20,11 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What membership and the ring want to know of the configuration, in their own terms. */
+/** Translates the configuration into the settings that membership and the ring use. */
 final class ClusterSettings {
     private ClusterSettings() {}
 
-    /** How to join a cluster's gossip. */
+    /** Returns the settings for joining a cluster's gossip. */
     static Membership.Joining joining(
             GrammeConfig config, ClusterSecret secret, ClusterId cluster, Optional<byte[]> peers) {
         List<byte[]> keys = secret.packetKeys(cluster);
@@ -55,14 +55,14 @@ final class ClusterSettings {
                 base.stallMillis());
     }
 
-    /** What this node tells of itself; weights of the file count in hundredths. */
+    /** Returns the profile that this node advertises. The configured weight is converted to hundredths. */
     static NodeProfile card(GrammeConfig config, Addresses advertised, FeatureLevel speaks) {
         int weight = (int) Math.max(1, Math.round(config.node().weight() * 100));
         return new NodeProfile(
                 config.cluster().name(), config.node().name(), config.node().zone(), weight, advertised, speaks);
     }
 
-    /** Who founds, and how many of them it takes. */
+    /** Returns the initial members and the number required for bootstrap. */
     static SeedList seeds(GrammeConfig config, Addresses advertised) {
         List<PeerAddress> configured = config.cluster().seeds().stream()
                 .map(seed -> new PeerAddress(seed.host(), seed.port()))
@@ -73,7 +73,7 @@ final class ClusterSettings {
                 config.cluster().bootstrapExpect());
     }
 
-    /** The secret, or none. */
+    /** Returns the cluster secret, or {@link ClusterSecret#none} if none is configured. */
     static ClusterSecret secret(GrammeConfig config) {
         return config.cluster()
                 .secret()
@@ -86,13 +86,13 @@ final class ClusterSettings {
                 .orElseGet(ClusterSecret::none);
     }
 
-    /** What this node's file says of the things that founding fixes. */
+    /** Returns this node's configured values for the settings that are fixed at bootstrap. */
     static RingStore.Wish wish(GrammeConfig config) {
         return new RingStore.Wish(
                 config.replication().partitions(), config.replication().n());
     }
 
-    /** Who a node of this identity acts as by a ring, {@code null} without a seat. */
+    /** Returns the node's actor identity in a ring, or {@code null} if it is not a ring member. */
     static @Nullable ActorIdentity actors(Ring ring, DiskIdentity now) {
         return ring.members()
                 .byId(now.node())

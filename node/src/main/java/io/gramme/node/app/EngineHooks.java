@@ -7,8 +7,8 @@ import io.gramme.node.requests.SlowSyncs;
 import io.gramme.node.storage.engine.Pace;
 
 /**
- * What the engine is opened with, before there is a node: where it reports damage, and the budget of its background
- * work.
+ * The services that the engine needs before the node exists: corruption reporting, the background budget and slow fsync
+ * tracking.
  */
 record EngineHooks(DamageReports damage, BackgroundBudget budget, SlowSyncs syncs) {
     static EngineHooks of(GrammeConfig config, NodePorts ports) {
@@ -23,7 +23,7 @@ record EngineHooks(DamageReports damage, BackgroundBudget budget, SlowSyncs sync
                 new SlowSyncs(ports.clock(), ports.control().loop()));
     }
 
-    /** Background work of the engine asks the node's budget. */
+    /** Paces the engine's background work with the node's background budget. */
     Pace pace() {
         return new Pace() {
             @Override

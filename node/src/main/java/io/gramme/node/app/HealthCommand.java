@@ -17,8 +17,8 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * {@code health [-c gramme.yaml]}: asks the node that runs here with this configuration whether it serves. For the health
- * checks of containers and supervisors, which know neither its ports nor its certificate.
+ * {@code health [-c gramme.yaml]}: checks whether the local node with this configuration is ready. It is meant for the
+ * health checks of containers and supervisors, which know neither the node's ports nor its certificate.
  */
 final class HealthCommand {
     private static final int PATIENCE_MILLIS = 4000;
@@ -27,7 +27,7 @@ final class HealthCommand {
 
     private HealthCommand() {}
 
-    /** Prints what the node answers. The exit code: 0 it serves, 1 it does not, or nothing answers. */
+    /** Prints the node's response. Returns exit code 0 if it is ready, and 1 if it is not or does not respond. */
     static int run(GrammeConfig config, PrintStream out) {
         URI asked = URI.create((config.tls().isOn() ? "https://" : "http://")
                 + here(config.listen().admin()) + "/health/ready");
@@ -36,7 +36,7 @@ final class HealthCommand {
             connection.setConnectTimeout(PATIENCE_MILLIS);
             connection.setReadTimeout(PATIENCE_MILLIS);
             if (connection instanceof HttpsURLConnection secured) {
-                // It may be any, and may have expired: nothing is told to the node, and it is this machine's own.
+                // Accept any certificate, even an expired one: the node is local and no secret is sent.
                 secured.setSSLSocketFactory(takingAnyCertificate().getSocketFactory());
                 secured.setHostnameVerifier((host, session) -> true);
             }
@@ -46,7 +46,7 @@ final class HealthCommand {
             }
             return status == HttpURLConnection.HTTP_OK ? READY : NOT_READY;
         } catch (IOException | GeneralSecurityException silent) {
-            out.println("no answer from " + asked + ": " + silent.getMessage());
+            out.println("no response from " + asked + ": " + silent.getMessage());
             return NOT_READY;
         }
     }

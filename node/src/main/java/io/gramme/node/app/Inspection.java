@@ -9,8 +9,8 @@ import io.gramme.ring.Key;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a node's state past all protocols, for tests. A simulator looks between two steps, when nothing runs; in a
- * process each call belongs on the loop of the partition's shard.
+ * Gives tests direct access to a node's state, bypassing all protocols. The simulator calls it between steps, when
+ * nothing runs. In a real process, each call must run on the event loop of the partition's shard.
  */
 public final class Inspection {
     private final Node node;
@@ -21,18 +21,18 @@ public final class Inspection {
         this.division = new Shards(node.shardCount());
     }
 
-    /** What is kept of a key for other nodes; nothing before the node has a seat and a store. */
+    /** Looks up the hint for a key. It is missing until the node has joined the ring and opened its store. */
     public HintStore.Lookup hint(int partition, Key key) {
         Hints hints = node.shards.get(division.of(partition)).hints();
         return hints == null ? HintStore.Missing.MISSING : hints.lookup(key);
     }
 
-    /** Whether it shows others nothing of a partition before all of its other owners have said what they know of it. */
+    /** Whether the node withholds a partition from its peers until all other owners have reported their state of it. */
     public boolean holdsBack(int partition) {
         return node.shards.get(division.of(partition)).trust().holdsBack(partition);
     }
 
-    /** The root of a partition's tree: one sum and one count; {@code null} while there is none, or no store. */
+    /** Returns the root of a partition's Merkle tree, or {@code null} if there is no tree or no store yet. */
     public @Nullable Sums root(int partition) {
         NodeStore store = node.store();
         PartitionTree tree = store == null

@@ -9,16 +9,16 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Removes what earlier releases left in a data directory. */
+/** Removes obsolete files that earlier releases left in a data directory. */
 final class LeftOvers {
     private static final Logger LOG = LoggerFactory.getLogger(LeftOvers.class);
 
-    /** Release 0.1 played a small cluster here to have its code compiled. */
+    /** Release 0.1 ran a small cluster in this directory to warm up the JIT compiler. */
     private static final String REHEARSAL = "rehearsal";
 
     private LeftOvers() {}
 
-    /** Removes it. A folder that cannot be removed is only in the way of its room: a warning, no fault. */
+    /** Removes the obsolete files. A failure only wastes disk space, so it is logged as a warning. */
     static void clear(Path dataDirectory) {
         Path folder = dataDirectory.resolve(REHEARSAL);
         if (!Files.isDirectory(folder)) {
@@ -31,7 +31,7 @@ final class LeftOvers {
             }
             LOG.info("removed {}, which an earlier release left behind", folder);
         } catch (IOException fault) {
-            LOG.warn("{} can be removed by hand: an earlier release left it behind, and {}", folder, fault.toString());
+            LOG.warn("cannot remove {}, which an earlier release left behind: {}; remove it manually", folder, fault.toString());
         }
     }
 }

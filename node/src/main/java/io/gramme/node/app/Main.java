@@ -30,10 +30,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Where a node's process begins: {@code server [-c gramme.yaml] [--section.key VALUE ...]} runs one node, {@code config
- * check|print [--show-origin]} says what it would run with, {@code health} whether it serves, {@code snapshot
- * restore|export} makes a data directory or lines for an import of snapshots' folders. Exit codes: 0 stopped as asked, 1 the
- * node could not start or had to stop, 2 wrong use.
+ * The entry point of a node's process.
+ *
+ * <ul>
+ *   <li>{@code server [-c gramme.yaml] [--section.key VALUE ...]} runs one node.
+ *   <li>{@code config check|print [--show-origin]} validates or prints the effective configuration.
+ *   <li>{@code health} checks whether the node is ready.
+ *   <li>{@code snapshot restore|export} turns snapshots into a data directory or into lines for an import.
+ * </ul>
+ *
+ * <p>Exit codes: 0 after a requested stop, 1 if the node could not start or had to stop, 2 for a usage error.
  */
 public final class Main {
     private static final String DEFAULT_FILE = "gramme.yaml";
@@ -54,17 +60,17 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] arguments) throws InterruptedException {
-        // Loading the flight recorder for Netty's events holds an event loop up for a tenth of a second at the first
-        // request; -Dio.netty.jfr.enabled=true brings them back.
+        // Loading Flight Recorder for Netty's events stalls an event loop for 100 ms on the first request.
+        // -Dio.netty.jfr.enabled=true re-enables the events.
         System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
-        // Vert.x's DNS client opens a UDP port on all addresses for each event loop. It has nothing to do: the node
-        // looks its peers up itself, and gives Vert.x a name only to listen on it.
+        // The Vert.x DNS client opens a UDP port on all addresses for each event loop. It is not needed: the node
+        // resolves its peers itself, and passes names to Vert.x only for listening.
         System.getProperties().putIfAbsent("vertx.disableDnsResolver", "true");
-        // Peers come back at other addresses. The node remembers names itself and knows when to ask again; Java would
-        // keep its answers for half a minute.
+        // Peers may restart with a new address. The node has its own DNS cache and knows when to refresh it, whereas
+        // Java would cache results for 30 seconds.
         Security.setProperty("networkaddress.cache.ttl", "1");
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
-        // Until a configuration says more, and for commands that have none: standard output is for their answers.
+        // The default until a configuration is loaded. It keeps standard output free for command results.
         Logging.install(new Log(LogLevel.WARN, LogFormat.TEXT));
         List<String> rest = new ArrayList<>(List.of(arguments));
         String command = rest.isEmpty() ? "" : rest.remove(0);
@@ -77,7 +83,7 @@ public final class Main {
             case "config" -> config(rest, System.out);
             case "health" -> health(rest);
             case "snapshot" -> SnapshotCommand.run(rest, new SystemClock(), System.out, System.err);
-            default -> usage("'" + command + "' is no command of a node");
+            default -> usage("'" + command + "' is not a node command");
         };
         if (code != OK) {
             System.exit(code);
@@ -110,7 +116,7 @@ public final class Main {
             return FAILED;
         } catch (InvalidPathException unreadable) {
             System.err.println("gramme: node.dataDir " + loaded.config().node().dataDir()
-                    + " is no path under this locale: start the node by bin/gramme, or with LC_ALL=C.UTF-8");
+                    + " is not a valid path in this locale: start the node with bin/gramme, or set LC_ALL=C.UTF-8");
             return FAILED;
         }
     }
@@ -129,13 +135,13 @@ public final class Main {
         }
         Loaded loaded = (Loaded) result;
         loaded.warnings().forEach(warning -> System.err.println("warning: " + warning));
-        out.print(what.equals("print") ? ConfigPrinter.print(loaded.shown(), origin) : "the configuration is good\n");
+        out.print(what.equals("print") ? ConfigPrinter.print(loaded.shown(), origin) : "the configuration is valid\n");
         return OK;
     }
 
     private static int health(List<String> arguments) {
         List<String> all = new ArrayList<>(arguments);
-        // The node may have been given that flag, and it is no matter of health.
+        // The node may have been started with this flag, which is irrelevant to its health.
         all.add("--insecure");
         ConfigResult result = load(all);
         if (result instanceof Rejected rejected) {
@@ -167,9 +173,10 @@ public final class Main {
     }
 
     /**
-     * A file of settings. The default one may be missing; one that cannot be read is not, or a node would start on defaults.
+     * Reads a configuration file. The default file may be missing, but an unreadable file is an error; otherwise the
+     * node would silently start with defaults.
      *
-     * @param wanted somebody named it
+     * @param wanted whether the file was named explicitly
      */
     static Optional<TextFile> file(String name, boolean wanted) throws IOException {
         try {
@@ -182,7 +189,7 @@ public final class Main {
         }
     }
 
-    /** Reads a file of text as people save it. */
+    /** Reads a text file in any encoding that {@link SavedText} recognises. */
     static String text(String path) throws IOException {
         return SavedText.of(Files.readAllBytes(Path.of(path)));
     }

@@ -50,16 +50,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node on its ports: opened from its data directory, started with the addresses it is reached at, stopped with a clean
- * mark. The process and the simulator build exactly this.
+ * One node, assembled from its ports. It is opened from its data directory, started with its advertised addresses, and
+ * stopped with a clean-shutdown marker. The process and the simulator both use this class.
  *
- * <p>Thread rule: {@link #open} blocks, before any loop runs; everything else says its thread. What has no word of its own
- * lives on the control loop.
+ * <p>Thread rule: {@link #open} blocks and is called before any event loop runs. Other methods are confined to the
+ * control loop unless their comment states otherwise.
  */
 public final class Node {
-    /** Time for the good-bye to spread before everything goes. */
+    /** The time allowed for the leave announcement to spread before shutdown continues. */
     private static final long LEAVE_MILLIS = 500;
-    /** From this feature level on all members encrypt what they send each other. */
+    /** From this feature level on, all traffic between members is encrypted. */
     private static final int ENCRYPTED_LEVEL = 2;
 
     private final GrammeConfig config;
@@ -132,10 +132,10 @@ public final class Node {
     }
 
     /**
-     * Opens a node's data directory and puts the node together; its transport has all handlers on return. Blocks.
+     * Opens the data directory and assembles the node. On return, all transport handlers are registered. Blocks.
      *
-     * @throws IOException when the directory cannot be used: locked, damaged, of another version, or of a cluster that was
-     *     founded with another Q or N than the file says; the message says what to do
+     * @throws IOException if the directory is locked, corrupt, from another version, or from a cluster whose Q or N
+     *     differs from the configuration; the message gives the remedy
      */
     public static Node open(GrammeConfig config, NodePorts ports) throws IOException {
         EngineHooks hooks = EngineHooks.of(config, ports);
@@ -163,9 +163,9 @@ public final class Node {
     }
 
     /**
-     * Begins to look for its cluster, or to found it. From any thread, once the transport listens.
+     * Starts discovering or bootstrapping the cluster. Call from any thread once the transport is listening.
      *
-     * @param advertised where others reach this node
+     * @param advertised the addresses at which others reach this node
      */
     public void start(Addresses advertised) {
         ports.control().loop().execute(() -> {
@@ -226,7 +226,7 @@ public final class Node {
                 seating.seat(() -> board.bar(Bar.RESTORED, false));
             }
         });
-        // The loops run already. What is handed to them here raises the identity, of which the listener has to hear.
+        // The event loops are already running. This may raise the identity, so the listener must be set first.
         shards.trust().begin();
         seating.over(shards.all(), this::actors, open -> {
             fromSnapshot = open.wasRestored();
@@ -268,22 +268,22 @@ public final class Node {
         return known == null ? null : ClusterSettings.actors(known.ring(), identity.current());
     }
 
-    /** Runs a task on the control loop as soon as the node is ready: its store is open and a ring is known. Any thread. */
+    /** Runs a task on the control loop once the store is open and a ring is known. Thread-safe. */
     public void onReady(Runnable task) {
         ports.control().loop().execute(() -> seating.whenReady(task));
     }
 
-    /** Whether it is. On the control loop. */
+    /** Whether the node is ready. Control loop only. */
     public boolean isReady() {
         return seating.isReady();
     }
 
-    /** Whether this node does not coordinate for that reason. On the control loop. */
+    /** Whether coordination is blocked for the given reason. Control loop only. */
     boolean isBarred(Bar bar) {
         return board.bars().contains(bar);
     }
 
-    /** Takes no new requests from peers and coordinates no more. From any thread. */
+    /** Stops accepting requests from peers and stops coordinating. Thread-safe. */
     public void drain() {
         ports.control().loop().execute(this::drainNow);
     }
@@ -295,8 +295,8 @@ public final class Node {
     }
 
     /**
-     * Stops cleanly: says good-bye, writes everything, marks the directory clean. From any thread; {@code onStopped} runs
-     * on the background executor. The transport's sockets are the caller's to close.
+     * Stops cleanly: announces the departure, flushes all data and marks the directory clean. Thread-safe;
+     * {@code onStopped} runs on the background executor. The caller closes the transport's sockets.
      */
     public void stop(Runnable onStopped) {
         ports.control().loop().execute(() -> {
@@ -336,145 +336,147 @@ public final class Node {
         onStopped.run();
     }
 
-    /** The control loop, where most of this node lives. */
+    /** Returns the control loop, which is the event loop of shard 0. */
     public SerialExecutor control() {
         return ports.control().loop();
     }
 
-    /** How many shards it has. */
     public int shardCount() {
         return ports.shards().size();
     }
 
-    /** The views of a shard, on its loop. */
+    /** Returns a shard's cluster views, for use on its event loop. */
     public ClusterViews views(int shard) {
         return board.views(shard);
     }
 
-    /** Reads and writes for clients, on any key, on a shard's loop. */
+    /** Returns the coordinator for client requests to any key, for use on the shard's event loop. */
     public Coordinator coordinator(int shard) {
         return shards.coordinator(shard);
     }
 
-    /** The settings of buckets, on a shard's loop. */
+    /** Returns the editor of bucket settings, for use on the shard's event loop. */
     public BucketEditor bucketEditor(int shard) {
         return maps.buckets().editor(shard);
     }
 
-    /** The settings of buckets as reads and writes see them, on a shard's loop. */
+    /** Returns the bucket settings that reads and writes use, for use on the shard's event loop. */
     public BucketViews bucketViews(int shard) {
         return maps.buckets().views(shard);
     }
 
-    /** The tokens as a shard knows them, on its loop. */
+    /** Returns a shard's view of the access tokens, for use on its event loop. */
     public Supplier<TokenBook> tokens(int shard) {
         return maps.tokens().books(shard);
     }
 
-    /** What a shard remembers of its latest requests, on its loop. */
+    /** Returns a shard's statistics of recent requests, for use on its event loop. */
     public RecentRequests recent(int shard) {
         return shards.get(shard).recent();
     }
 
-    /** What all shards remember of them. On the control loop. */
+    /** Returns the request statistics of all shards. Control loop only. */
     public NodeRequests requests() {
         return shards.requests();
     }
 
-    /** What operators changed at this node. Any thread. */
+    /** Returns this node's audit log. Thread-safe. */
     public AuditLog audit() {
         return audit;
     }
 
-    /** Whether this is the first process on a directory that was made from a snapshot. On the control loop. */
+    /** Whether this is the first start on a directory restored from a snapshot. Control loop only. */
     boolean isFromSnapshot() {
         return fromSnapshot;
     }
 
-    /** As the configuration has it. Any thread. */
+    /** Returns the configured node name. Thread-safe. */
     String name() {
         return config.node().name();
     }
 
-    /** This node's clocks. Any thread. */
+    /** Returns this node's clock. Thread-safe. */
     Clock clock() {
         return ports.clock();
     }
 
-    /** For whom a shard keeps writes, on its loop. */
+    /** Returns a shard's pending hints by target node. Call on the shard's event loop. */
     public List<HintTarget> hints(int shard) {
         return shards.hints(shard);
     }
 
-    /** The records of a shard, on its loop; {@code null} before the node has a seat and an open store. */
+    /**
+     * Returns a shard's records, for use on its event loop; {@code null} until the node has joined the ring and opened
+     * its store.
+     */
     public @Nullable RecordStore records(int shard) {
         return shards.get(shard).records();
     }
 
-    /** Keys that authenticate causal contexts of a cluster, the signing one first. Any thread. */
+    /** Returns the keys that authenticate a cluster's encoded contexts, signing key first. Thread-safe. */
     public List<byte[]> contextKeys(ClusterId cluster) {
         return secret.contextKeys(cluster);
     }
 
-    /** The transport of a shard, on its loop. */
+    /** Returns a shard's transport, for use on its event loop. */
     public Transport transport(int shard) {
         return transport.shard(shard);
     }
 
-    /** The whole transport, which the process lets listen. */
+    /** Returns the node-wide transport, which the process binds to its sockets. */
     public NodeTransport transport() {
         return transport;
     }
 
-    /** Who is in the cluster. On the control loop. */
+    /** Returns the cluster membership. Control loop only. */
     public Membership membership() {
         return membership;
     }
 
-    /** What this node knows of the cluster, as the shards see it. On the control loop. */
+    /** Returns the cluster state that is published to the shards. Control loop only. */
     public ViewBoard board() {
         return board;
     }
 
-    /** What has happened. On the control loop. */
+    /** Returns the log of cluster events. Control loop only. */
     public ClusterEvents events() {
         return events;
     }
 
-    /** The store, once it is open. On the control loop. */
+    /** Returns the store, or {@code null} until it is open. Control loop only. */
     @Nullable
     NodeStore store() {
         return seating.store();
     }
 
-    /** Its engine, once it is open. On the control loop. */
+    /** Returns the storage engine, or {@code null} until it is open. Control loop only. */
     @Nullable
     Engine engine() {
         NodeStore open = seating.store();
         return open == null ? null : open.engine();
     }
 
-    /** The work that people asked for. On the control loop. */
+    /** Returns the tasks that operators have started. Control loop only. */
     public Tasks tasks() {
         return tasks;
     }
 
-    /** The newest ring and who is told of it. On the control loop. */
+    /** Returns the holder of the newest ring, which notifies its listeners. Control loop only. */
     public RingStore ring() {
         return rings.keeper();
     }
 
-    /** Where the next epoch is proposed. On the control loop. */
+    /** Returns the register in which the next ring version is proposed. Control loop only. */
     public RingRegister register() {
         return rings.register();
     }
 
-    /** Partitions that move. On the control loop. */
+    /** Returns the rebalancer, which moves partitions. Control loop only. */
     public Rebalancer moves() {
         return moves;
     }
 
-    /** This process's identity. On the control loop. */
+    /** Returns this process's identity. Control loop only. */
     public LocalIdentity identity() {
         return identity;
     }

@@ -15,28 +15,29 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A data directory, opened: the engine, and the small cells beside it. The engine's layout is its own.
+ * An open data directory: the storage engine, and the small metadata files (cells) beside it. The engine defines the
+ * layout of its own files.
  *
  * <pre>
  * LOCK, CLEAN, MANIFEST, log/, index/   the engine
- * meta/identity    who this directory is
+ * meta/identity    the identity of this directory
  * meta/ring        the newest ring
  * meta/register    promises and votes for the next ring
  * meta/founding    promises and votes for the first ring
- * meta/founders    which nodes the seeds were before the first ring
- * meta/peers       where ring members were, and how far their disks had come
+ * meta/founders    the nodes that the seeds identified before the first ring
+ * meta/peers       the last known addresses and disk positions of ring members
  * meta/buckets     bucket settings
- * meta/tokens      tokens that were made while the cluster ran
- * meta/tenures     what this node is for each partition, and how far copies are
- * meta/doubts      partitions that were lost, or restored, and are not repaired yet
- * meta/keys        keys that were fixed at founding
- * meta/fences      up to which stamps purges are forgotten
+ * meta/tokens      access tokens created at run time
+ * meta/tenures     this node's role for each partition, and the progress of transfers
+ * meta/doubts      untrusted partitions: lost or restored, and not repaired yet
+ * meta/keys        hash keys fixed at bootstrap
+ * meta/fences      purge horizons
  * </pre>
  *
- * @param lock held as long as the node runs
- * @param store {@code null} before the first ring and the cluster's keys are known
- * @param identity of this run, durable
- * @param ring the newest ring, or {@code null} before founding or joining
+ * @param lock held while the node runs
+ * @param store {@code null} until the first ring and the cluster's keys are known
+ * @param identity the durable identity of this start
+ * @param ring the newest ring, or {@code null} before bootstrap or joining
  */
 record NodeDisk(
         AutoCloseable lock,
@@ -55,19 +56,19 @@ record NodeDisk(
 
     private static final long LEAST_FREE_BYTES = 1 << 20;
 
-    /** A cell of the directory. */
+    /** One metadata file of the directory. */
     enum Cell {
         IDENTITY("identity", "the node's identity"),
         RING("ring", "the ring"),
         REGISTER("register", "the state of the ring register"),
-        FOUNDING("founding", "the state of the founding register"),
-        FOUNDERS("founders", "the list of founders"),
+        FOUNDING("founding", "the state of the bootstrap register"),
+        FOUNDERS("founders", "the list of initial members"),
         PEERS("peers", "the list of known peers"),
         BUCKETS("buckets", "the bucket settings"),
-        TOKENS("tokens", "the tokens"),
-        FENCES("fences", "the fences of purged partitions"),
-        TENURES("tenures", "what this node is for each partition"),
-        DOUBTS("doubts", "the partitions that this node may not speak for"),
+        TOKENS("tokens", "the access tokens"),
+        FENCES("fences", "the purge horizons"),
+        TENURES("tenures", "this node's partition roles"),
+        DOUBTS("doubts", "the list of untrusted partitions"),
         KEYS("keys", "the cluster's keys");
 
         private final String file;
@@ -78,7 +79,7 @@ record NodeDisk(
             this.what = what;
         }
 
-        /** Its name in {@link #META}. */
+        /** Returns the file's name within {@link #META}. */
         String file() {
             return file;
         }
@@ -99,9 +100,9 @@ record NodeDisk(
     }
 
     /**
-     * Opens it; blocks, and nothing may run on the loops before it returns.
+     * Opens the directory. Blocks; nothing may run on the event loops until it returns.
      *
-     * @throws IOException when the directory cannot be used, with what to do
+     * @throws IOException if the directory is unusable; the message gives the remedy
      */
     static NodeDisk open(GrammeConfig config, NodePorts ports, EngineHooks hooks) throws IOException {
         try {
@@ -111,14 +112,14 @@ record NodeDisk(
         }
     }
 
-    /** A start writes a little. Which file it was that a full disk did not take says nothing to people. */
+    /** Startup writes a few files. If the disk is full, reports that rather than just the failed file. */
     private static IOException explained(Files files, IOException fault) throws IOException {
         long free = files.space().freeBytes();
         return free >= LEAST_FREE_BYTES
                 ? fault
                 : new IOException(
                         "the disk of node.dataDir is full (" + free / 1024
-                                + " KiB free): free some MiB of it and start again; " + fault.getMessage(),
+                                + " KiB free): free a few MiB and start again; " + fault.getMessage(),
                         fault);
     }
 

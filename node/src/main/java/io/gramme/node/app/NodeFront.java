@@ -30,7 +30,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A node as its HTTP servers see it. */
+/** Exposes a node's components to its HTTP servers. */
 final class NodeFront implements HttpFront.Source {
     private final Node node;
     private final Snapshots snapshots;
@@ -47,7 +47,7 @@ final class NodeFront implements HttpFront.Source {
     private void onReady() {
         ready = true;
         if (node.isFromSnapshot()) {
-            // Who did it was at this machine, with the node stopped.
+            // A restore runs on this machine while the node is stopped, so the caller is unknown.
             new AuditTrail(node.audit(), node::name, node.clock())
                     .add(new AuditEvent("unknown", "this machine", "snapshot restore", "done", "", ""));
         }
@@ -110,7 +110,7 @@ final class NodeFront implements HttpFront.Source {
         return node.audit();
     }
 
-    /** Where parts of the node add their routes: one line each. */
+    /** Lists the components' admin routes. Register new ones here. */
     @Override
     public List<AdminRoutes> adminRoutes() {
         return List.of(

@@ -14,13 +14,13 @@ import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import java.util.List;
 
-/** The small maps that all nodes hold: bucket settings and tokens. On the control loop. */
+/** The small maps replicated to every node: bucket settings and access tokens. Confined to the control loop. */
 final class NodeMaps {
     private final BucketRegistry buckets;
     private final TokenRegistry tokens;
     private final List<Spread> spreads;
 
-    /** What they stand on. */
+    /** The maps' dependencies. */
     record Shared(Membership membership, Transport control, ClusterEvents events, ViewBoard board) {}
 
     NodeMaps(GrammeConfig config, NodePorts ports, NodeDisk disk, Shared shared) {
@@ -66,7 +66,7 @@ final class NodeMaps {
         return tokens;
     }
 
-    /** A ring is known, and this node is with it or joins. */
+    /** Starts replication. Call once a ring is known and this node is a member or is joining. */
     void start() {
         spreads.forEach(Spread::start);
     }

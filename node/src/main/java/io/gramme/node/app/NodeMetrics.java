@@ -12,9 +12,9 @@ import io.gramme.node.metrics.StorageMetrics;
 import java.util.function.Supplier;
 
 /**
- * What the parts of a node count.
+ * The metrics of a node's components.
  *
- * @param storage asked once for each thread of the store
+ * @param storage called once for each storage thread
  */
 public record NodeMetrics(
         MembershipMetrics membership,
@@ -26,7 +26,7 @@ public record NodeMetrics(
         PurgeMetrics purge,
         Supplier<StorageMetrics> storage,
         ObjectiveMetrics objectives) {
-    /** Counts nothing. */
+    /** Records nothing. */
     public static final NodeMetrics NONE = new NodeMetrics(
             MembershipMetrics.NONE,
             CoordinatorMetrics.NONE,
@@ -36,7 +36,7 @@ public record NodeMetrics(
             BackgroundMetrics.NONE,
             PurgeMetrics.NONE);
 
-    /** Without figures of the store and of objectives. */
+    /** Creates a set without storage and objective metrics. */
     public NodeMetrics(
             MembershipMetrics membership,
             CoordinatorMetrics coordinator,

@@ -15,19 +15,19 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * Everything a node gets from outside: real in a process, simulated in tests.
+ * A node's external dependencies, which are real in a process and simulated in tests.
  *
- * @param clock the machine's clocks; the node goes by them as its peers' correct them ({@link AgreedClock})
- * @param randomness fresh at every start: node ids and nonces come from it
+ * @param clock the machine's clock, which the node corrects against its peers ({@link AgreedClock})
+ * @param randomness the source of node ids and nonces; different at every start
  * @param files the data directory
- * @param shards the shards' loops, 1, 2, 4, 8 or 16; the first is the control loop
- * @param writer the log writer, which blocks for fsyncs, with its timers
- * @param background flushes, merges and compaction; blocks for the disk
- * @param cells small durable files; blocks for fsyncs
- * @param runStores opens the store of a directory's index runs
- * @param engineSizes the engine's sizes, given those that follow from the configuration: the simulator makes them small
- * @param spans takes those of traced requests; {@link Spans#NONE} where traces are off
- * @param speaks the highest feature level that the node speaks: the simulator has it be of an older release
+ * @param shards the shards' event loops (1, 2, 4, 8 or 16); the first is also the control loop
+ * @param writer the log writer's executor and timers; blocks on fsync
+ * @param background runs flushes, merges and compaction; blocks on disk I/O
+ * @param cells writes the small metadata files; blocks on fsync
+ * @param runStores opens the store of sorted runs in a directory
+ * @param engineSizes adjusts the configured engine sizes; the simulator shrinks them
+ * @param spans receives the spans of traced requests; {@link Spans#NONE} if tracing is off
+ * @param speaks the highest supported feature level; the simulator lowers it to model an older release
  */
 public record NodePorts(
         Clock clock,
@@ -49,7 +49,7 @@ public record NodePorts(
         shards = List.copyOf(shards);
     }
 
-    /** Of a node that traces nothing. */
+    /** Creates ports with tracing disabled. */
     public NodePorts(
             Clock clock,
             Randomness randomness,
@@ -81,7 +81,7 @@ public record NodePorts(
                 Spans.NONE);
     }
 
-    /** The node's clock, which learns what peers' clocks show. */
+    /** Returns the node's clock, which takes the peers' clocks into account. */
     AgreedClock agreed() {
         return (AgreedClock) clock;
     }

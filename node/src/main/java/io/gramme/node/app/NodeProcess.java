@@ -62,8 +62,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node as an operating-system process: event loops, disk, sockets and HTTP servers around a {@link Node}. Stops on
- * SIGTERM: takes no new connections, lets what runs end, writes everything and marks the directory clean.
+ * Runs a {@link Node} as an operating-system process, with real event loops, disk, sockets and HTTP servers. On SIGTERM
+ * it stops accepting connections, completes requests in flight, flushes all data and marks the directory clean.
  */
 final class NodeProcess {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme");
@@ -71,7 +71,7 @@ final class NodeProcess {
     private static final int QUEUE = 1 << 16;
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final int EXIT_FATAL = 1;
-    /** Connections of peers that each loop takes however few files the process may open: members are not turned away. */
+    /** The minimum peer connections per event loop, so that a low file limit never shuts members out. */
     private static final int LEAST_PEERS = 32;
 
     private final Loaded loaded;
@@ -101,12 +101,12 @@ final class NodeProcess {
         this.vertx = Vertx.vertx(new VertxOptions()
                 .setPreferNativeTransport(true)
                 .setEventLoopPoolSize(shards)
-                // Nothing is served from the class path, and its cache would outlive a killed process.
+                // Vert.x serves nothing from the class path, and its cache would outlive a killed process.
                 .setFileSystemOptions(new FileSystemOptions().setClassPathResolvingEnabled(false)));
         for (int shard = 0; shard < shards; shard++) {
             Context context = ((VertxInternal) vertx).createEventLoopContext();
             contexts.add(context);
-            loops.add(new EventLoop(context, broken -> fatal.onFatal("a task of an event loop threw", broken)));
+            loops.add(new EventLoop(context, broken -> fatal.onFatal("an event loop task threw an exception", broken)));
         }
         this.metrics = new DropwizardMetrics(new MetricRegistry(), Version.TEXT, Version.COMMIT);
         this.traces = config.traces().isOn() ? new TraceExport(config, metrics.traces(), loops.get(0)) : null;
@@ -121,18 +121,18 @@ final class NodeProcess {
     }
 
     private ThreadExecutor thread(String name) {
-        return new ThreadExecutor(name, QUEUE, broken -> fatal.onFatal("a task of " + name + " threw", broken));
+        return new ThreadExecutor(name, QUEUE, broken -> fatal.onFatal("a task on thread " + name + " threw an exception", broken));
     }
 
     private static void onFatal(String message, Throwable cause) {
-        LOG.error("stopping at once: {}", OpenFiles.now().explain(message), cause);
+        LOG.error("stopping immediately: {}", OpenFiles.now().explain(message), cause);
         Runtime.getRuntime().halt(EXIT_FATAL);
     }
 
     /**
-     * Runs a node until the process is told to stop.
+     * Runs a node until the process receives a stop signal.
      *
-     * @throws IOException when it cannot start; the message is for the operator
+     * @throws IOException if the node cannot start; the message is for the operator
      */
     static void run(Loaded loaded) throws IOException, InterruptedException {
         loaded.warnings().forEach(warning -> LOG.warn("{}", warning));
@@ -144,8 +144,8 @@ final class NodeProcess {
                             boolean clean = running.stop();
                             stopped.countDown();
                             if (clean) {
-                                // A JVM that a signal ends exits with 143, whatever its hooks did, and supervisors
-                                // take that for a failure.
+                                // After a signal the JVM exits with 143, even if its hooks succeed, and supervisors
+                                // treat that as a failure.
                                 Runtime.getRuntime().halt(0);
                             }
                         },
@@ -154,15 +154,15 @@ final class NodeProcess {
     }
 
     /**
-     * Starts a node, which runs until it is told to stop.
+     * Starts a node, which runs until it is stopped.
      *
-     * @throws IOException when it cannot start; the message is for the operator
+     * @throws IOException if the node cannot start; the message is for the operator
      */
     static Running start(Loaded loaded) throws IOException, InterruptedException {
         return start(loaded, files -> files);
     }
 
-    /** @param disk what stands between the node and its directory */
+    /** @param disk wraps the node's access to its data directory */
     static Running start(Loaded loaded, UnaryOperator<Files> disk) throws IOException, InterruptedException {
         return start(loaded, disk, NodeProcess::onFatal);
     }
@@ -179,7 +179,7 @@ final class NodeProcess {
         }
     }
 
-    /** A node that runs. */
+    /** A running node. */
     final class Running {
         private final Node node;
         private final HttpFront front;
@@ -199,22 +199,22 @@ final class NodeProcess {
             return node;
         }
 
-        /** The paths of its admin port. */
+        /** Returns the paths of the admin port. */
         List<String> adminPaths() {
             return front.adminPaths();
         }
 
-        /** Where it really listens for clients. */
+        /** Returns the bound address of the data port. */
         Address data() {
             return data;
         }
 
-        /** Where it really listens for operators. */
+        /** Returns the bound address of the admin port. */
         Address admin() {
             return admin;
         }
 
-        /** Stops and lets go of every thread; blocks. Whether the directory has its clean mark. */
+        /** Stops the node and releases all threads. Blocks. Returns whether the directory was marked clean. */
         boolean stop() {
             boolean clean = NodeProcess.this.stop(node, servers);
             release();
@@ -278,7 +278,7 @@ final class NodeProcess {
                 .deal(OpenFiles.stored(directory), config.limits().connections());
         if (dealt.clients() < config.limits().connections()) {
             LOG.warn(
-                    "limits.connections is {}, but this process may have {} files open: {} client connections are taken;"
+                    "limits.connections is {}, but the open file limit is {}: accepting at most {} client connections;"
                             + " {}",
                     config.limits().connections(),
                     OpenFiles.now().limit(),
@@ -288,7 +288,7 @@ final class NodeProcess {
         return dealt;
     }
 
-    /** The TLS of the HTTP ports, kept equal to its files from now on. */
+    /** Sets up TLS for the HTTP ports and starts watching the certificate files. */
     private HttpTls tls(Node node) throws IOException {
         HttpTls tls = new HttpTls(config.tls().mode());
         if (config.tls().isOn()) {
@@ -443,9 +443,9 @@ final class NodeProcess {
                 hello);
     }
 
-    /** Runs while the process goes down; the JVM waits for it. */
+    /** Runs in the shutdown hook; the JVM waits for it. */
     private boolean stop(Node node, HttpServers servers) {
-        LOG.info("{} stops: draining", config.node().name());
+        LOG.info("{} is stopping: draining", config.node().name());
         CountDownLatch written = new CountDownLatch(1);
         boolean clean = false;
         try {
@@ -454,11 +454,11 @@ final class NodeProcess {
             node.stop(written::countDown);
             clean = written.await(PATIENCE.toSeconds(), TimeUnit.SECONDS);
             LOG.info(
-                    clean ? "{} stopped cleanly" : "{} stops without its clean mark",
+                    clean ? "{} stopped cleanly" : "{} is stopping without marking its data directory clean",
                     config.node().name());
             sockets.close();
         } catch (InterruptedException | ExecutionException | TimeoutException late) {
-            LOG.warn("{} stops without its clean mark: {}", config.node().name(), late.toString());
+            LOG.warn("{} is stopping without marking its data directory clean: {}", config.node().name(), late.toString());
         }
         return clean;
     }
@@ -473,7 +473,7 @@ final class NodeProcess {
                 each.stop(Duration.ofSeconds(1));
             }
         } catch (InterruptedException | ExecutionException | TimeoutException late) {
-            LOG.warn("{} leaves threads behind: {}", config.node().name(), late.toString());
+            LOG.warn("{} could not stop all of its threads: {}", config.node().name(), late.toString());
         }
     }
 }

@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the store once a ring is known, gives every shard its identity in the ring, and says when the node is ready.
- * Lives on the control loop.
+ * Makes the node ready: once a ring is known, it opens the store and gives every shard its actor identity. Confined to
+ * the control loop.
  */
 final class NodeSeating {
     private static final long STOCK_MILLIS = 5_000;
@@ -31,7 +31,7 @@ final class NodeSeating {
     private boolean ready;
     private boolean stopping;
 
-    /** @param store what was opened with the directory, {@code null} before a first ring */
+    /** @param store the store if it was opened with the directory; {@code null} before the first ring */
     NodeSeating(GrammeConfig config, NodePorts ports, EngineHooks hooks, @Nullable NodeStore store) {
         this.config = config;
         this.ports = ports;
@@ -40,9 +40,9 @@ final class NodeSeating {
     }
 
     /**
-     * Whom it seats; before anything runs.
+     * Sets the shards to activate. Call before anything runs.
      *
-     * @param acting who the shards act as by the newest ring, {@code null} without a seat
+     * @param acting supplies the actor identity in the newest ring, or {@code null} if the node is not a member
      * @param opened called once the store is open
      */
     void over(List<NodeShard> all, Supplier<@Nullable ActorIdentity> acting, Consumer<Engine> opened) {
@@ -60,17 +60,17 @@ final class NodeSeating {
         return store;
     }
 
-    /** Where the log ended when it was opened, 0 before. */
+    /** Returns the end position of the log when it was opened, or 0 if it is not open yet. */
     long openedEnd() {
         return store == null ? 0 : store.engine().openedEnd();
     }
 
-    /** Up to where the log is fsynced, 0 before it is open. */
+    /** Returns the position up to which the log is fsynced, or 0 if it is not open yet. */
     long syncedEnd() {
         return store == null ? 0 : store.engine().syncedEnd();
     }
 
-    /** A ring is known: opens the store if that has not been done, and seats the shards anew. */
+    /** Handles a new ring: opens the store if necessary, and updates the shards' identity. */
     void onRing(Ring ring, SharedKeys keys) {
         if (store != null) {
             seat(this::becomeReady);
@@ -92,7 +92,7 @@ final class NodeSeating {
         }
     }
 
-    /** Tells every shard who it acts as, then runs a task on the control loop. */
+    /** Gives every shard its actor identity, then runs a task on the control loop. */
     void seat(Runnable then) {
         ActorIdentity acting = actors.get();
         NodeStore open = store;
@@ -119,7 +119,7 @@ final class NodeSeating {
         }
     }
 
-    /** Has the engine tell its metrics now and then what it holds. */
+    /** Periodically updates the engine's size metrics. */
     private void takeStock(Engine engine) {
         if (!stopping) {
             engine.takeStock();
@@ -127,7 +127,7 @@ final class NodeSeating {
         }
     }
 
-    /** Runs a task once it is ready, now if it is. */
+    /** Runs a task once the node is ready, or immediately if it already is. */
     void whenReady(Runnable task) {
         if (ready) {
             task.run();
@@ -140,7 +140,7 @@ final class NodeSeating {
         return ready && !stopping;
     }
 
-    /** The node stops: it becomes ready no more. */
+    /** Marks the node as stopping, so that it never becomes ready again. */
     void stop() {
         stopping = true;
     }

@@ -51,15 +51,15 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One shard of a node: its part of the store, its way to peers, and the services that work on both. It answers peers from
- * the start, and serves once the node has a seat and an open store. Lives on that shard's loop.
+ * One shard of a node: its part of the store, its transport, and the services that use them. It responds to peers from
+ * startup, and serves data once the node has joined the ring and opened its store. Confined to the shard's event loop.
  */
 final class NodeShard {
     private static final long REFILL_MILLIS = 100;
     private static final int SLOW_MILLIS = 250;
-    /** Requests of peers at once, for each of clients. */
+    /** The limit on concurrent replica requests, as a multiple of the limit on client requests. */
     private static final int REPLICA_SHARE = 4;
-    /** Exchanges that a node begins by itself and has under way at once; at least one a shard. */
+    /** The number of concurrent anti-entropy exchanges that a node initiates; at least one per shard. */
     private static final int EXCHANGES = 2;
 
     private final GrammeConfig config;
@@ -87,7 +87,7 @@ final class NodeShard {
     private boolean drained;
     private @Nullable ShardRebalancer rebalancer;
 
-    /** What all shards of a node work with. */
+    /** The dependencies that all shards of a node share. */
     record Shared(
             NodePorts ports,
             NodeTransport transport,
@@ -100,7 +100,7 @@ final class NodeShard {
             ClusterEvents events,
             SlowSyncs syncs) {}
 
-    /** The store of this shard, the key of version hashes, and what has the engine get back what was removed. */
+    /** The shard's storage and Merkle trees, the key for version hashes, and a task that reclaims freed space. */
     record Store(Storage storage, Trees trees, SipHash versions, Runnable tidy) {}
 
     NodeShard(GrammeConfig config, Shared node, int number) {
@@ -224,65 +224,62 @@ final class NodeShard {
         return loop;
     }
 
-    /** Serves clients' requests of this shard's keys. */
+    /** Returns the coordinator for this shard's keys. */
     ShardCoordinator coordinator() {
         return coordinator;
     }
 
-    /** What it remembers of its latest requests. */
+    /** Returns the statistics of recent requests. */
     RecentRequests recent() {
         return recent;
     }
 
-    /** What traces requests. */
     Tracer tracer() {
         return tracer;
     }
 
-    /** What this node may say of the shard's partitions. */
+    /** Returns the tracker of untrusted partitions. */
     ShardTrust trust() {
         return trust;
     }
 
-    /** What repairs it. */
     ShardRepair repair() {
         return repair;
     }
 
-    /** The records, once there is a seat. */
+    /** Returns the records, or {@code null} until the node has joined the ring. */
     @Nullable
     RecordStore records() {
         return records;
     }
 
-    /** What is kept for others, once there is a seat. */
+    /** Returns the hints, or {@code null} until the node has joined the ring. */
     @Nullable
     Hints hints() {
         return hints;
     }
 
-    /** What its peers' clocks say. */
+    /** Returns the readings of the peers' clocks. */
     PeerClocks clocks() {
         return clocks;
     }
 
-    /** Whether it keeps something for others. */
     boolean hasHints() {
         Hints kept = hints;
         return kept != null && !kept.view().isEmpty();
     }
 
-    /** Sets what moves partitions of this shard; before anything runs. */
+    /** Sets the shard's rebalancer. Call before anything runs. */
     void rebalancer(ShardRebalancer part) {
         rebalancer = part;
     }
 
-    /** Turns clients away, or takes them again; goes on as a replica. */
+    /** Stops or resumes serving clients. The shard continues to serve as a replica. */
     void rest(boolean resting) {
         gate.rest(resting);
     }
 
-    /** Turns clients away from now on, for good. */
+    /** Permanently stops serving clients and stops background work. */
     void drain() {
         drained = true;
         gate.drain();
@@ -298,17 +295,20 @@ final class NodeShard {
         clocks.stop();
     }
 
-    /** This node has a seat and a store, or a new generation or run: from now on its dots are these actors'. */
+    /**
+     * Activates the shard under an actor identity, which all later dots use. Called once the node has joined the ring
+     * and opened its store, and again for each new generation or start number.
+     */
     void become(ActorIdentity now, Store store) {
         if (drained || now.equals(identity)) {
-            // What begins only now would not end before the store closes.
+            // When draining, work started now would not finish before the store closes.
             return;
         }
         boolean first = identity == null;
         identity = now;
         epochs = new EpochRange();
         asking = false;
-        ShardRebalancer moves = Invariants.present(rebalancer, "the node is put together");
+        ShardRebalancer moves = Invariants.present(rebalancer, "the rebalancer must be set before the shard is activated");
         RecordStore mine = new RecordStore(store.storage(), now, store.versions(), purge.ledger(store.storage()));
         mine.onMarkerEnded(ports.metrics().coordinator()::markerEnded);
         mine.takesLive(key -> moves.takesRecords(partitions.of(key.hash())));
@@ -393,7 +393,7 @@ final class NodeShard {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // numbers for actors of an identity that was replaced are void
+    @SuppressWarnings("ReferenceEquality") // a counter range granted to a replaced identity is void
     private void onGranted(EpochRange filling, Granted granted) {
         if (filling == epochs) {
             asking = false;

@@ -20,7 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** The shards of a node, and what spans them: repair, trust in the disk, hints, draining. On the control loop. */
+/**
+ * A node's shards and the services that span them: repair, partition trust, hints and draining. Confined to the control
+ * loop.
+ */
 final class NodeShards {
     private final GrammeConfig config;
     private final NodePorts ports;
@@ -33,7 +36,7 @@ final class NodeShards {
     private final SeatlessData seatless;
     private final NodeRequests requests;
 
-    /** @param doubts which partitions an earlier process did not trust */
+    /** @param doubts the untrusted partitions that an earlier process saved */
     NodeShards(GrammeConfig config, NodeShard.Shared node, Membership membership, Tasks tasks, byte[] doubts) {
         this.config = config;
         this.ports = node.ports();
@@ -88,7 +91,7 @@ final class NodeShards {
         all.forEach(shard -> shard.loop().loop().execute(() -> shard.rest(away)));
     }
 
-    /** The store is open. */
+    /** Starts the services that need an open store. */
     void onStore(Engine engine) {
         double part = ports.randomness().fork("scrub").nextDouble();
         repair.scrub(engine, (long) (part * config.repair().auditInterval().toMillis()));
@@ -103,23 +106,23 @@ final class NodeShards {
         return all.get(shard);
     }
 
-    /** Reads and writes for clients, on any key, on a shard's loop. */
+    /** Returns the coordinator for client requests to any key, for use on the shard's event loop. */
     Coordinator coordinator(int shard) {
         return coordinators.get(shard);
     }
 
-    /** For whom a shard keeps writes, on its loop. */
+    /** Returns a shard's pending hints by target node. Call on the shard's event loop. */
     List<HintTarget> hints(int shard) {
         Hints kept = all.get(shard).hints();
         return kept == null ? List.of() : kept.view();
     }
 
-    /** For whom all shards keep writes. */
+    /** Returns the pending hints of all shards. */
     HintTotals hints() {
         return hints;
     }
 
-    /** What the node may say of its data. */
+    /** Returns the tracker of untrusted partitions. */
     NodeTrust trust() {
         return trust;
     }
@@ -128,17 +131,16 @@ final class NodeShards {
         return repair;
     }
 
-    /** What takes the node out of the way of clients. */
     Drain drain() {
         return drain;
     }
 
-    /** What the node remembers of its latest requests. */
+    /** Returns the statistics of recent requests. */
     NodeRequests requests() {
         return requests;
     }
 
-    /** What finds keys without a seat. */
+    /** Returns the check for data held by a node that is not a ring member. */
     SeatlessData seatless() {
         return seatless;
     }

@@ -11,14 +11,14 @@ import io.gramme.node.storage.log.SyncMode;
 import io.gramme.ring.Partitions;
 import java.io.IOException;
 
-/** A node's engine, and the keys under which it hashes. */
+/** A node's storage engine and its hash keys. */
 record NodeStore(Engine engine, ClusterKeys keys) {
 
     /**
-     * Opens it, recovering what has to be; blocks.
+     * Opens the store, running recovery if necessary. Blocks.
      *
-     * @param found the cluster's keys; durable before anything is hashed under them
-     * @throws IOException when the directory cannot be used, with what to do
+     * @param found the cluster's keys, which are made durable before anything is hashed with them
+     * @throws IOException if the directory is unusable; the message gives the remedy
      */
     static NodeStore open(GrammeConfig config, NodePorts ports, byte[] found, EngineHooks hooks) throws IOException {
         ClusterKeys keys = ClusterKeys.of(found);
@@ -47,7 +47,7 @@ record NodeStore(Engine engine, ClusterKeys keys) {
         return new NodeStore(engine, keys);
     }
 
-    /** The store of a shard. */
+    /** Returns one shard's part of the store. */
     NodeShard.Store shard(int shard) {
         return new NodeShard.Store(
                 engine.storage(shard),

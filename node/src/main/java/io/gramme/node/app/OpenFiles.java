@@ -11,14 +11,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * How many files and sockets this process may have open, and how many of them connections get: idle connections must
- * not take those away that the store needs.
+ * Divides the process's file descriptor limit, so that idle connections cannot starve the store.
  *
- * @param limit the most that may be open
- * @param open those that are by now
+ * @param limit the maximum number of open files and sockets
+ * @param open the number currently open
  */
 record OpenFiles(long limit, long open) {
-    /** For new segments and index runs, and for connections to peers. */
+    /** Reserved for new segments, new sorted runs and outgoing peer connections. */
     private static final int SPARE = 64;
 
     private static final int LEAST_FREE = 4;
@@ -27,18 +26,18 @@ record OpenFiles(long limit, long open) {
     private static final int MOST_PEERS = 1 << 14;
 
     /**
-     * Connections that may be open at once.
+     * The limits on concurrent connections.
      *
-     * @param clients of the data port
-     * @param operators of the admin port
-     * @param peers that peers opened
+     * @param clients the limit for the data port
+     * @param operators the limit for the admin port
+     * @param peers the limit for incoming peer connections
      */
     record Shares(int clients, int operators, int peers) {
-        /** Before anything is open. */
+        /** The value before the limits have been computed. */
         static final Shares NONE = new Shares(0, 0, 0);
     }
 
-    /** Of this process; without a limit where the system tells none. */
+    /** Returns this process's current usage; unlimited if the system reports no limit. */
     static OpenFiles now() {
         OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
         return system instanceof UnixOperatingSystemMXBean unix && unix.getMaxFileDescriptorCount() > 0
@@ -47,31 +46,31 @@ record OpenFiles(long limit, long open) {
     }
 
     /**
-     * Deals out what is left.
+     * Divides the remaining descriptors among the ports.
      *
-     * @param stored files of the store, each of which may be open at once
-     * @param wanted {@code limits.connections}
-     * @throws IOException when no node can run with so few; the message says what to do
+     * @param stored the number of the store's files, all of which may be open at the same time
+     * @param wanted the value of {@code limits.connections}
+     * @throws IOException if the limit is too low to run a node; the message gives the remedy
      */
     Shares deal(long stored, int wanted) throws IOException {
         long room = limit - open - stored - SPARE;
         if (room < LEAST_ROOM) {
-            throw new IOException("this process may have " + limit + " files open, and needs "
-                    + (limit - room + LEAST_ROOM) + " or more: " + remedy());
+            throw new IOException("the open file limit of this process is " + limit + ", but it needs at least "
+                    + (limit - room + LEAST_ROOM) + ": " + remedy());
         }
         int operators = (int) Math.min(MOST_OPERATORS, room / 8);
         int peers = (int) Math.min(MOST_PEERS, room / 4);
-        // Half as many again are let in for a moment, to be told that there are too many.
+        // Leave room for 50% more, which are accepted briefly to receive an overload error.
         long clients = (room - operators - peers) / 3 * 2;
         return new Shares((int) Math.min(wanted, clients), operators, peers);
     }
 
-    /** How a person gives the process more. */
+    /** Returns instructions for raising the limit. */
     static String remedy() {
-        return "raise the limit, by ulimit -n 65536 before it starts or LimitNOFILE=65536 in its systemd unit";
+        return "raise the limit with ulimit -n 65536 before the start, or LimitNOFILE=65536 in the systemd unit";
     }
 
-    /** How many files the store in a directory may have open at once. */
+    /** Returns the number of files that the store in a directory may have open at the same time. */
     static long stored(Path directory) throws IOException {
         long files = 0;
         for (String part : List.of(SegmentFile.DIRECTORY, "index")) {
@@ -85,12 +84,12 @@ record OpenFiles(long limit, long open) {
         return files;
     }
 
-    /** The message of a fault; what fails when no file can be opened any more is not the disk. */
+    /** Prefixes an error message if descriptors are exhausted, so that the disk is not blamed. */
     String explain(String message) {
-        // To count them takes one, too.
+        // Counting descriptors needs one too, so a failed count (negative) also means exhaustion.
         boolean exhausted = limit < Long.MAX_VALUE && (open < 0 || limit - open < LEAST_FREE);
         return exhausted
-                ? "this process may have " + limit + " files open, and has them: " + remedy() + "; what failed first: "
+                ? "this process has reached its limit of " + limit + " open files: " + remedy() + "; original error: "
                         + message
                 : message;
     }

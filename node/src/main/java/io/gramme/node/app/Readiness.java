@@ -5,29 +5,29 @@ import io.gramme.node.membership.ClusterView;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Whether clients may be sent to a node. */
+/** Determines whether a node is ready for clients. */
 final class Readiness {
     private Readiness() {}
 
-    /** What the node waits for, in words for people; empty when it is ready. On the control loop. */
+    /** Lists the conditions that the node is waiting for; empty if it is ready. Control loop only. */
     static List<String> waitingFor(Node node) {
         List<String> waiting = new ArrayList<>();
         ClusterView view = node.views(0).current();
         if (view.ring() == null) {
-            waiting.add("a ring: the cluster is being founded or joined");
+            waiting.add("a ring: the node is bootstrapping or joining the cluster");
         } else if (!node.isReady()) {
             waiting.add("the store, or the end of draining");
         } else if (!view.isDiskConfirmed()) {
-            // Until then its copies give no vote where a key is absent, so reads of all owners fail.
+            // Until then its not-found responses do not count, so reads that need all owners fail.
             waiting.add("peers to confirm that this data directory is not an old copy");
         } else if (node.shards.drain().isDrained()) {
             waiting.add("gramme node undrain");
         } else if (node.isBarred(Bar.UNANSWERED) || node.isBarred(Bar.SETTINGS)) {
-            // Until then it forwards writes, and among new founders nobody takes them.
-            waiting.add("a first answer of other nodes, with the settings of the buckets");
+            // Until then it forwards writes, and right after bootstrap no node would accept them.
+            waiting.add("a first response from other nodes, with the bucket settings");
         }
         if (node.tokens(0).get().isBehind()) {
-            waiting.add("other nodes to say which tokens there are");
+            waiting.add("the access tokens from other nodes");
         }
         return waiting;
     }

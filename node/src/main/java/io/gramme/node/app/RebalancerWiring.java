@@ -16,11 +16,11 @@ import io.gramme.node.transport.NodeTransport;
 import java.io.IOException;
 import java.util.List;
 
-/** Puts together what moves partitions on one node. */
+/** Assembles a node's rebalancer. */
 final class RebalancerWiring {
     private RebalancerWiring() {}
 
-    /** The parts of the node that it works with. */
+    /** The rebalancer's dependencies. */
     record With(
             LocalIdentity identity,
             Membership membership,
@@ -30,7 +30,7 @@ final class RebalancerWiring {
             BackgroundBudget budget,
             Saved saved) {}
 
-    /** Its handlers are set on return. */
+    /** Creates the rebalancer and registers its handlers. */
     static Rebalancer make(GrammeConfig config, NodePorts ports, With with, List<NodeShard> shards) {
         RebalancePorts node = new RebalancePorts(
                 ports.clock(),

@@ -8,24 +8,24 @@ import io.gramme.node.storage.engine.Companion;
 import java.util.List;
 
 /**
- * What a node needs beside its data to be itself again. What it promised about rings is left out: later promises are
- * forgotten by a restore, so none of them counts.
+ * The metadata files that a snapshot includes, so that a restored node regains its identity. Promises about ring
+ * versions are left out: a restore loses the later ones, so none can be relied on.
  */
 final class SnapshotCells {
-    /** Partitions that move while a snapshot is taken might be in none of the parts: the ring has to stay as it is. */
+    /** The ring must not change during a snapshot, or a moving partition could be missing from every part. */
     static final Companion RING = cell(NodeDisk.Cell.RING, THROUGHOUT);
 
     static final List<Companion> ALL = List.of(
             RING,
             cell(NodeDisk.Cell.KEYS, BEFORE),
-            // A copy's cursor says which keys are here.
+            // A transfer's cursor asserts which keys are present.
             cell(NodeDisk.Cell.TENURES, BEFORE),
-            // Dots that are in the data belong to this generation or an older one.
+            // Copied afterwards, so that all dots in the data belong to this generation or an older one.
             cell(NodeDisk.Cell.IDENTITY, AFTER),
             cell(NodeDisk.Cell.FENCES, AFTER),
             cell(NodeDisk.Cell.DOUBTS, AFTER),
             cell(NodeDisk.Cell.BUCKETS, AFTER),
-            // A restored cluster must not be open to everybody.
+            // A restored cluster must still require authentication.
             cell(NodeDisk.Cell.TOKENS, AFTER),
             cell(NodeDisk.Cell.PEERS, AFTER));
 

@@ -23,9 +23,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * What is done with the folders of snapshots where no node runs: {@code snapshot restore SNAPSHOT DIRECTORY} makes an empty
- * directory a node's data directory, checked byte by byte; {@code snapshot export FOLDER...} writes what the parts of a
- * cluster's snapshot hold as lines for an import.
+ * Offline snapshot commands. {@code snapshot restore SNAPSHOT DIRECTORY} turns an empty directory into a node's data
+ * directory, verifying every byte. {@code snapshot export SNAPSHOT...} writes the contents of a cluster snapshot's
+ * parts as lines for an import.
  */
 final class SnapshotCommand {
     private static final int OK = 0;
@@ -35,7 +35,7 @@ final class SnapshotCommand {
 
     private SnapshotCommand() {}
 
-    /** The exit code: 0 done, 1 it could not be, or not all of it, 2 wrong use. */
+    /** Returns the exit code: 0 for success, 1 for a complete or partial failure, 2 for a usage error. */
     static int run(List<String> arguments, Clock clock, PrintStream out, PrintStream errors) {
         String command = arguments.isEmpty() ? "" : arguments.get(0);
         if (command.equals("restore") && arguments.size() == 3) {
@@ -58,7 +58,7 @@ final class SnapshotCommand {
 
     private static int restore(Path snapshot, Path target, PrintStream out, PrintStream errors) {
         if (!Files.isDirectory(snapshot)) {
-            errors.println("gramme: " + snapshot + " is no directory");
+            errors.println("gramme: " + snapshot + " is not a directory");
             return FAILED;
         }
         try {
@@ -67,7 +67,7 @@ final class SnapshotCommand {
             Restore.copy(from, "", to);
             tellWhatItIs(from, to, errors);
         } catch (IOException fault) {
-            errors.println("gramme: " + target + " is not restored: " + FileFaults.words(fault));
+            errors.println("gramme: " + target + " could not be restored: " + FileFaults.words(fault));
             return FAILED;
         }
         out.println(target + " is restored; start a node with it: gramme server --node.dataDir " + target);
@@ -78,9 +78,9 @@ final class SnapshotCommand {
         Ring ring = RingService.readRing(new DurableCell(to, NodeDisk.META, "ring"));
         if (ring == null) {
             errors.println(
-                    "! this snapshot was made by a release that put no ring and no identity into it: the node will be"
-                            + " a new one. Where the cluster lives, give it its old place with gramme plan replace. Of a cluster that"
-                            + " is lost as a whole, restore no more than its seeds so, or better all of it into a new cluster:"
+                    "! this snapshot is from a release that stored no ring or identity, so the node starts as a new"
+                            + " one. If the cluster is running, restore its place with gramme plan replace. If the whole"
+                            + " cluster is lost, restore only its seeds this way or, better, import into a new cluster:"
                             + " gramme snapshot export SNAPSHOT... | gramme import -");
             return;
         }
@@ -88,13 +88,13 @@ final class SnapshotCommand {
         String members =
                 ring.members().all().stream().map(Member::name).sorted().collect(Collectors.joining(", "));
         if (manifest.isEmpty()) {
-            errors.println("! this is the snapshot of one node alone; its cluster had " + members);
+            errors.println("! this is a snapshot of a single node; its cluster had the members " + members);
         } else if (manifest.get().isComplete()) {
             errors.println("this is the part of " + manifest.get().node() + " in a snapshot of " + members
-                    + "; for the whole cluster restore and start all of them");
+                    + "; to restore the whole cluster, restore and start all of them");
         } else {
             errors.println("! this is the part of " + manifest.get().node()
-                    + " in a snapshot that is not complete; it lacks "
+                    + " in an incomplete snapshot, which lacks "
                     + manifest.get().missing());
         }
     }
@@ -103,7 +103,7 @@ final class SnapshotCommand {
         List<SnapshotFolders.Folder> parts = new ArrayList<>();
         for (Path folder : folders) {
             if (!Files.isDirectory(folder)) {
-                throw new IOException(folder + " is no directory");
+                throw new IOException(folder + " is not a directory");
             }
             NioFiles files = new NioFiles(folder);
             parts.add(new SnapshotFolders.Folder(folder.toString(), files, NodeDisk.Cell.BUCKETS.in(files)));
@@ -119,17 +119,17 @@ final class SnapshotCommand {
             try (OutputStream buffered = new BufferedOutputStream(out, BUFFER_BYTES)) {
                 keys = snapshot.read((key, view) -> buffered.write(lines.line(key, view)));
             }
-            // A print stream throws nothing.
+            // PrintStream does not throw on write errors.
             if (out.checkError()) {
                 errors.println(
-                        "gramme: the lines could not be written, or not all of them: the disk of their file is full,"
-                                + " or the program that reads them has ended");
+                        "gramme: the export could not be written completely: the output disk is full,"
+                                + " or the reading program has exited");
                 return FAILED;
             }
             errors.println(keys + " keys written");
             if (snapshot.damages() > 0) {
                 errors.println("gramme: " + snapshot.damages()
-                        + " places could not be read; what no other part had is missing");
+                        + " locations could not be read; data that no other part contains is missing");
                 return FAILED;
             }
             return OK;

@@ -16,10 +16,13 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends the spans of this process, on a thread of its own. Where traces are off, neither it nor its libraries are loaded. */
+/**
+ * Exports this process's spans on a dedicated thread. If tracing is off, neither this class nor its libraries are
+ * loaded.
+ */
 final class TraceExport {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.traces");
-    /** What OpenTelemetry calls {@code service.name}: one for all nodes. */
+    /** OpenTelemetry's {@code service.name}, which is the same for all nodes. */
     private static final String SERVICE = "gramme";
 
     private static final Duration PATIENCE = Duration.ofSeconds(6);
@@ -27,10 +30,10 @@ final class TraceExport {
     private final ThreadExecutor thread = new ThreadExecutor(
             "traces",
             2 * SpanQueue.MOST_WAITING,
-            broken -> LOG.error("traces are sent no more until the node is started again", broken));
+            broken -> LOG.error("trace export has stopped until the node is restarted", broken));
     private final SpanQueue queue;
 
-    /** @param timers of a loop that runs as long as this */
+    /** @param timers the timers of an event loop that runs for as long as this exporter */
     TraceExport(GrammeConfig config, TraceMetrics metrics, Timers timers) {
         URI endpoint = config.traces().url();
         Timers own = (delayMillis, task) -> timers.schedule(delayMillis, () -> thread.execute(task));
@@ -51,7 +54,7 @@ final class TraceExport {
         return queue;
     }
 
-    /** Sends what is left, while a collector takes it. Blocks. */
+    /** Sends the remaining spans if the collector accepts them in time. Blocks. */
     void close() throws InterruptedException {
         CountDownLatch sent = new CountDownLatch(1);
         queue.flush(sent::countDown);

@@ -5,12 +5,12 @@ import io.gramme.node.transport.Hello;
 import io.gramme.node.transport.HelloPolicy;
 import io.gramme.node.transport.NodeTransport;
 
-/** Makes the node's transport, which listens only once the node has set its handlers. */
+/** Creates the node's transport, which starts listening only after the node has registered its handlers. */
 @FunctionalInterface
 public interface TransportMaker {
     /**
-     * @param hello what the node says of itself at first
-     * @param policy asked on the control loop
+     * @param hello the node's initial handshake message
+     * @param policy decides which handshakes to accept; called on the control loop
      */
     NodeTransport make(ClusterSecret secret, Hello hello, HelloPolicy policy);
 }

@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Properties;
 
-/** Which software this is; the build fills it in. */
+/** The software's version and commit, filled in by the build. */
 final class Version {
     static final String TEXT;
     static final String COMMIT;

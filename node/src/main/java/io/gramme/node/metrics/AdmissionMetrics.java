@@ -1,23 +1,23 @@
 package io.gramme.node.metrics;
 
-/** What admission counts. */
+/** Metrics of admission control. */
 public interface AdmissionMetrics {
-    /** Counts nothing. */
+    /** Records nothing. */
     AdmissionMetrics NONE = new AdmissionMetrics() {};
 
-    /** A request was let in; {@link #ended} follows once. */
+    /** A request was admitted; exactly one call to {@link #ended} follows. */
     default void admitted(Kind kind) {}
 
-    /** A request that was let in is over. */
+    /** An admitted request has completed. */
     default void ended(Kind kind) {}
 
-    /** A request was turned away. */
+    /** A request was rejected. */
     default void shed(Shed reason) {}
 
-    /** Requests that may run at once on a shard now. */
+    /** Sets the current limit on concurrent requests per shard. */
     default void limit(int requests) {}
 
-    /** Who asks. */
+    /** The origin of a request. */
     enum Kind implements Label {
         CLIENT("client"),
         REPLICA("replica");
@@ -34,7 +34,7 @@ public interface AdmissionMetrics {
         }
     }
 
-    /** Why it was turned away. */
+    /** The reason for rejecting a request. */
     enum Shed implements Label {
         INFLIGHT("inflight"),
         QUEUE_DELAY("queue_delay"),

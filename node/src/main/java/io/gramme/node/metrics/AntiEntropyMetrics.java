@@ -1,14 +1,14 @@
 package io.gramme.node.metrics;
 
-/** What anti-entropy counts. */
+/** Metrics of anti-entropy. */
 public interface AntiEntropyMetrics {
-    /** Counts nothing. */
+    /** Records nothing. */
     AntiEntropyMetrics NONE = new AntiEntropyMetrics() {};
 
     /**
-     * An exchange with a peer is over.
+     * An exchange with a peer has ended.
      *
-     * @param nanos its time
+     * @param nanos its duration
      */
     default void exchanged(Outcome outcome, long nanos) {}
 
@@ -18,31 +18,31 @@ public interface AntiEntropyMetrics {
     /** Bytes sent for comparison and repair. */
     default void sent(long bytes) {}
 
-    /** Leaves of a tree that did not say what the store holds; they do now. */
+    /** Merkle tree leaves did not match the store and were corrected. */
     default void drifted(int leaves) {}
 
-    /** A record that cannot be read was found by looking for such. */
+    /** A check for corrupt records found an unreadable one. */
     default void damaged() {}
 
     /**
-     * A record that could not be read was restored from the other owners.
+     * An unreadable record was restored from the other owners.
      *
-     * @param lossless whether it has all versions that it had
+     * @param lossless whether all of its versions were recovered
      */
     default void rescued(boolean lossless) {}
 
-    /** So many partitions more, or fewer, that this node may not speak for. */
+    /** Adjusts the number of untrusted partitions by a delta. */
     default void untrusted(int more) {}
 
-    /** So many pairs of a partition and another owner more, or fewer, are due now, ahead of their turn. */
+    /** Adjusts the number of (partition, peer) pairs that are due for an exchange ahead of schedule. */
     default void due(int more) {}
 
-    /** How an exchange ended. */
+    /** The result of an exchange. */
     enum Outcome implements Label {
         EQUAL("equal"),
         REPAIRED("repaired"),
         FAILED("failed"),
-        /** It did not begin, since the peer compares the partition with another owner. */
+        /** The exchange did not start, because the peer is comparing the partition with another owner. */
         POSTPONED("postponed");
 
         private final String text;

@@ -1,21 +1,21 @@
 package io.gramme.node.metrics;
 
-/** What the background budget counts. */
+/** Metrics of the background budget. */
 public interface BackgroundMetrics {
-    /** Counts nothing. */
+    /** Records nothing. */
     BackgroundMetrics NONE = new BackgroundMetrics() {};
 
     /**
-     * Work was let through.
+     * A request for budget was granted.
      *
-     * @param waitedNanos how long it had to wait
+     * @param waitedNanos how long it waited
      */
     default void granted(Task task, long bytes, long waitedNanos) {}
 
-    /** The budget of all background work now, in bytes a second. */
+    /** Sets the current budget for all background work. */
     default void budget(long bytesPerSecond) {}
 
-    /** Whose work. */
+    /** The kind of background work. */
     enum Task implements Label {
         HINTS("hints"),
         REPAIR("repair"),

@@ -3,24 +3,24 @@ package io.gramme.node.metrics;
 import java.util.List;
 
 /**
- * How the cluster stands, as one node sees it at one moment.
+ * A snapshot of the cluster's health, as one node sees it.
  *
- * @param whole partitions with every owner present
- * @param degraded partitions that miss an owner and still have a majority
- * @param withoutQuorum partitions without a majority of their owners
- * @param troubles what is wrong with which member; none when all is well
- * @param oldestHintSeconds age of the oldest hint that this node keeps, 0 without any
+ * @param whole the number of partitions with all owners up
+ * @param degraded the number of partitions that lack an owner but still have a majority
+ * @param withoutQuorum the number of partitions without a majority of their owners
+ * @param troubles the problems, by member; empty if the cluster is healthy
+ * @param oldestHintSeconds the age of this node's oldest hint, or 0 if it has none
  */
 public record ClusterFigures(
         int whole, int degraded, int withoutQuorum, List<Trouble> troubles, long oldestHintSeconds) {
-    /** Before anything is known. */
+    /** The value before anything is known. */
     public static final ClusterFigures NONE = new ClusterFigures(0, 0, 0, List.of(), 0);
 
     /**
-     * One thing that is wrong.
+     * One problem of one member.
      *
      * @param member the node's name
-     * @param reason a word, as in {@code dead}
+     * @param reason a code, such as {@code dead}
      */
     public record Trouble(String member, String reason) {}
 }

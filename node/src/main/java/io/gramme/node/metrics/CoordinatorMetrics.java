@@ -1,49 +1,49 @@
 package io.gramme.node.metrics;
 
-/** What the coordination of reads and writes counts. */
+/** Metrics of read and write coordination. */
 public interface CoordinatorMetrics {
-    /** Counts nothing. */
+    /** Records nothing. */
     CoordinatorMetrics NONE = new CoordinatorMetrics() {};
 
     /**
-     * A request is over, with whatever result.
+     * A request has completed, successfully or not.
      *
-     * @param nanos its whole time, monotonic
+     * @param nanos its total duration on the monotonic clock
      */
     default void finished(Operation operation, Result result, long nanos) {}
 
     /** A request did not reach its quorum. */
     default void quorumMissed(Operation operation, Miss miss) {}
 
-    /** A read showed this many siblings; 0 for a tombstone or nothing. */
+    /** A read returned this many siblings; 0 for a tombstone or a missing key. */
     default void siblings(int count) {}
 
     /** A read sent the merged record to this many stale replicas. */
     default void readRepaired(int replicas) {}
 
-    /** A request went to an owner, since this node is none. */
+    /** A request was forwarded to an owner, because this node does not own the key. */
     default void forwarded() {}
 
-    /** A fallback coordinated, since no owner was reachable. */
+    /** A fallback coordinated a request, because no owner was reachable. */
     default void coordinatedByFallback() {}
 
-    /** A replica request met another epoch. */
+    /** A replica request encountered a different epoch. */
     default void staleRing() {}
 
     /**
-     * A retry made no new version, since the record knew its id.
+     * A retry created no new version, because the record already had its request id.
      *
-     * @param live whether the version is still there; else it has been overwritten
+     * @param live whether the original version still exists, rather than having been overwritten
      */
     default void retried(boolean live) {}
 
-    /** What arrived showed that this node had forgotten something of a key: its ownership marker there ended. */
+    /** Incoming data revealed that this node had lost state for a key, so its actor marker was invalidated. */
     default void markerEnded() {}
 
     /** A last-writer-wins record dropped a concurrent version. */
     default void concurrentVersionDropped() {}
 
-    /** What was asked. */
+    /** The requested operation. */
     enum Operation implements Label {
         GET("get"),
         PUT("put"),
@@ -61,7 +61,7 @@ public interface CoordinatorMetrics {
         }
     }
 
-    /** How it ended. */
+    /** The result of a request. */
     enum Result implements Label {
         OK("ok"),
         NOT_FOUND("not_found"),
@@ -83,7 +83,7 @@ public interface CoordinatorMetrics {
         }
     }
 
-    /** Why a quorum was missed. */
+    /** The reason for missing a quorum. */
     enum Miss implements Label {
         NOT_ENOUGH_REPLICAS("not_enough_replicas"),
         QUORUM_FAILED("quorum_failed"),

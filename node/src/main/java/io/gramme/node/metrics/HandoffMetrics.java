@@ -1,23 +1,23 @@
 package io.gramme.node.metrics;
 
-/** What hinted handoff counts. */
+/** Metrics of hinted handoff. */
 public interface HandoffMetrics {
-    /** Counts nothing. */
+    /** Records nothing. */
     HandoffMetrics NONE = new HandoffMetrics() {};
 
-    /** Hints came to be on this node; at the start, those that were found on disk. */
+    /** Hints were stored on this node, or found on disk at startup. */
     default void stored(long hints, long bytes) {}
 
-    /** Hints were delivered and are gone. */
+    /** Hints were delivered and removed. */
     default void replayed(long hints, long bytes) {}
 
     /** Hints were dropped undelivered. */
     default void dropped(Drop reason, long hints, long bytes) {}
 
-    /** A hint was refused: the store is full of hints that may not be dropped. */
+    /** A hint was rejected, because the store is full of hints that must not be dropped. */
     default void refused() {}
 
-    /** Why a hint was dropped. */
+    /** The reason for dropping a hint. */
     enum Drop implements Label {
         AGE("age"),
         ROOM("room"),

@@ -1,23 +1,23 @@
 package io.gramme.node.metrics;
 
-/** What the HTTP servers count. */
+/** Metrics of the HTTP servers. */
 public interface HttpMetrics {
-    /** Counts nothing. */
+    /** Records nothing. */
     HttpMetrics NONE = new HttpMetrics() {};
 
     /**
-     * A request was answered, or its connection broke first.
+     * A request has completed, or its connection closed first.
      *
-     * @param route the route's pattern, such as {@code /v1/kv}, never the path asked for: a closed set
-     * @param method in capitals; unknown ones as {@code OTHER}
-     * @param status 100 to 599, or 0 when no answer left
-     * @param nanos from the head's arrival to the answer's end
+     * @param route the route's pattern from a fixed set, such as {@code /v1/kv}; never the requested path
+     * @param method the upper-case method, or {@code OTHER} for an unknown one
+     * @param status 100 to 599, or 0 if no response was sent
+     * @param nanos the time from the arrival of the headers to the end of the response
      */
     default void answered(String route, String method, int status, long nanos) {}
 
     /** A connection to the data or the admin port was opened. */
     default void connectionOpened() {}
 
-    /** Such a connection is over. */
+    /** A connection to the data or the admin port was closed. */
     default void connectionClosed() {}
 }

@@ -2,6 +2,6 @@ package io.gramme.node.metrics;
 
 /** A value of a metric's label. */
 public interface Label {
-    /** As dashboards and alerts name it; frozen. */
+    /** Returns the label value. It must never change, because dashboards and alerts use it. */
     String text();
 }

@@ -1,32 +1,32 @@
 package io.gramme.node.metrics;
 
-/** What membership counts. */
+/** Metrics of membership. */
 public interface MembershipMetrics {
-    /** Counts nothing. */
+    /** Records nothing. */
     MembershipMetrics NONE = new MembershipMetrics() {};
 
-    /** Members in a state now, this node included. */
+    /** Sets the number of members in a state, including this node. */
     default void members(State state, int count) {}
 
-    /** A direct and all indirect probes of a member went unanswered. */
+    /** A member responded to neither the direct probe nor any indirect probe. */
     default void probeFailed() {}
 
-    /** This node was suspected and said otherwise. */
+    /** This node refuted a suspicion about itself. */
     default void refuted() {}
 
-    /** A gossip packet was refused: broken, of another cluster or wrongly signed. */
+    /** A gossip packet was rejected: malformed, from another cluster or wrongly signed. */
     default void packetRefused() {}
 
-    /** Lifeguard's local health score now, 0 is healthy. */
+    /** Sets Lifeguard's local health score; 0 is healthy. */
     default void healthScore(int score) {}
 
-    /** The greatest clock difference to any live peer now, in milliseconds. */
+    /** Sets the largest clock difference to any live peer. */
     default void clockSkew(long millis) {}
 
-    /** Newest decided ring version. */
+    /** Sets the newest decided ring version. */
     default void epoch(long epoch) {}
 
-    /** What the failure detector holds of a member. */
+    /** A member's state according to the failure detector. */
     enum State implements Label {
         ALIVE("alive"),
         SUSPECT("suspect"),

@@ -1,37 +1,38 @@
 package io.gramme.node.metrics;
 
-/** What is counted against the objectives of buckets. Called on any loop. */
+/** Metrics of the buckets' service level objectives. Thread-safe. */
 public interface ObjectiveMetrics {
-    /** Counts nothing. */
+    /** Records nothing. */
     ObjectiveMetrics NONE = (name, own) -> new OfBucket() {};
 
     /**
-     * The figures of a bucket; asking twice gives the same ones. Only so many buckets have some of their own.
+     * Returns a bucket's metrics; repeated calls return the same ones. Only a limited number of buckets get their own
+     * series.
      *
-     * @param name for people; empty for the buckets that are counted together
-     * @param own whether it has objectives of its own
+     * @param name the bucket's display name; empty for the buckets that are counted together
+     * @param own whether the bucket has its own objectives
      */
     OfBucket bucket(String name, boolean own);
 
-    /** One bucket's. */
+    /** The metrics of one bucket. */
     interface OfBucket {
         /**
-         * What is asked of it from now on.
+         * Sets the bucket's objectives.
          *
-         * @param answered share of all requests
-         * @param inTime share of those answered that take no longer than {@code seconds}
+         * @param answered the required share of requests that are served
+         * @param inTime the required share of served requests that take at most {@code seconds}
          */
         default void objectives(double answered, double inTime, double seconds) {}
 
-        /** A request counts for an objective. */
+        /** Counts a request towards an objective. */
         default void counted(Objective objective, boolean missed) {}
     }
 
-    /** What is promised to clients. */
+    /** A kind of service level objective. */
     enum Objective implements Label {
-        /** Requests are answered. */
+        /** Requests are served without a server error. */
         AVAILABILITY("availability"),
-        /** Answers come in time. */
+        /** Responses arrive in time. */
         LATENCY("latency");
 
         private final String text;

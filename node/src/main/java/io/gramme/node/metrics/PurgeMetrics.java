@@ -1,26 +1,26 @@
 package io.gramme.node.metrics;
 
-/** What purging counts. */
+/** Metrics of purging. */
 public interface PurgeMetrics {
-    /** Counts nothing. */
+    /** Records nothing. */
     PurgeMetrics NONE = new PurgeMetrics() {};
 
-    /** Dead records are gone from every owner. */
+    /** Dead records were removed from every owner. */
     default void purged(long records) {}
 
-    /** Clocks are shorter on every owner. */
+    /** The version vectors of records were trimmed on every owner. */
     default void trimmed(long records) {}
 
-    /** Dead records stay for a later round, for that first reason. */
+    /** Dead records were deferred to a later round; {@code block} is the first obstacle found. */
     default void blocked(Block block, long records) {}
 
-    /** Ledger entries whose time was over are gone. */
+    /** Expired entries were removed from the purge ledger. */
     default void forgotten(long entries) {}
 
-    /** Records of a restored disk came for keys that may have been purged, and were set aside. */
+    /** Records from a restored disk were quarantined, because their keys may have been purged. */
     default void fenced(long records) {}
 
-    /** What stood in the way. */
+    /** The obstacle that prevented a purge. */
     enum Block implements Label {
         OWNER_SILENT("owner_silent"),
         OWNER_DIFFERS("owner_differs"),

@@ -1,48 +1,48 @@
 package io.gramme.node.metrics;
 
-/** What the store counts. */
+/** Metrics of the storage engine. */
 public interface StorageMetrics {
-    /** Counts nothing. */
+    /** Records nothing. */
     StorageMetrics NONE = new StorageMetrics() {};
 
     /**
-     * An fsync of the log.
+     * The log was fsynced.
      *
-     * @param nanos its time
-     * @param records how many it made durable
-     * @param bytes what they take in the log
+     * @param nanos the duration of the fsync
+     * @param records the number of records that it made durable
+     * @param bytes their size in the log
      */
     default void synced(long nanos, int records, long bytes) {}
 
     /**
-     * A read went to the log or the index.
+     * A read accessed the log or the index.
      *
-     * @param nanos its time
+     * @param nanos its duration
      */
     default void read(long nanos) {}
 
     /** Compaction has read and rewritten this many bytes. */
     default void compacted(long bytesRead, long bytesWritten) {}
 
-    /** A delta was flushed or runs were merged into a run of this many entries. */
+    /** A flush or a merge built a sorted run with this many entries. */
     default void runBuilt(long entries, long nanos) {}
 
-    /** Something could not be read. */
+    /** A record or page could not be read. */
     default void unreadable() {}
 
     /** A write was refused. */
     default void refused(Refusal refusal) {}
 
-    /** Whether the disk has no room for new values now. */
+    /** Sets whether the disk is too full for new values. */
     default void full(boolean now) {}
 
-    /** What the disk holds now, in bytes. */
+    /** Sets the current disk usage of one kind. */
     default void stored(Kind kind, long bytes) {}
 
-    /** Keys in the index now. */
+    /** Sets the current number of keys in the index. */
     default void keys(long keys) {}
 
-    /** Why a write was refused. */
+    /** The reason for refusing a write. */
     enum Refusal implements Label {
         DISK_FULL("disk_full"),
         QUEUE_FULL("queue_full");
@@ -59,11 +59,11 @@ public interface StorageMetrics {
         }
     }
 
-    /** What bytes are of. */
+    /** A category of disk space. */
     enum Kind implements Label {
         /** Log segments that hold live records. */
         LOG_LIVE("log_live"),
-        /** What compaction would free. */
+        /** Space that compaction would free. */
         LOG_DEAD("log_dead"),
         INDEX("index"),
         FREE("free");

@@ -1,13 +1,13 @@
 package io.gramme.node.metrics;
 
-/** What becomes of the spans of traced requests. From any thread. */
+/** Metrics of span export. Thread-safe. */
 public interface TraceMetrics {
-    /** Counts nothing. */
+    /** Records nothing. */
     TraceMetrics NONE = new TraceMetrics() {};
 
-    /** A collector took them. */
+    /** The collector accepted spans. */
     default void sent(int spans) {}
 
-    /** Too many waited, or no collector took them. */
+    /** Spans were dropped, because the queue was full or the export failed. */
     default void dropped(int spans) {}
 }

@@ -1,38 +1,38 @@
 package io.gramme.node.metrics;
 
-/** What the transport counts. */
+/** Metrics of the peer transport. */
 public interface TransportMetrics {
-    /** Counts nothing. */
+    /** Records nothing. */
     TransportMetrics NONE = new TransportMetrics() {};
 
-    /** A connection's hello succeeded. */
+    /** A connection completed its handshake. */
     default void connectionOpened() {}
 
-    /** A connection that was open is over. */
+    /** An established connection was closed. */
     default void connectionClosed() {}
 
     /**
-     * A hello failed.
+     * A handshake failed.
      *
-     * @param verdict why, in lower case with underscores
+     * @param verdict the reason, in lower case with underscores
      */
     default void helloRefused(String verdict) {}
 
-    /** Noise, a wrong checksum or a broken rule of the protocol: the connection was closed. */
+    /** A connection was closed because of garbage, a bad checksum or a protocol violation. */
     default void streamBroken() {}
 
-    /** A whole frame whose message does not decode. */
+    /** An intact frame contained a message that could not be decoded. */
     default void messageMalformed() {}
 
-    /** A request that was not sent, because too much waits for that peer. */
+    /** A request was not sent, because the peer's queue is full. */
     default void requestOverloaded() {}
 
-    /** One write of batched frames. */
+    /** A batch of frames was written. */
     default void written(int bytes) {}
 
-    /** One read. */
+    /** Bytes were read from a connection. */
     default void read(int bytes) {}
 
-    /** A datagram that was too long. */
+    /** An oversized datagram was dropped. */
     default void datagramDropped() {}
 }

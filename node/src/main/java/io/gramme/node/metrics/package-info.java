@@ -1,8 +1,10 @@
 /**
- * What the node counts and measures: one narrow interface for each subsystem, whose methods do nothing by default.
- * {@code metrics.dropwizard} carries them into registries.
+ * The node's metrics: one narrow interface per subsystem, whose methods do nothing by default.
+ * {@code metrics.dropwizard} implements them.
  *
- * <p>Invariant: metrics never change what the node does. Thread rule: every method is callable from any thread.
+ * <p>Invariant: metrics never affect the node's behaviour.
+ *
+ * <p>Thread rule: every method may be called from any thread.
  */
 @NullMarked
 package io.gramme.node.metrics;

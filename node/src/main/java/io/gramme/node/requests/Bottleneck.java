@@ -4,10 +4,10 @@ import io.gramme.node.requests.Phases.Replica;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request waited for longest.
+ * The phase in which a request spent the most time.
  *
- * @param phase {@code queue}, {@code answer}, the {@link Phases.Deed} of a replica, or {@code all} where nothing finer is known
- * @param node the replica, {@code null} for what this node did
+ * @param phase {@code queue}, {@code answer}, a replica's {@link Phases.Deed}, or {@code all} if no detail is known
+ * @param node the replica, or {@code null} for a phase on this node
  */
 public record Bottleneck(String phase, @Nullable String node, long nanos) {
     static Bottleneck of(Phases phases, long answeredNanos) {
@@ -30,7 +30,7 @@ public record Bottleneck(String phase, @Nullable String node, long nanos) {
         return answered == null ? new Bottleneck("all", null, replicas) : answered;
     }
 
-    /** Until a stand-in was asked in place of who is silent, or after the last answer, which was not enough. */
+    /** Returns the time lost to unresponsive replicas: until a fallback was tried, or after the last response. */
     private static long waitedInVain(Phases phases) {
         long last = phases.begunNanos();
         long before = 0;

@@ -1,17 +1,17 @@
 package io.gramme.node.requests;
 
 /**
- * How an objective was kept in the last 30 days, and in the last hour of them.
+ * The error budget of one objective over the last 30 days and the last hour.
  *
- * @param allowed the share of requests that may miss it
+ * @param allowed the share of requests that may miss the objective
  */
 public record Budget(double allowed, long requests, long missed, long hourRequests, long hourMissed) {
-    /** What is left of the error budget: 1 is all of it, 0 nothing, below it more was missed than allowed. */
+    /** Returns the remaining error budget: 1 if untouched, 0 if used up, negative if exceeded. */
     public double left() {
         return 1 - pace(requests, missed);
     }
 
-    /** How fast the last hour used it up: at 1 it lasts as long as it has to. */
+    /** Returns the burn rate of the last hour. At 1, the budget lasts exactly its period. */
     public double burnRate() {
         return pace(hourRequests, hourMissed);
     }
@@ -20,7 +20,7 @@ public record Budget(double allowed, long requests, long missed, long hourReques
         return bad == 0 ? 0 : bad / (all * allowed);
     }
 
-    /** What two loops counted. */
+    /** Combines the counts of two event loops. */
     Budget and(Budget other) {
         return new Budget(
                 allowed,

@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How often items were asked for.
+ * Approximate request counts by item.
  *
- * @param items those that are known one by one
- * @param total requests for all items
- * @param others an item that is not among the known ones was asked for at most so often
+ * @param items the items that are tracked individually
+ * @param total the number of requests for all items
+ * @param others an upper bound on the requests for any untracked item
  */
 public record Counts<T>(Map<T, Count> items, long total, long others) {
     /**
-     * Of one item, since it is watched.
+     * The counts of one item since tracking began.
      *
-     * @param error at most so many requests came before that
-     * @param bytes of the values that were read and written
+     * @param error an upper bound on the requests before tracking began
+     * @param bytes the size of the values read and written
      */
     public record Count(long reads, long writes, long error, long bytes) {
         public long requests() {
@@ -33,7 +33,7 @@ public record Counts<T>(Map<T, Count> items, long total, long others) {
         return new Counts<>(Map.of(), 0, 0);
     }
 
-    /** Both together, when either may have counted any item: what one of them does not name adds to the error. */
+    /** Merges counts that may overlap. If one side does not track an item, its bound is added to the error. */
     Counts<T> and(Counts<T> other) {
         Map<T, Count> all = new HashMap<>();
         Count here = new Count(0, 0, others, 0);
@@ -43,14 +43,14 @@ public record Counts<T>(Map<T, Count> items, long total, long others) {
         return new Counts<>(all, total + other.total, others + other.others);
     }
 
-    /** Both together, when no item was counted by both. */
+    /** Merges counts of disjoint sets of items. */
     Counts<T> beside(Counts<T> other) {
         Map<T, Count> all = new HashMap<>(items);
         all.putAll(other.items);
         return new Counts<>(all, total + other.total, Math.max(others, other.others));
     }
 
-    /** The first few items in an order. */
+    /** Returns the first {@code limit} items in the given order. */
     public List<Map.Entry<T, Count>> top(int limit, Comparator<Count> order) {
         return items.entrySet().stream()
                 .sorted(Map.Entry.comparingByValue(order))

@@ -22,11 +22,12 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * What all shards of a node remember of its latest requests. On the control loop, which gets all answers too. A shard whose loop
- * hangs is left out after a moment: whoever looks for it is to see the others, and that this one says nothing.
+ * Aggregates the request statistics of all shards. A shard whose event loop is stalled is skipped after a timeout and
+ * reported as silent, so that an operator can still see the others. Confined to the control loop, on which all
+ * callbacks run.
  */
 public final class NodeRequests {
-    /** How long shards are waited for. */
+    /** The timeout for a shard's response. */
     static final long PATIENCE_MILLIS = 500;
 
     private static final long MONTH = TimeUnit.DAYS.toNanos(30);
@@ -39,24 +40,24 @@ public final class NodeRequests {
     private final long sinceNanos;
 
     /**
-     * What the shards said together.
+     * The combined result of the shards.
      *
-     * @param silent numbers of those that did not answer in time
+     * @param silent the numbers of the shards that did not respond in time
      */
     public record Heard<T>(T what, List<Integer> silent) {}
 
     /**
-     * How the clients of buckets were served.
+     * The buckets' performance against their objectives.
      *
-     * @param nanos the time that this is of, up to 30 days
-     * @param buckets the one without a name stands for all that are not told one by one
+     * @param nanos the period covered, up to 30 days
+     * @param buckets the results by bucket; the empty name stands for all buckets not tracked individually
      */
     public record Served(long nanos, Map<Bucket, Standing> buckets) {}
 
     /**
-     * @param timers of the control loop
-     * @param loops the shards', the control loop first
-     * @param shards what each of them remembers, in the same order
+     * @param timers the control loop's timers
+     * @param loops the shards' event loops, starting with the control loop
+     * @param shards each shard's statistics, in the same order
      */
     public NodeRequests(
             Clock clock, Timers timers, List<SerialExecutor> loops, List<RecentRequests> shards, SlowSyncs syncs) {
@@ -68,7 +69,7 @@ public final class NodeRequests {
         this.syncs = syncs;
     }
 
-    /** The slowest requests of the last hour, slowest first. */
+    /** Collects the slowest requests of the last hour, slowest first. */
     public void slow(Consumer<Heard<List<SlowRequest>>> onSlow) {
         gather(
                 RecentRequests::slow,
@@ -79,24 +80,24 @@ public final class NodeRequests {
                 onSlow);
     }
 
-    /** The slowest fsyncs of the last hour, slowest first. */
+    /** Returns the slowest fsyncs of the last hour, slowest first. */
     public List<SlowSyncs.Sync> syncs() {
         return syncs.list().stream()
                 .sorted(Comparator.comparingLong(SlowSyncs.Sync::nanos).reversed())
                 .toList();
     }
 
-    /** The keys that were asked for most lately. Each belongs to one shard. */
+    /** Collects the most requested recent keys. Each key is counted by only one shard. */
     public void keys(Consumer<Heard<Top<Key>>> onKeys) {
         gather(RecentRequests::keys, parts -> sum(parts, Counts::beside), onKeys);
     }
 
-    /** The buckets that were asked for most lately. */
+    /** Collects the most requested recent buckets. */
     public void buckets(Consumer<Heard<Top<Bucket>>> onBuckets) {
         gather(RecentRequests::buckets, parts -> sum(parts, Counts::and), onBuckets);
     }
 
-    /** How the clients of each bucket were served, beside its objectives. */
+    /** Collects each bucket's performance against its objectives. */
     public void served(Consumer<Heard<Served>> onServed) {
         gather(
                 RecentRequests::standings,

@@ -8,25 +8,26 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the time of one request for a key went. Who takes the request makes it and gives it to the coordinator with the
- * request; the coordinator notes when it began, whom it asked and who answered; when the result is back, who made it reads
- * it. So one loop has it at a time and nothing is locked: what replicas answer after the result changes nothing here.
+ * The timeline of one single-key request. The receiver of the request creates it and passes it to the
+ * coordinator, which records its start time and each replica's request and response. The creator reads it once the
+ * result is back. Only one event loop uses it at a time, so it needs no lock; responses that arrive after the result
+ * do not change it.
  *
  * <pre>
- * arrived --- given --- begun ------------------- reached --- (answered)
- *   |  the body  | the loop | replicas, one beside    |  back to its loop, and the answer's body
- *   |  comes in  | of the   | the other, each with    |
- *   |            | key      | asked and answered      |
+ * arrived ----- given ------ begun ---------------- reached ----- (answered)
+ *   | receiving   | queued for | replicas in parallel,  | returning to the original
+ *   | the body    | the key's  | each with a request    | event loop, and building
+ *   |             | event loop | and a response time    | the response
  * </pre>
  *
- * <p>It costs some 60 bytes, 50 more for each replica, and a reading of the clock where none was needed before. All times
- * are of this node's monotonic clock, in nanoseconds.
+ * <p>It costs about 60 bytes, plus 50 per replica, and some extra clock reads. All times are nanoseconds on this
+ * node's monotonic clock.
  *
- * <p>A traced request has a span besides. What its replicas did becomes a span each when they have answered, also after the
- * result.
+ * <p>A traced request also has a span. Each replica request becomes a child span when its response arrives, even
+ * after the result.
  */
 public final class Phases {
-    /** The time of what has not happened. */
+    /** The time of an event that has not happened yet. */
     public static final long NOT_YET = Long.MIN_VALUE;
 
     private final long arrivedNanos;
@@ -37,38 +38,38 @@ public final class Phases {
     private @Nullable Asked newest;
 
     /**
-     * @param arrivedNanos when its head came in
-     * @param givenNanos when all of it was there and the coordinator was given it
+     * @param arrivedNanos when the request's headers arrived
+     * @param givenNanos when the complete request was handed to the coordinator
      */
     public Phases(long arrivedNanos, long givenNanos) {
         this(arrivedNanos, givenNanos, null);
     }
 
-    /** @param span of the coordinator's part in the request, {@code null} when it is not traced */
+    /** @param span the span of the coordination, or {@code null} if the request is not traced */
     public Phases(long arrivedNanos, long givenNanos, @Nullable OpenSpan span) {
         this.arrivedNanos = arrivedNanos;
         this.givenNanos = givenNanos;
         this.span = span;
     }
 
-    /** Of a request whose times nobody reads. */
+    /** Creates a timeline that is never read. */
     public Phases() {
         this(NOT_YET, NOT_YET);
     }
 
-    /** What a node was asked to do. */
+    /** The kind of request sent to a replica. */
     public enum Deed {
-        /** An owner: what it holds. */
+        /** A read from an owner. */
         READ("read"),
-        /** A stand-in, in place of an owner that is silent or out of reach: what it keeps for others. */
+        /** A read of a fallback's hints, in place of an unresponsive or unreachable owner. */
         READ_HINT("read-hint"),
-        /** An owner: to store the record and say so after its fsync. */
+        /** A write to an owner, which acknowledges it after its fsync. */
         WRITE("write"),
-        /** A stand-in: to keep the record for owners. */
+        /** A write to a fallback, which stores it as a hint. */
         WRITE_HINT("write-hint"),
-        /** To coordinate the write, since this node cannot. */
+        /** A write forwarded to another coordinator, because this node cannot coordinate it. */
         FORWARD("forward"),
-        /** An owner that was behind: to take the merged record of a read. */
+        /** A read repair of a stale owner. */
         REPAIR("repair");
 
         private final String text;
@@ -83,12 +84,12 @@ public final class Phases {
     }
 
     /**
-     * One node's part in it; this node's own copy is a replica like any other.
+     * One replica request. This node's own copy is treated like any other replica.
      *
-     * @param node its name
-     * @param askedNanos when it was asked
-     * @param answeredNanos when its answer was here, {@link #NOT_YET} when there was none before the result
-     * @param failure in two or three words why it did not do it, {@code null} when it did
+     * @param node the replica's name
+     * @param askedNanos when the request was sent
+     * @param answeredNanos when the response arrived, or {@link #NOT_YET} if none arrived before the result
+     * @param failure the reason for a failure in two or three words, or {@code null}
      */
     public record Replica(
             Deed deed,
@@ -97,17 +98,17 @@ public final class Phases {
             long answeredNanos,
             @Nullable String failure) {}
 
-    /** The coordinator takes it up, on the loop of its key. */
+    /** Records that the coordinator has started, on the key's event loop. */
     public void begun(long nowNanos) {
         begunNanos = nowNanos;
     }
 
-    /** R or W is reached, or given up: the result is on its way. */
+    /** Records that the coordinator has reached R or W, or has given up. */
     public void reached(long nowNanos) {
         reachedNanos = nowNanos;
     }
 
-    /** Of the coordinator's part, {@code null} when the request is not traced. */
+    /** Returns the span of the coordination, or {@code null} if the request is not traced. */
     public @Nullable OpenSpan span() {
         return span;
     }
@@ -116,7 +117,7 @@ public final class Phases {
         return reachedNanos != NOT_YET;
     }
 
-    /** A node is asked; who asks says how it ends. */
+    /** Records a replica request. The caller reports its outcome on the returned object. */
     public Asked ask(Deed deed, String node, long nowNanos) {
         Asked asked = new Asked(this, deed, node, nowNanos);
         if (!isOver()) {
@@ -126,7 +127,7 @@ public final class Phases {
         return asked;
     }
 
-    /** A node that was asked. On the coordinator's loop. */
+    /** A pending replica request. Confined to the coordinator's event loop. */
     public static final class Asked {
         private final Phases phases;
         private final Deed deed;
@@ -146,17 +147,17 @@ public final class Phases {
             this.span = whole == null ? null : whole.ask(node);
         }
 
-        /** Of what the node does, {@code null} when the request is not traced. */
+        /** Returns the span of this replica request, or {@code null} if it is not traced. */
         public @Nullable OpenSpan span() {
             return span;
         }
 
-        /** It did what it was asked for. */
+        /** Records a successful response. */
         public void answered(long nowNanos) {
             end(nowNanos, null);
         }
 
-        /** @param why in two or three words */
+        /** @param why the reason in two or three words */
         public void failed(long nowNanos, String why) {
             end(nowNanos, why);
         }
@@ -181,17 +182,17 @@ public final class Phases {
         return givenNanos;
     }
 
-    /** {@link #NOT_YET} when no coordinator took it. */
+    /** Returns {@link #NOT_YET} if no coordinator has started the request. */
     public long begunNanos() {
         return begunNanos;
     }
 
-    /** {@link #NOT_YET} before there is a result. */
+    /** Returns {@link #NOT_YET} until there is a result. */
     public long reachedNanos() {
         return reachedNanos;
     }
 
-    /** Who was asked until the result was there, in that order. */
+    /** Returns the replica requests that were sent before the result, in order. */
     public List<Replica> replicas() {
         List<Replica> replicas = new ArrayList<>();
         for (Asked one = newest; one != null; one = one.before) {

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/** What one shard remembers of its latest requests. Lives on that shard's loop. */
+/** One shard's statistics of recent requests. Confined to the shard's event loop. */
 public final class RecentRequests {
     private static final int KEYS = 256;
     private static final int BUCKETS = 64;
@@ -18,12 +18,12 @@ public final class RecentRequests {
     private final ServedBuckets served;
     private Bucket latest = new Bucket(NOTHING);
 
-    /** @param levels what was promised to the clients of buckets */
+    /** @param levels the buckets' objectives */
     public RecentRequests(ServiceLevels levels, ObjectiveMetrics metrics) {
         served = new ServedBuckets(levels, metrics);
     }
 
-    /** A bucket's bytes, comparable; nobody writes to them. */
+    /** A bucket name that can be used as a map key. The array must not be modified. */
     public static final class Bucket {
         private final byte[] name;
         private final int hash;
@@ -49,9 +49,9 @@ public final class RecentRequests {
     }
 
     /**
-     * A client's request for a key of this shard.
+     * Counts a client request for one of this shard's keys.
      *
-     * @param bytes of the value
+     * @param bytes the size of the value
      */
     public void asked(Key key, boolean write, long bytes, long nowNanos) {
         keys.count(key, write, bytes, nowNanos);
@@ -64,10 +64,10 @@ public final class RecentRequests {
     }
 
     /**
-     * A client of this loop's connections got its answer, or would have.
+     * Counts a completed request on one of this loop's connections, even if the client has gone.
      *
-     * @param answered whether the cluster did what was asked for, or said why the client may not have it
-     * @param nanos from when all of the request was there; negative where no time was promised
+     * @param answered whether the request succeeded or failed with a client error
+     * @param nanos the time since the request was fully received; negative if no latency objective applies
      */
     public void served(byte[] bucket, boolean answered, long nanos, long nowNanos) {
         served.served(bucket, answered, nanos, nowNanos);
@@ -77,7 +77,7 @@ public final class RecentRequests {
         return served.standings(nowNanos);
     }
 
-    /** Whether a request that took so long is worth being made a {@link SlowRequest}. */
+    /** Whether a request with this duration would be kept as a {@link SlowRequest}. */
     public boolean isSlow(long nanos, long nowNanos) {
         return slow.takes(nanos, nowNanos);
     }
@@ -99,9 +99,9 @@ public final class RecentRequests {
     }
 
     /**
-     * What was asked for most.
+     * The most requested items.
      *
-     * @param nanos the time that the counts are of
+     * @param nanos the period that the counts cover
      */
     public record Top<T>(Counts<T> counts, long nanos) {}
 }

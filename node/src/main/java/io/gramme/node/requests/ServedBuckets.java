@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** How one loop's clients were served, for each bucket, beside what they were promised. Lives on that loop. */
+/** Tracks one event loop's requests against each bucket's objectives. Confined to that loop. */
 public final class ServedBuckets {
-    /** Buckets that are told one by one, and as many again that have objectives of their own. */
+    /** The number of buckets tracked individually. Twice as many are allowed if they have their own objectives. */
     static final int MOST = 50;
-    /** Stands for all others; no bucket has an empty name. */
+    /** Stands for all remaining buckets; no real bucket has an empty name. */
     static final Bucket OTHERS = new Bucket(new byte[0]);
 
     private final ServiceLevels levels;
@@ -30,9 +30,9 @@ public final class ServedBuckets {
     }
 
     /**
-     * What one bucket's clients got.
+     * One bucket's error budgets.
      *
-     * @param level what they were promised last
+     * @param level the bucket's latest objectives
      */
     public record Standing(ServiceLevel level, Map<Objective, Budget> budgets) {
         Standing and(Standing other) {
@@ -42,7 +42,7 @@ public final class ServedBuckets {
         }
     }
 
-    /** One objective's figures. */
+    /** The counts for one objective. */
     private record Lately(Tally month, Tally hour) {
         Lately() {
             this(new Tally(TimeUnit.DAYS.toNanos(1), 30), new Tally(TimeUnit.MINUTES.toNanos(5), 12));
@@ -86,7 +86,7 @@ public final class ServedBuckets {
         }
     }
 
-    /** @param nanos that an answer took, negative where nothing was promised of that */
+    /** @param nanos the request's duration; negative if no latency objective applies */
     void served(byte[] bucket, boolean answered, long nanos, long nowNanos) {
         ServiceLevel level = levels.of(bucket);
         Served served = latest;
@@ -104,7 +104,7 @@ public final class ServedBuckets {
     private void promise(Served served, ServiceLevel now) {
         if (!now.equals(served.level)) {
             served.level = now;
-            // One that has objectives of its own since may have figures of its own from now on.
+            // A bucket that has gained its own objectives may now get its own series.
             served.metrics = metrics(served.bucket, now);
             served.metrics.objectives(
                     now.ratio(Objective.AVAILABILITY), now.ratio(Objective.LATENCY), now.latencyNanos() / 1e9);
@@ -127,7 +127,7 @@ public final class ServedBuckets {
         return metrics.bucket(isText ? text : "0x" + HexFormat.of().formatHex(bucket.name()), level.own());
     }
 
-    /** By bucket; under {@link #OTHERS} what is not told one by one. */
+    /** Returns the results by bucket; untracked buckets are combined under {@link #OTHERS}. */
     Map<Bucket, Standing> standings(long nowNanos) {
         Map<Bucket, Standing> standings = new HashMap<>();
         all.forEach((bucket, served) -> {

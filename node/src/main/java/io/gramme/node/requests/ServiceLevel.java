@@ -3,22 +3,22 @@ package io.gramme.node.requests;
 import io.gramme.node.metrics.ObjectiveMetrics.Objective;
 
 /**
- * What the clients of a bucket may expect.
+ * The service level objectives of a bucket.
  *
- * @param answered requests in 100,000 that are answered: 99,900 is 99.9 %
- * @param latencyNanos 99 of 100 answers take no longer
- * @param own whether it was set for this very bucket
+ * @param answered the availability target, in requests per 100,000: 99,900 is 99.9 %
+ * @param latencyNanos the 99th percentile latency target
+ * @param own whether the objectives were set for this specific bucket
  */
 public record ServiceLevel(int answered, long latencyNanos, boolean own) {
     private static final int ALL = 100_000;
     private static final int IN_TIME = 99_000;
 
-    /** The share of requests that has to keep an objective. */
+    /** Returns the share of requests that must meet an objective. */
     public double ratio(Objective objective) {
         return (double) of(objective) / ALL;
     }
 
-    /** The share that may miss it: the error budget. */
+    /** Returns the share of requests that may miss an objective: the error budget. */
     public double allowed(Objective objective) {
         return (double) (ALL - of(objective)) / ALL;
     }

@@ -1,8 +1,8 @@
 package io.gramme.node.requests;
 
-/** What was promised for which bucket, as one loop knows it. */
+/** One event loop's view of the buckets' objectives. */
 public interface ServiceLevels {
-    /** Promises the same to all: 99.9 %, within a tenth of a second. */
+    /** The same objectives for all buckets: 99.9 % availability and 100 ms latency. */
     ServiceLevels USUAL = new ServiceLevels() {
         private final ServiceLevel usual = new ServiceLevel(99_900, 100_000_000, false);
 
@@ -17,7 +17,7 @@ public interface ServiceLevels {
         }
     };
 
-    /** Of a bucket that nothing was set for. */
+    /** Returns the objectives of buckets that have none of their own. */
     ServiceLevel standard();
 
     ServiceLevel of(byte[] bucket);

@@ -5,17 +5,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request that was among the slowest of its minute.
  *
- * @param id as the answer's {@code Gramme-Request-Id} has it; a write that was passed on keeps it
- * @param operation such as {@code get} or {@code put}
- * @param bucket its bytes; nobody writes to them
- * @param key its bytes, {@code null} for a list
- * @param status of the answer, 0 where another node gives it
- * @param bytes of the bodies of request and answer
- * @param who the name of the token, of a certificate, or {@code anyone}; for a write that another node passed on, that node
- * @param passedOn whether another node took it from the client
- * @param trace the id of its trace, {@code null} when it has none; only where that was sampled are there spans of it
- * @param atMillis wall clock when it was answered
- * @param answeredNanos when it was answered, by the clock of the phases
+ * @param id the response's {@code Gramme-Request-Id}, which a forwarded write keeps
+ * @param operation the operation, such as {@code get} or {@code put}
+ * @param bucket the bucket's name; must not be modified
+ * @param key the key, or {@code null} for a list
+ * @param status the response's status, or 0 if another node responds to the client
+ * @param bytes the size of the request and response bodies
+ * @param who the access token's name, the certificate's subject, {@code anyone}, or the forwarding node
+ * @param passedOn whether another node received the request from the client
+ * @param trace the trace id, or {@code null}; spans exist only if the trace was sampled
+ * @param atMillis the wall clock time of the response
+ * @param answeredNanos the time of the response, on the same clock as the phases
  */
 public record SlowRequest(
         String id,
@@ -30,12 +30,12 @@ public record SlowRequest(
         long atMillis,
         long answeredNanos,
         Phases phases) {
-    /** From when all of it was there: how long a client takes to send a body is not this node's slowness. */
+    /** Returns the time since the request was fully received, so a slow upload does not count. */
     public long nanos() {
         return answeredNanos - phases.givenNanos();
     }
 
-    /** What took most of the time. */
+    /** Returns the phase that took longest. */
     public Bottleneck bottleneck() {
         return Bottleneck.of(phases, answeredNanos);
     }

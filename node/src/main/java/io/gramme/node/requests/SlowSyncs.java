@@ -6,8 +6,8 @@ import io.gramme.node.runtime.SerialExecutor;
 import java.util.List;
 
 /**
- * The slowest fsyncs of the log in the last hour: they tell a slow disk from a slow network. The log writer, which may be
- * busy with one, hands them to the control loop, where they are read.
+ * Tracks the slowest log fsyncs of the last hour, which distinguish a slow disk from a slow network. The list is kept
+ * on the control loop, because the log writer may be blocked in an fsync.
  */
 public final class SlowSyncs {
     private final Clock clock;
@@ -15,10 +15,10 @@ public final class SlowSyncs {
     private final Slowest<Sync> slowest = new Slowest<>();
 
     /**
-     * One of them.
+     * One fsync.
      *
-     * @param atMillis wall clock at its end
-     * @param records how many it made durable
+     * @param atMillis the wall clock time at its end
+     * @param records the number of records that it made durable
      */
     public record Sync(long atMillis, long nanos, int records, long bytes) {}
 
@@ -27,19 +27,19 @@ public final class SlowSyncs {
         this.control = control;
     }
 
-    /** Watches what one thread of the store measures. */
+    /** Wraps the metrics of one storage thread to observe its fsyncs. */
     public StorageMetrics watching(StorageMetrics metrics) {
         return new Watching(metrics);
     }
 
-    /** On the control loop. */
+    /** Control loop only. */
     List<Sync> list() {
         return slowest.list(clock.monotonicNanos());
     }
 
     private final class Watching implements StorageMetrics {
         private final StorageMetrics metrics;
-        /** The same times as the list has, for this thread to know which are worth a word. */
+        /** A thread-local copy of the durations, so that only slow fsyncs are sent to the control loop. */
         private final Slowest<Long> known = new Slowest<>();
 
         Watching(StorageMetrics metrics) {

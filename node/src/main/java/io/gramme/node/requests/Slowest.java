@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The slowest of the last hour: the worst few of each minute, so that one bad minute does not push out all others. */
+/** Keeps the slowest few items of each minute of the last hour, so that one bad minute cannot evict the rest. */
 final class Slowest<T> {
-    /** Of one minute. */
+    /** The number of items kept per minute. */
     static final int EACH = 5;
 
     static final int MINUTES = 60;
@@ -35,7 +35,7 @@ final class Slowest<T> {
         }
     }
 
-    /** Whether something that took so long would be kept. Cheap: nearly always the answer is no. */
+    /** Whether an item with this duration would be kept. A cheap check that almost always returns false. */
     boolean takes(long nanos, long nowNanos) {
         Minute<T> now = newest;
         return now == null || now.number != Math.floorDiv(nowNanos, MINUTE) || now.takes(nanos);
@@ -65,7 +65,7 @@ final class Slowest<T> {
         }
     }
 
-    /** All that are kept, oldest minute first. */
+    /** Returns all kept items, oldest minute first. */
     List<T> list(long nowNanos) {
         forget(Math.floorDiv(nowNanos, MINUTE));
         List<T> all = new ArrayList<>();

@@ -6,23 +6,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The items counted most often, in bounded memory: Space-Saving (Metwally, Agrawal, El Abbadi: Efficient Computation of
- * Frequent and Top-k Elements in Data Streams, 2005). An item without a counter takes that of the rarest one and may have
- * been seen as often as that before. So whatever makes up more than one in {@code capacity} of all has a counter, and no
- * count is off by more than the error beside it.
+ * Finds the most frequent items in bounded memory with the Space-Saving algorithm (Metwally, Agrawal, El Abbadi:
+ * Efficient Computation of Frequent and Top-k Elements in Data Streams, 2005). A new item takes over the counter of the
+ * rarest one, whose count becomes its error bound. Every item with a share above 1/{@code capacity} therefore has a
+ * counter, and no count is off by more than its error.
  *
- * <p>As in the paper a count takes the same few steps whatever the number of counters: those that stand at the same count are
- * neighbours, so one that counts changes places with the first of them and then belongs to the ones before.
+ * <p>As in the paper, an update takes constant time. Counters with equal counts are adjacent, so an incremented counter
+ * swaps places with the first of its group and then leaves the group.
  */
 final class SpaceSaving<T> {
     private final int capacity;
     private final Map<T, Counter<T>> counters = new HashMap<>();
-    /** The most frequent first. */
+    /** The counters, most frequent first. */
     private final List<Counter<T>> order = new ArrayList<>();
 
     private long total;
 
-    /** Neighbours in the order that stand at the same count. */
+    /** A group of adjacent counters with the same count. */
     private static final class Level {
         long count;
         int first;
@@ -88,7 +88,7 @@ final class SpaceSaving<T> {
         return rarest;
     }
 
-    /** One more for a counter: at most so often was its item seen. */
+    /** Increments a counter, whose count is an upper bound on its item's frequency. */
     private void rise(Counter<T> counter) {
         Level left = counter.level;
         int place = left.first;
@@ -110,7 +110,7 @@ final class SpaceSaving<T> {
         }
     }
 
-    /** What was counted, in no order. */
+    /** Returns the counts, unordered. */
     Counts<T> counts() {
         Map<T, Counts.Count> all = new HashMap<>();
         for (Counter<T> one : order) {

@@ -7,17 +7,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the spans of a request are called, by OpenTelemetry's conventions for databases. A bucket is named, a key is not: keys
- * are often names of people, and traces go where others may read them.
+ * Names a request's spans, following OpenTelemetry's conventions for databases. Spans include the bucket but not the
+ * key, because keys often contain personal names and traces are visible to others.
  */
 public final class SpanNames {
     private SpanNames() {}
 
     /**
-     * The coordinator's part is over, when it had one.
+     * Ends the span of the coordination, if there is one.
      *
-     * @param operation such as {@code get} or {@code put}
-     * @param error why it failed, {@code null} where it did not
+     * @param operation the operation, such as {@code get} or {@code put}
+     * @param error the reason for a failure, or {@code null}
      */
     public static void coordinated(Phases phases, String operation, byte[] bucket, @Nullable String error) {
         OpenSpan span = phases.span();

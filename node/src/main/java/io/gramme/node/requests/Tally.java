@@ -1,6 +1,6 @@
 package io.gramme.node.requests;
 
-/** Requests, and those that missed an objective, in the latest slots of time. Lives on one loop. */
+/** Counts requests and missed objectives in a sliding window of time slots. Confined to one event loop. */
 final class Tally {
     private final long slotNanos;
     private final long[] requests;
@@ -9,7 +9,7 @@ final class Tally {
     private long endNanos = Long.MIN_VALUE;
     private int slot;
 
-    /** @param slots that are kept, the one that is being filled among them */
+    /** @param slots the number of slots, including the current one */
     Tally(long slotNanos, int slots) {
         this.slotNanos = slotNanos;
         this.requests = new long[slots];
@@ -22,7 +22,7 @@ final class Tally {
         missed[now] += isMissed ? 1 : 0;
     }
 
-    /** Forgets what is too old, and gives the slot of now. Divides only where a slot ends: this is done for every request. */
+    /** Expires old slots and returns the current one. Runs for every request, so it divides only at a slot's end. */
     private int turn(long nowNanos) {
         if (nowNanos < endNanos) {
             return slot;

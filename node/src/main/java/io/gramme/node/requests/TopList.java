@@ -2,9 +2,9 @@ package io.gramme.node.requests;
 
 import java.util.concurrent.TimeUnit;
 
-/** What was asked for most lately: counts in two halves, of which the older one is forgotten when the newer one is full. */
+/** Tracks the most requested recent items in two time windows. When the newer one ends, the older is discarded. */
 final class TopList<T> {
-    /** How long a half is filled; between one and two of them are known. */
+    /** The length of one window. The counts cover between one and two windows. */
     static final long HALF = TimeUnit.SECONDS.toNanos(30);
 
     private final int capacity;
@@ -13,7 +13,7 @@ final class TopList<T> {
     private long newerSince = Long.MIN_VALUE;
     private long olderSince;
 
-    /** @param capacity what makes up more than one in so many of all requests is in the list */
+    /** @param capacity the number of counters; any item with a share above 1/capacity is in the list */
     TopList(int capacity) {
         this.capacity = capacity;
         this.newer = new SpaceSaving<>(capacity);
@@ -46,7 +46,7 @@ final class TopList<T> {
         return newer.counts().and(older.counts());
     }
 
-    /** The time that the counts are of. */
+    /** Returns the period that the counts cover. */
     long nanos(long nowNanos) {
         turn(nowNanos);
         return nowNanos - olderSince;

@@ -1,9 +1,11 @@
 /**
- * What a node remembers of its clients' requests without anybody's help: where the time of each went, which were the
- * slowest, which keys and buckets are asked for most.
+ * A node's built-in request statistics: the phases of each request, the slowest requests, and the most requested keys
+ * and buckets.
  *
- * <p>Invariants: bounded whatever is asked for; pure, with the time as an argument. Thread rule: what belongs to one
- * request goes with it from loop to loop, and one loop has it at a time; everything else belongs to its shard's loop.
+ * <p>Invariants: memory is bounded for any workload. The code is pure and takes the time as an argument.
+ *
+ * <p>Thread rule: per-request state moves with its request and is used by one event loop at a time. Everything else is
+ * confined to its shard's event loop.
  */
 @NullMarked
 package io.gramme.node.requests;

@@ -5,8 +5,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A span under way. It goes with its request, and one loop has it at a time; its children may end after it. Times are of this
- * node's monotonic clock.
+ * A span in progress. It moves with its request and is used by one event loop at a time. Its children may end after it.
+ * Times are on this node's monotonic clock.
  */
 public final class OpenSpan {
     private static final long GOLDEN = 0x9e3779b97f4a7c15L;
@@ -15,7 +15,7 @@ public final class OpenSpan {
     private final TraceContext context;
     private final long parent;
     private final Kind kind;
-    /** From the monotonic clock to the wall clock: one for all of a request, so that its spans keep their order. */
+    /** The offset from the monotonic to the wall clock, fixed per request so that its spans stay in order. */
     private final long epochNanos;
 
     private int children;
@@ -28,22 +28,22 @@ public final class OpenSpan {
         this.epochNanos = epochNanos;
     }
 
-    /** Where it stands; other nodes are sent it. */
+    /** Returns the trace context, which is propagated to other nodes. */
     public TraceContext context() {
         return context;
     }
 
-    /** A step of it on this node. */
+    /** Starts a child span for a local step. */
     public OpenSpan step() {
         return child(Kind.INTERNAL);
     }
 
-    /** What a node is asked to do, be it this one. */
+    /** Starts a child span for a request to a node, which may be this one. */
     public OpenSpan ask(String node) {
         return child(tracer.isOf(node) ? Kind.INTERNAL : Kind.CLIENT);
     }
 
-    /** Ids follow from the parent's, so that no loop needs another's random numbers (the finalizer of SplitMix64). */
+    /** Derives the id from the parent's (SplitMix64 finalizer), so event loops share no random generator. */
     private OpenSpan child(Kind its) {
         long id = context.span() + GOLDEN * ++children;
         id = (id ^ (id >>> 30)) * 0xbf58476d1ce4e5b9L;
@@ -54,10 +54,10 @@ public final class OpenSpan {
     }
 
     /**
-     * It is over.
+     * Ends the span.
      *
-     * @param attributes nobody writes to them any more
-     * @param error why it failed, {@code null} where it did not
+     * @param attributes must not be modified afterwards
+     * @param error the reason for a failure, or {@code null}
      */
     public void end(String name, long fromNanos, long toNanos, Map<String, Object> attributes, @Nullable String error) {
         long start = epochNanos + fromNanos;

@@ -4,13 +4,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A step of a traced request that has ended.
+ * A finished step of a traced request.
  *
- * @param parent the id of the span that it belongs to, 0 for the first of a trace
- * @param startNanos since the Unix epoch
- * @param endNanos since the Unix epoch, not before the start
- * @param attributes texts and whole numbers ({@link Long}), named by OpenTelemetry's conventions where those have a name
- * @param error why it failed, {@code null} where it did not
+ * @param parent the id of the parent span, or 0 for a root span
+ * @param startNanos the start, since the Unix epoch
+ * @param endNanos the end, since the Unix epoch; not before the start
+ * @param attributes strings and {@link Long} values, named by OpenTelemetry's conventions if these apply
+ * @param error the reason for a failure, or {@code null}
  */
 public record Span(
         TraceContext context,
@@ -21,13 +21,13 @@ public record Span(
         long endNanos,
         Map<String, Object> attributes,
         @Nullable String error) {
-    /** Which side of a call it is. */
+    /** The span's role in a remote call. */
     public enum Kind {
         /** Serves another process. */
         SERVER,
         /** Waits for another process. */
         CLIENT,
-        /** Neither. */
+        /** Local work. */
         INTERNAL
     }
 }

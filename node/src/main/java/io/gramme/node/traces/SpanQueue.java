@@ -11,12 +11,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends spans in batches. What a collector does not take is dropped and counted: requests never wait for one, and one that is
- * away costs one line in the log.
+ * Exports spans in batches. Spans that the collector does not accept are dropped and counted. Requests never wait for
+ * the collector, and an outage is logged only once. Thread-safe.
  */
 public final class SpanQueue implements Spans {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.traces");
-    /** Spans that wait, a request has some ten. */
+    /** The maximum number of queued spans. A request produces about ten. */
     public static final int MOST_WAITING = 8_192;
 
     static final int BATCH = 512;
@@ -31,14 +31,14 @@ public final class SpanQueue implements Spans {
     private long lost;
 
     /**
-     * What it stands on.
+     * The queue's dependencies.
      *
-     * @param executor waits for the collector; it takes {@link #MOST_WAITING} tasks and some more
-     * @param timers whose tasks run there
+     * @param executor blocks on the collector; must hold somewhat more than {@link #MOST_WAITING} tasks
+     * @param timers run their tasks on {@code executor}
      */
     public record Ports(SpanSender sender, SerialExecutor executor, Timers timers, TraceMetrics metrics) {}
 
-    /** @param endpoint the collector, for people */
+    /** @param endpoint the collector's address, for log messages */
     public SpanQueue(Ports ports, String endpoint) {
         this.ports = ports;
         this.endpoint = endpoint;
@@ -67,7 +67,7 @@ public final class SpanQueue implements Spans {
         }
     }
 
-    /** Sends what there is, then runs a task; for the node's end. */
+    /** Sends the queued spans, then runs a task. Used on shutdown. */
     public void flush(Runnable then) {
         ports.executor.execute(() -> {
             send();
@@ -96,7 +96,7 @@ public final class SpanQueue implements Spans {
     private void onSent() {
         if (failing) {
             failing = false;
-            LOG.info("{} takes traces again; {} spans were dropped", endpoint, lost);
+            LOG.info("trace export to {} has recovered; {} spans were dropped", endpoint, lost);
             lost = 0;
         }
     }
@@ -106,7 +106,7 @@ public final class SpanQueue implements Spans {
         if (!failing) {
             failing = true;
             LOG.warn(
-                    "{} takes no traces: {}. They are dropped until it does; requests go on as ever",
+                    "trace export to {} failed: {}; dropping spans until it recovers",
                     endpoint,
                     fault.getMessage() == null ? fault.toString() : fault.getMessage());
         }

@@ -3,12 +3,12 @@ package io.gramme.node.traces;
 import java.io.IOException;
 import java.util.List;
 
-/** The way to a collector. */
+/** Sends spans to a collector. */
 public interface SpanSender {
     /**
-     * Sends spans and waits for the answer, some seconds at most.
+     * Sends spans and waits up to a few seconds for the response.
      *
-     * @throws IOException when nobody took them; the message says why, in a few words
+     * @throws IOException if they were not accepted; the message gives a short reason
      */
     void send(List<Span> spans) throws IOException;
 }

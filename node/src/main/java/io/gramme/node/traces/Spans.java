@@ -1,9 +1,9 @@
 package io.gramme.node.traces;
 
-/** Takes ended spans. From any thread; never waits. */
+/** Receives finished spans. Thread-safe and non-blocking. */
 @FunctionalInterface
 public interface Spans {
-    /** Nobody wants them: nothing is traced. */
+    /** Discards all spans; used if tracing is off. */
     Spans NONE = span -> {};
 
     void add(Span span);

@@ -3,12 +3,12 @@ package io.gramme.node.traces;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a span stands among others: W3C Trace Context, level 2.
+ * Identifies a span within its trace (W3C Trace Context, level 2).
  *
- * @param high first half of the trace's id
- * @param low second half; not both are 0
- * @param span the span's id, not 0
- * @param sampled whether who sent it has its spans recorded
+ * @param high the first half of the trace id
+ * @param low the second half; the two must not both be 0
+ * @param span the span id, which must not be 0
+ * @param sampled whether the sender records its spans
  */
 public record TraceContext(long high, long low, long span, boolean sampled) {
     private static final int LENGTH = 55;
@@ -16,15 +16,15 @@ public record TraceContext(long high, long low, long span, boolean sampled) {
 
     public TraceContext {
         if ((high | low) == 0 || span == 0) {
-            throw new IllegalArgumentException("a trace or a span without an id");
+            throw new IllegalArgumentException("trace and span ids must not be 0");
         }
     }
 
     /**
-     * Reads a {@code traceparent} header (§3.2). What is none by the letter is ignored, as the standard wants it (§4.3); of
-     * a later version its first four fields count.
+     * Parses a {@code traceparent} header (§3.2). An invalid header is ignored, as the standard requires (§4.3). For a
+     * later version, only the first four fields are used.
      *
-     * @return {@code null} for none
+     * @return {@code null} if the header is absent or invalid
      */
     public static @Nullable TraceContext of(@Nullable String traceparent) {
         if (traceparent == null || !isWellFormed(traceparent)) {
@@ -53,18 +53,18 @@ public record TraceContext(long high, long low, long span, boolean sampled) {
         return version != UNKNOWN_VERSION && (text.length() == LENGTH || (version > 0 && text.charAt(LENGTH) == '-'));
     }
 
-    /** The trace's id, 32 hex digits. */
+    /** Returns the trace id as 32 hex digits. */
     public String trace() {
         return hex(high) + hex(low);
     }
 
-    /** An id of a span, 16 hex digits. */
+    /** Formats a span id as 16 hex digits. */
     public static String hex(long id) {
         String digits = Long.toHexString(id);
         return "0".repeat(16 - digits.length()) + digits;
     }
 
-    /** As a {@code traceparent} header. */
+    /** Formats this context as a {@code traceparent} header. */
     public String text() {
         return "00-" + trace() + "-" + hex(span) + (sampled ? "-01" : "-00");
     }

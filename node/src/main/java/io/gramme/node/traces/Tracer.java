@@ -6,8 +6,8 @@ import io.gramme.node.traces.Span.Kind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which requests of one loop are traced, and begins their spans. Who sends a {@code traceparent} has decided already:
- * the node does as its flag says. Of all others a share is taken.
+ * Decides which requests of one event loop are traced, and starts their spans. A request with a {@code traceparent}
+ * follows that header's sampled flag; other requests are sampled at a configured ratio.
  */
 public final class Tracer {
     /** Traces nothing. */
@@ -17,7 +17,7 @@ public final class Tracer {
     private final String node;
     private final double ratio;
 
-    /** What it stands on. */
+    /** The tracer's dependencies. */
     public record Ports(Spans spans, Clock clock, Randomness randomness) {}
 
     /**
@@ -30,7 +30,7 @@ public final class Tracer {
         this.ratio = ratio;
     }
 
-    /** Whether anything is traced. */
+    /** Whether tracing is enabled. */
     public boolean isOn() {
         return ports != null;
     }
@@ -40,10 +40,10 @@ public final class Tracer {
     }
 
     /**
-     * A client's request came.
+     * Starts the span of a client request.
      *
-     * @param traceparent as it was sent; one that is none counts as none
-     * @return {@code null} when it is not traced
+     * @param traceparent the raw header; an invalid one is treated as absent
+     * @return {@code null} if the request is not traced
      */
     public @Nullable OpenSpan begin(@Nullable String traceparent) {
         Ports on = ports;
@@ -60,7 +60,7 @@ public final class Tracer {
         return open(on, new TraceContext(id(on), id(on), id(on), true), 0);
     }
 
-    /** Another node or a client goes on with its trace here; {@code null} when this node traces nothing. */
+    /** Continues the trace of a client or another node; returns {@code null} if tracing is off. */
     public @Nullable OpenSpan goOn(TraceContext caller) {
         Ports on = ports;
         return on == null ? null : open(on, new TraceContext(caller.high(), caller.low(), id(on), true), caller.span());
@@ -76,7 +76,7 @@ public final class Tracer {
         return id == 0 ? 1 : id;
     }
 
-    /** From any thread. */
+    /** Thread-safe. */
     void ended(Span span) {
         Ports on = ports;
         if (on != null) {

@@ -1,10 +1,12 @@
 /**
- * Traces of single requests across nodes: where a span stands (W3C Trace Context), spans under way and ended, and the queue
- * that sends them in batches. What a collector takes is known to the adapters below this package alone.
+ * Distributed tracing of requests: W3C Trace Context, open and finished spans, and the queue that exports them in
+ * batches. Only the adapters in the sub-packages know the collectors' formats.
  *
- * <p>Invariants: a request that is not traced makes nothing here; no span holds a key, a value or a token; what waits to be
- * sent is bounded. Thread rule: a {@link io.gramme.node.traces.Tracer} belongs to one loop, a span under way goes with its
- * request, {@link io.gramme.node.traces.Spans} takes ended ones from any thread.
+ * <p>Invariants: an untraced request allocates nothing here. No span contains a key, a value or an access token. The
+ * export queue is bounded.
+ *
+ * <p>Thread rule: a {@link io.gramme.node.traces.Tracer} is confined to one event loop, an open span moves with its
+ * request, and {@link io.gramme.node.traces.Spans} accepts finished spans from any thread.
  */
 @NullMarked
 package io.gramme.node.traces;

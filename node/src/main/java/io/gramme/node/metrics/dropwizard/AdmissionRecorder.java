@@ -3,7 +3,7 @@ package io.gramme.node.metrics.dropwizard;
 import com.codahale.metrics.Counter;
 import io.gramme.node.metrics.AdmissionMetrics;
 
-/** Counts admission. */
+/** Records admission control metrics. */
 final class AdmissionRecorder implements AdmissionMetrics {
     private final ByLabel<Kind, Counter> inflight;
     private final ByLabel<Shed, Counter> shed;

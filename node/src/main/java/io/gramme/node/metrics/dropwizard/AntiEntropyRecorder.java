@@ -3,7 +3,7 @@ package io.gramme.node.metrics.dropwizard;
 import com.codahale.metrics.Counter;
 import io.gramme.node.metrics.AntiEntropyMetrics;
 
-/** Counts anti-entropy. */
+/** Records anti-entropy metrics. */
 final class AntiEntropyRecorder implements AntiEntropyMetrics {
     private final ByLabel<Outcome, Distribution.Cell> exchanges;
     private final Counter repaired;

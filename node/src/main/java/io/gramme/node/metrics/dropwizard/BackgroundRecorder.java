@@ -3,7 +3,7 @@ package io.gramme.node.metrics.dropwizard;
 import com.codahale.metrics.Counter;
 import io.gramme.node.metrics.BackgroundMetrics;
 
-/** Counts the background budget. */
+/** Records background budget metrics. */
 final class BackgroundRecorder implements BackgroundMetrics {
     private final ByLabel<Task, Counter> bytes;
     private final ByLabel<Task, Distribution.Cell> waits;

@@ -5,7 +5,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.Function;
 
-/** A metric for each value of a family's one label. */
+/** Holds one metric for each value of a family's only label. */
 final class ByLabel<E extends Enum<E> & Label, M> {
     private final Map<E, M> metrics;
 

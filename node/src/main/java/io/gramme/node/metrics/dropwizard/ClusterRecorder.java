@@ -5,7 +5,7 @@ import io.gramme.node.metrics.ClusterFigures.Trouble;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Shows how the cluster stands. A trouble has a series as long as it lasts, so a healthy cluster has none. */
+/** Publishes cluster health. A problem has a series only while it lasts, so a healthy cluster has none. */
 final class ClusterRecorder {
     private final Instruments instruments;
     private final Instruments.Level whole;

@@ -4,7 +4,7 @@ import com.codahale.metrics.Counter;
 import io.gramme.node.metrics.CoordinatorMetrics;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
-/** Counts coordination. Cells of results that never happen are never made. */
+/** Records coordinator metrics. The histogram cell for a result is created on first use. */
 final class CoordinatorRecorder implements CoordinatorMetrics {
     private static final int RESULTS = Result.values().length;
 
@@ -35,7 +35,7 @@ final class CoordinatorRecorder implements CoordinatorMetrics {
     }
 
     @Override
-    @SuppressWarnings("EnumOrdinal") // an index within this process
+    @SuppressWarnings("EnumOrdinal") // the index never leaves this process
     public void finished(Operation operation, Result result, long nanos) {
         int at = operation.ordinal() * RESULTS + result.ordinal();
         Distribution.Cell cell = finished.get(at);

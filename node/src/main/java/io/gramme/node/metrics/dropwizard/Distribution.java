@@ -8,11 +8,12 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /**
- * A histogram of non-negative numbers over the life of the process, made of cells that are recorded to without a lock and
- * merged when somebody asks. Numbers are kept to two significant digits, so a bucket's count may be off by values within
- * 1 % of its bound; the sum is exact. A cell costs about 50 KiB.
+ * A histogram of non-negative numbers over the life of the process. It consists of cells that record without locks and
+ * are merged on each scrape. Values keep two significant digits, so a value within 1 % of a bucket's bound may be
+ * counted in the wrong bucket; the sum is exact. A cell uses about 50 KiB.
  *
- * <p>Not a Dropwizard {@code Histogram}: its reservoirs sample, and samples of several nodes cannot be added.
+ * <p>Dropwizard's {@code Histogram} is not used because it samples, and samples from several nodes cannot be
+ * aggregated.
  */
 final class Distribution implements Metric {
     private static final int DIGITS = 2;
@@ -22,20 +23,20 @@ final class Distribution implements Metric {
     private final LongAdder sum = new LongAdder();
     private final List<Cell> cells = new CopyOnWriteArrayList<>();
 
-    /** @param highest greatest number kept apart; greater ones count as this, in the buckets only */
+    /** @param highest the largest tracked value; larger ones are clamped in the buckets but not in the sum */
     Distribution(long highest) {
         this.highest = highest;
         this.total = new Histogram(highest, DIGITS);
     }
 
-    /** A new place to record to, best used by one thread. */
+    /** Creates a cell, which performs best if only one thread records to it. */
     Cell cell() {
         Cell cell = new Cell();
         cells.add(cell);
         return cell;
     }
 
-    /** Everything recorded so far. */
+    /** Returns everything recorded so far. */
     synchronized Snapshot snapshot(List<Long> bounds) {
         for (Cell cell : cells) {
             cell.drainTo(total);
@@ -46,10 +47,10 @@ final class Distribution implements Metric {
         return new Snapshot(counts, total.getTotalCount(), sum.sum());
     }
 
-    /** Numbers at or below each bound, all numbers, and their sum. */
+    /** The count of values at or below each bound, the total count, and the sum. */
     record Snapshot(List<Long> cumulative, long count, long sum) {}
 
-    /** One recorder's part. */
+    /** One recorder's part of the histogram. */
     final class Cell {
         private final Recorder recorder = new Recorder(highest, DIGITS);
         private final Histogram interval = new Histogram(highest, DIGITS);

@@ -18,8 +18,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * A node's metrics in one Dropwizard registry. Ask once for each loop: what is handed out has histogram cells of its own,
- * so loops do not share cache lines on the hot path; the numbers of all are merged when somebody scrapes.
+ * A node's metrics in one Dropwizard registry. Create one recorder per event loop: each has its own histogram cells, so
+ * loops do not share cache lines on the hot path. The cells are merged on each scrape.
  */
 public final class DropwizardMetrics {
     private final MetricRegistry registry;
@@ -28,7 +28,7 @@ public final class DropwizardMetrics {
     private final ObjectiveMetrics objectives;
     private volatile Supplier<ClusterFigures> standing = () -> ClusterFigures.NONE;
 
-    /** Metrics in that registry, with those of the JVM. */
+    /** Registers the node's and the JVM's metrics in a registry. */
     public DropwizardMetrics(MetricRegistry registry, String version, String commit) {
         this.registry = registry;
         this.instruments = new Instruments(registry);
@@ -38,18 +38,18 @@ public final class DropwizardMetrics {
         this.objectives = new ObjectiveRecorder(instruments);
     }
 
-    /** What {@code GET /metrics} answers, of type {@code text/plain; version=0.0.4; charset=utf-8}. */
+    /** Returns the body of {@code GET /metrics}, of type {@code text/plain; version=0.0.4; charset=utf-8}. */
     public String prometheusText() {
         cluster.show(standing.get());
         return PrometheusText.of(registry);
     }
 
-    /** @param secondsLeft of the certificate that clients are shown; asked for at each scrape */
+    /** @param secondsLeft the remaining validity of the server certificate; called on each scrape */
     public void certificate(LongSupplier secondsLeft) {
         instruments.gauge(Families.CERTIFICATE, secondsLeft::getAsLong);
     }
 
-    /** @param now how the cluster stands; asked for at each scrape, on the thread that scrapes */
+    /** @param now supplies the cluster's health; called on each scrape, on the scraping thread */
     public void standing(Supplier<ClusterFigures> now) {
         standing = now;
     }
@@ -58,7 +58,7 @@ public final class DropwizardMetrics {
         return new CoordinatorRecorder(instruments);
     }
 
-    /** One for all loops: which buckets have series of their own is decided once. */
+    /** Returns an instance shared by all event loops, so that they agree on which buckets get their own series. */
     public ObjectiveMetrics objectives() {
         return objectives;
     }

@@ -3,11 +3,11 @@ package io.gramme.node.metrics.dropwizard;
 import java.util.List;
 
 /**
- * A metric name and what it means.
+ * The definition of a metric: its name, type, description and labels.
  *
- * @param name Prometheus name with its base unit
- * @param help one sentence
- * @param labels label names, in the order of their values
+ * @param name the Prometheus name, including its base unit
+ * @param help a one-sentence description
+ * @param labels the label names, in the order of their values
  */
 record Family(String name, Kind kind, String help, List<String> labels) {
     private static final List<Long> MICROS = List.of(
@@ -29,11 +29,11 @@ record Family(String name, Kind kind, String help, List<String> labels) {
             10_000_000L);
     private static final List<Long> SMALL_NUMBERS = List.of(0L, 1L, 2L, 3L, 5L, 10L, 25L, 50L, 100L, 250L, 1_000L);
 
-    /** What kind of number it is. */
+    /** The type of a metric. */
     enum Kind {
         COUNTER("counter", 1),
         GAUGE("gauge", 1),
-        /** A histogram recorded in microseconds, told in seconds. */
+        /** A histogram recorded in microseconds and reported in seconds. */
         SECONDS("histogram", 1e-6),
         /** A histogram of small whole numbers. */
         NUMBERS("histogram", 1);
@@ -51,7 +51,7 @@ record Family(String name, Kind kind, String help, List<String> labels) {
             return type;
         }
 
-        /** What one recorded unit is in the base unit. */
+        /** Returns the factor that converts a recorded value to the base unit. */
         double unit() {
             return unit;
         }
@@ -82,7 +82,7 @@ record Family(String name, Kind kind, String help, List<String> labels) {
         return new Family(name, Kind.NUMBERS, help, List.of(labels));
     }
 
-    /** The name with these label values, as Prometheus writes it and as the registry knows it. */
+    /** Returns the series name with these label values, as used by both Prometheus and the registry. */
     String with(String... values) {
         if (values.length != labels.size()) {
             throw new IllegalArgumentException(name + " has labels " + labels);

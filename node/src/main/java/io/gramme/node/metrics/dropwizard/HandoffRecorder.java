@@ -3,7 +3,7 @@ package io.gramme.node.metrics.dropwizard;
 import com.codahale.metrics.Counter;
 import io.gramme.node.metrics.HandoffMetrics;
 
-/** Counts hints. */
+/** Records hinted handoff metrics. */
 final class HandoffRecorder implements HandoffMetrics {
     private final Counter pending;
     private final Counter pendingBytes;

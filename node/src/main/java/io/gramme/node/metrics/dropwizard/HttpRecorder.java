@@ -5,7 +5,7 @@ import io.gramme.node.metrics.HttpMetrics;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Counts HTTP. Past {@link #MOST_SERIES} combinations, new ones are counted as route {@code other}. */
+/** Records HTTP metrics. Label combinations beyond {@link #MOST_SERIES} are counted as route {@code other}. */
 final class HttpRecorder implements HttpMetrics {
     static final int MOST_SERIES = 512;
 

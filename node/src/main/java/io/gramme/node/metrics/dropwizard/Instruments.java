@@ -9,7 +9,7 @@ import io.gramme.node.metrics.dropwizard.Family.Kind;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/** Makes metrics of families and keeps them in a registry; asking twice gives the same metric. */
+/** Creates and registers the metrics of families. Repeated calls return the same metric. */
 final class Instruments {
     private static final long MOST_MICROS = 100_000_000;
     private static final long MOST_NUMBER = 1_000_000;
@@ -20,48 +20,48 @@ final class Instruments {
         this.registry = registry;
     }
 
-    /** A number that grows, or for a gauge goes up and down by steps. */
+    /** Returns a counter, which also serves for gauges that change by increments. */
     Counter counter(Family family, String... labels) {
         return (Counter) metric(family.with(labels), Counter::new);
     }
 
-    /** A number that is set in the family's unit. */
+    /** Returns a gauge that is set in the family's unit. */
     Level level(Family family, String... labels) {
         return (Level) metric(family.with(labels), () -> new Level(new AtomicLong(), 1));
     }
 
-    /** A number of seconds that is set in milliseconds. */
+    /** Returns a gauge that is set in milliseconds and reported in seconds. */
     Level millisLevel(Family family, String... labels) {
         return (Level) metric(family.with(labels), () -> new Level(new AtomicLong(), 1_000));
     }
 
-    /** A new cell of a histogram. */
+    /** Creates a new cell of a histogram. */
     Distribution.Cell cell(Family family, String... labels) {
         long most = family.kind() == Kind.SECONDS ? MOST_MICROS : MOST_NUMBER;
         return ((Distribution) metric(family.with(labels), () -> new Distribution(most))).cell();
     }
 
-    /** A counter for each value of a family's one label. */
+    /** Returns a counter for each value of a family's only label. */
     <E extends Enum<E> & Label> ByLabel<E, Counter> counters(Family family, Class<E> label) {
         return new ByLabel<>(label, value -> counter(family, value));
     }
 
-    /** A level for each value of a family's one label. */
+    /** Returns a settable gauge for each value of a family's only label. */
     <E extends Enum<E> & Label> ByLabel<E, Level> levels(Family family, Class<E> label) {
         return new ByLabel<>(label, value -> level(family, value));
     }
 
-    /** A histogram's cell for each value of a family's one label. */
+    /** Creates a histogram cell for each value of a family's only label. */
     <E extends Enum<E> & Label> ByLabel<E, Distribution.Cell> cells(Family family, Class<E> label) {
         return new ByLabel<>(label, value -> cell(family, value));
     }
 
-    /** A number that is asked for when it is shown. */
+    /** Registers a gauge that is evaluated on each scrape. */
     void gauge(Family family, Supplier<Number> number, String... labels) {
         metric(family.with(labels), () -> (Gauge<Number>) number::get);
     }
 
-    /** Takes a metric away that is shown only as long as there is something to tell. */
+    /** Removes a series that exists only while its condition holds. */
     synchronized void remove(Family family, String... labels) {
         registry.remove(family.with(labels));
     }
@@ -71,7 +71,7 @@ final class Instruments {
         return known == null ? registry.register(name, make.get()) : known;
     }
 
-    /** A gauge that somebody sets, shown divided. */
+    /** A settable gauge whose value is reported divided by {@code divisor}. */
     record Level(AtomicLong value, int divisor) implements Gauge<Number> {
         void set(long number) {
             value.set(number);

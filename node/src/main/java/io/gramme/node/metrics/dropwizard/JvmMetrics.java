@@ -10,7 +10,7 @@ import java.lang.management.ManagementFactory;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** The process's memory, collections and threads, from Dropwizard's sets, under names with base units. */
+/** Exposes Dropwizard's memory, garbage collection and thread metrics under names with base units. */
 final class JvmMetrics {
     private JvmMetrics() {}
 

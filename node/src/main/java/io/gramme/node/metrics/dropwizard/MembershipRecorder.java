@@ -3,7 +3,7 @@ package io.gramme.node.metrics.dropwizard;
 import com.codahale.metrics.Counter;
 import io.gramme.node.metrics.MembershipMetrics;
 
-/** Counts membership. */
+/** Records membership metrics. */
 final class MembershipRecorder implements MembershipMetrics {
     private final ByLabel<State, Instruments.Level> members;
     private final Counter probesFailed;

@@ -1,22 +1,23 @@
 package io.gramme.node.metrics.dropwizard;
 
-/** Writes {@code docs/reference/metrics.md} from the families; a test keeps the file equal to this. */
+/** Generates {@code docs/reference/metrics.md} from the families; a test checks that the file is up to date. */
 public final class MetricsReference {
     private static final String HEAD = """
             # Metrics
 
             This page is generated from the code (`MetricsReference`); do not edit it by hand.
 
-            `GET /metrics` on the admin port answers in the Prometheus text format. Units are base units (seconds, bytes);
-            no label ever holds a key. Those of objectives name buckets: the first 50 that are asked for, and 50 more that have
-            objectives of their own; the rest is `other`. A token that may not read all buckets is not shown them. Histograms
-            can be added over several nodes:
+            `GET /metrics` on the admin port returns the Prometheus text format. All values use base units (seconds,
+            bytes), and no label ever contains a key. Objective metrics have a `bucket` label for the first 50 buckets
+            that receive requests, and for 50 more that have their own objectives; the rest are counted as `other`.
+            Bucket names are hidden from an access token that may not read all buckets. Histograms can be aggregated
+            across nodes:
 
             ```
             histogram_quantile(0.99, sum by (le) (rate(gramme_coordinator_seconds_bucket{op="get"}[1m])))
             ```
 
-            A bucket's count may be off by values within 1 % of its bound; `_sum` and `_count` are exact.
+            A value within 1 % of a histogram bound may be counted on either side of it; `_sum` and `_count` are exact.
 
             | name | type | labels | meaning |
             |---|---|---|---|
@@ -24,7 +25,7 @@ public final class MetricsReference {
 
     private MetricsReference() {}
 
-    /** The page, as Markdown. */
+    /** Returns the page as Markdown. */
     public static String markdown() {
         StringBuilder out = new StringBuilder(HEAD);
         for (Family family : Families.ALL) {

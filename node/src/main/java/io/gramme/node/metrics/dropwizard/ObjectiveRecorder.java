@@ -7,8 +7,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Counts against objectives. {@link #MOST_BUCKETS} buckets have series of their own, the first that are asked for, and as many
- * again that have objectives of their own; all others, and one of that name, are {@link #OTHERS}.
+ * Records objective metrics. The first {@link #MOST_BUCKETS} buckets used get their own series, as do that many more
+ * with their own objectives. The rest, and any bucket of that name, are counted as {@link #OTHERS}.
  */
 final class ObjectiveRecorder implements ObjectiveMetrics {
     static final int MOST_BUCKETS = 50;
@@ -32,7 +32,7 @@ final class ObjectiveRecorder implements ObjectiveMetrics {
         return series.computeIfAbsent(name.isEmpty() || !hasRoom ? OTHERS : name, Series::new);
     }
 
-    /** What is asked of a bucket. */
+    /** A bucket's objectives. */
     private record Asked(double answered, double inTime, double seconds) {}
 
     private final class Series implements OfBucket {

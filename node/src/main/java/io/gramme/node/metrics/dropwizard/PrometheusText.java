@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The Prometheus text exposition format, version 0.0.4, of a registry's metrics that have a family. */
+/** Renders a registry in the Prometheus text format, version 0.0.4. Metrics without a family are skipped. */
 final class PrometheusText {
     private final Map<String, Map<String, Metric>> byFamily = new LinkedHashMap<>();
     private final StringBuilder out = new StringBuilder(16 * 1024);

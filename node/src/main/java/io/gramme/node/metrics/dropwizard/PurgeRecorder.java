@@ -3,7 +3,7 @@ package io.gramme.node.metrics.dropwizard;
 import com.codahale.metrics.Counter;
 import io.gramme.node.metrics.PurgeMetrics;
 
-/** Counts purging. */
+/** Records purge metrics. */
 final class PurgeRecorder implements PurgeMetrics {
     private final Counter purged;
     private final Counter trimmed;

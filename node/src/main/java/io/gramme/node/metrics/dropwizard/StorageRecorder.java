@@ -3,7 +3,7 @@ package io.gramme.node.metrics.dropwizard;
 import com.codahale.metrics.Counter;
 import io.gramme.node.metrics.StorageMetrics;
 
-/** Counts the store. */
+/** Records storage engine metrics. */
 final class StorageRecorder implements StorageMetrics {
     private final Distribution.Cell fsyncs;
     private final Distribution.Cell syncedRecords;

@@ -3,7 +3,7 @@ package io.gramme.node.metrics.dropwizard;
 import com.codahale.metrics.Counter;
 import io.gramme.node.metrics.TraceMetrics;
 
-/** Counts spans. */
+/** Records span export metrics. */
 final class TraceRecorder implements TraceMetrics {
     private final Counter sent;
     private final Counter dropped;

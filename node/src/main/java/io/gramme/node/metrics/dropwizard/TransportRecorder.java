@@ -3,7 +3,7 @@ package io.gramme.node.metrics.dropwizard;
 import com.codahale.metrics.Counter;
 import io.gramme.node.metrics.TransportMetrics;
 
-/** Counts the traffic between peers. */
+/** Records peer transport metrics. */
 final class TransportRecorder implements TransportMetrics {
     private final Instruments instruments;
     private final Counter connections;

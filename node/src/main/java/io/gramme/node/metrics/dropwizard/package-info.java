@@ -1,9 +1,11 @@
 /**
- * Metrics on Dropwizard registries and HdrHistogram, and their Prometheus text.
+ * Implements the metrics interfaces with Dropwizard and HdrHistogram, and renders them for Prometheus.
  *
- * <p>Invariants: every metric belongs to a {@link io.gramme.node.metrics.dropwizard.Family}, from which its HELP, TYPE
- * and the reference document come; names have base units and labels a small closed set of values. Recording takes no
- * lock. Thread rule: recording from any thread, cheapest when each loop has its own recorders; scraping from any thread.
+ * <p>Invariants: every metric belongs to a {@link io.gramme.node.metrics.dropwizard.Family}, which supplies its HELP,
+ * its TYPE and its entry in the reference. Names use base units, and labels have a small closed set of values.
+ * Recording takes no lock.
+ *
+ * <p>Thread rule: any thread may record or scrape. Recording is cheapest if each event loop has its own recorders.
  */
 @NullMarked
 package io.gramme.node.metrics.dropwizard;

@@ -18,16 +18,16 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** Sends spans to an OpenTelemetry collector, or to whatever else takes OTLP over HTTP. */
+/** Sends spans to an OpenTelemetry collector or any other receiver of OTLP over HTTP. */
 public final class OtlpSender implements SpanSender {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
-    /** Says of each failed batch what the queue says once; kept, since loggers that nobody holds forget their level. */
+    /** Silenced, because the queue already logs failures. An unreferenced logger would lose its level. */
     private static final Logger EXPORTERS = Logger.getLogger("io.opentelemetry.exporter");
 
     private final OtlpHttpSpanExporter exporter;
     private final Resource resource;
 
-    /** What spans say of who made them. */
+    /** The resource attributes that identify the source of the spans. */
     public record Origin(String service, String cluster, String node, String version) {}
 
     public OtlpSender(URI endpoint, Origin origin) {
@@ -63,10 +63,10 @@ public final class OtlpSender implements SpanSender {
             cause = cause.getCause();
         }
         if (cause instanceof HttpExportException answered && answered.getResponse() != null) {
-            return "it answered " + answered.getResponse().getStatusCode();
+            return "it responded with status " + answered.getResponse().getStatusCode();
         } else if (cause instanceof ConnectException) {
-            return "nobody listens there";
+            return "could not connect";
         }
-        return cause == null ? "no answer" : cause.getMessage() == null ? cause.toString() : cause.getMessage();
+        return cause == null ? "no response" : cause.getMessage() == null ? cause.toString() : cause.getMessage();
     }
 }

@@ -19,7 +19,7 @@ import io.opentelemetry.sdk.trace.data.StatusData;
 import java.util.List;
 import java.util.Map;
 
-/** One of our spans as the exporter reads it. */
+/** Adapts a {@link Span} to the OpenTelemetry exporter. */
 final class OtlpSpan implements SpanData {
     private static final InstrumentationScopeInfo SCOPE = InstrumentationScopeInfo.create("io.gramme.node");
 

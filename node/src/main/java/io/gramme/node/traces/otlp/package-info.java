@@ -1,4 +1,9 @@
-/** Sends spans by OpenTelemetry's protocol. The only package that names its SDK; loaded when it is configured alone. */
+/**
+ * Sends spans with the OpenTelemetry protocol (OTLP). This is the only package that uses the OpenTelemetry SDK, and it
+ * is loaded only if configured.
+ *
+ * <p>Thread rule: sending blocks and runs on the export thread.
+ */
 @NullMarked
 package io.gramme.node.traces.otlp;
 

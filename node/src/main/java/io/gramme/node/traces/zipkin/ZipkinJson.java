@@ -5,13 +5,13 @@ import io.gramme.node.traces.TraceContext;
 import java.util.List;
 import java.util.Map;
 
-/** Spans as {@code POST /api/v2/spans} takes them: times in microseconds, every attribute a text. */
+/** Encodes spans for {@code POST /api/v2/spans}: times in microseconds, and all attributes as strings. */
 final class ZipkinJson {
     private final StringBuilder out = new StringBuilder(4_096);
 
     private ZipkinJson() {}
 
-    /** @param node which node they are of, since all are one service */
+    /** @param node the node's name, added as a tag because all nodes share one service name */
     static String of(List<Span> spans, String service, String node) {
         ZipkinJson json = new ZipkinJson();
         json.out.append('[');
@@ -35,7 +35,7 @@ final class ZipkinJson {
         text(span.name());
         long start = span.startNanos() / 1_000;
         out.append(",\"timestamp\":").append(start);
-        // 0 would mean that it is not known.
+        // Zipkin treats a duration of 0 as unknown.
         out.append(",\"duration\":").append(Math.max(1, span.endNanos() / 1_000 - start));
         out.append(",\"localEndpoint\":{\"serviceName\":");
         text(service);
@@ -57,7 +57,7 @@ final class ZipkinJson {
         text(value);
     }
 
-    /** A bucket may have any name. */
+    /** Appends an escaped JSON string; bucket names may contain any character. */
     private void text(String text) {
         out.append('"');
         for (int i = 0; i < text.length(); i++) {

@@ -13,7 +13,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 
-/** Sends spans to Zipkin, or to whatever else takes its format. */
+/** Sends spans to Zipkin or a compatible collector. */
 public final class ZipkinSender implements SpanSender {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
     private static final int OK = 200;
@@ -28,7 +28,7 @@ public final class ZipkinSender implements SpanSender {
     private final String node;
 
     /**
-     * @param service what all nodes are called
+     * @param service the service name that all nodes share
      * @param node this node's name
      */
     public ZipkinSender(URI endpoint, String service, String node) {
@@ -46,13 +46,13 @@ public final class ZipkinSender implements SpanSender {
                 .build();
         try {
             HttpResponse<InputStream> answer = client.send(request, HttpResponse.BodyHandlers.ofInputStream());
-            // The client's timeout ends with the head, so the rest is not waited for.
+            // The client's timeout covers only the headers, so do not wait for the body.
             answer.body().close();
             if (answer.statusCode() < OK || answer.statusCode() >= REDIRECTED) {
-                throw new IOException("it answered " + answer.statusCode());
+                throw new IOException("it responded with status " + answer.statusCode());
             }
         } catch (ConnectException nobody) {
-            throw new IOException("nobody listens there", nobody);
+            throw new IOException("could not connect", nobody);
         } catch (InterruptedException stopped) {
             throw new InterruptedIOException("interrupted");
         }

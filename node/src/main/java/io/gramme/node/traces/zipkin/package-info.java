@@ -1,4 +1,8 @@
-/** Sends spans to Zipkin, as the JSON of its API's version 2. */
+/**
+ * Sends spans to Zipkin in the JSON format of its v2 API.
+ *
+ * <p>Thread rule: sending blocks and runs on the export thread.
+ */
 @NullMarked
 package io.gramme.node.traces.zipkin;
 
