@@ -3,13 +3,13 @@ package io.gramme.node.coordinator;
 import io.gramme.ring.Epoch;
 
 /**
- * What an answered request really reached.
+ * The replica counts that a successful request achieved.
  *
- * @param replies replicas that answered before the result was given, distinct nodes
- * @param asked replicas that were asked
+ * @param replies distinct replicas that responded before the result was returned
+ * @param asked replicas that were contacted
  * @param owners how many of the replies are from owners
- * @param durable fsynced acknowledgements, distinct nodes; 0 for a read
- * @param hinted acknowledgements of fallbacks that keep the record for an owner; 0 for a read
- * @param epoch ring version that the rows were taken from
+ * @param durable distinct nodes that acknowledged an fsync; 0 for a read
+ * @param hinted acknowledgements from fallbacks that store a hint; 0 for a read
+ * @param epoch the ring version that supplied the replica sets
  */
 public record Achieved(int replies, int asked, int owners, int durable, int hinted, Epoch epoch) {}

@@ -5,21 +5,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes for clients, on any key. Called on any shard's loop of this node; the callback arrives on that same
- * loop, exactly once, within the request's budget. Never throws for an expected failure.
+ * Executes client reads and writes for any key. It may be called on any shard's event loop; the callback runs on the
+ * same loop, exactly once, within the request's time budget. Expected failures are returned as results, not thrown.
  */
 public interface Coordinator {
     void read(ReadRequest request, Consumer<ReadResult> onResult);
 
     void write(WriteRequest request, Consumer<WriteResult> onResult);
 
-    /** One page of a bucket's keys. */
+    /** Lists one page of a bucket's keys. */
     void list(ListRequest request, Consumer<ListResult> onResult);
 
     /**
-     * Asks every replica of a key what it keeps, for people. Reads only.
+     * Queries every replica of a key for its stored state, for diagnostics. Changes nothing.
      *
-     * @param onExplained gets {@code null} while no ring is known
+     * @param onExplained receives {@code null} if no ring is known yet
      */
     void explain(Key key, int budgetMillis, Consumer<@Nullable Explanation> onExplained);
 }

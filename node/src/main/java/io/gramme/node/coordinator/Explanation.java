@@ -5,18 +5,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What every replica of a key holds.
+ * The stored state of a key on each of its replicas.
  *
- * @param epoch of the ring that the replicas were taken from
- * @param replicas owners first, then owners to be, then fallbacks in their order
- * @param notAsked further fallbacks, beyond the bound
+ * @param epoch the ring version that supplied the replicas
+ * @param replicas current owners, then new owners, then fallbacks in preference order
+ * @param notAsked the number of further fallbacks that were skipped because of the limit
  */
 public record Explanation(Epoch epoch, int partition, List<Replica> replicas, int notAsked) {
     public Explanation {
         replicas = List.copyOf(replicas);
     }
 
-    /** Why a node may hold the key. */
+    /** The reason that a node may hold the key. */
     public enum Role {
         OWNER("owner"),
         TARGET("target"),
@@ -28,17 +28,17 @@ public record Explanation(Epoch epoch, int partition, List<Replica> replicas, in
             this.text = text;
         }
 
-        /** As the API shows it; frozen. */
+        /** The name in the API; must not change. */
         public String text() {
             return text;
         }
     }
 
     /**
-     * One node's answer.
+     * One node's response.
      *
-     * @param account what it keeps, or {@code null} when it did not say
-     * @param failure why it did not say, in two or three words; empty when it did
+     * @param account its stored state, or {@code null} if the query failed
+     * @param failure a short reason for the failure; empty on success
      */
     public record Replica(int node, Role role, @Nullable KeyAccount account, String failure) {}
 }

@@ -8,13 +8,14 @@ import io.gramme.node.storage.Space;
 import java.util.List;
 
 /**
- * Everything one node keeps under a key, but for the values.
+ * Everything that one node stores for a key, except the values.
  *
- * @param copies what can be read, at most one for each key space
- * @param unreadable what cannot, and why, each a few words
- * @param purged whether the ledger remembers a purge of the key
- * @param vote how this node's answers to reads of the key count
- * @param lastRepairMillis wall clock at which the partition was last compared with another owner, 0 for not in this process
+ * @param copies the readable copies, at most one per key space
+ * @param unreadable a short description of each unreadable copy, with the reason
+ * @param purged whether the key is in the purge ledger
+ * @param vote how this node's responses count towards R
+ * @param lastRepairMillis wall-clock time of the partition's last anti-entropy exchange; 0 if there was none since the
+ *     process started
  */
 public record KeyAccount(List<Copy> copies, List<String> unreadable, boolean purged, long lastRepairMillis, Vote vote) {
     public KeyAccount {
@@ -22,13 +23,13 @@ public record KeyAccount(List<Copy> copies, List<String> unreadable, boolean pur
         unreadable = List.copyOf(unreadable);
     }
 
-    /** How a node's answers to reads of a partition count. Codes are frozen. */
+    /** How a node's read responses for a partition count towards R. The codes must not change. */
     public enum Vote {
-        /** All. */
+        /** All responses count. */
         FULL(0),
-        /** What is there counts, what is not is no vote: keys may have been lost. */
+        /** Records count, but not-found does not, because keys may have been lost. */
         NO_ABSENCE(1),
-        /** Nothing, before a round with each other owner: the disk was restored. */
+        /** The disk was restored; no response counts until an exchange with each other owner has finished. */
         NONE(2);
 
         private final int code;
@@ -47,17 +48,17 @@ public record KeyAccount(List<Copy> copies, List<String> unreadable, boolean pur
                     return each;
                 }
             }
-            throw new MalformedRecordException("no vote has code " + code);
+            throw new MalformedRecordException("unknown vote code " + code);
         }
     }
 
     /**
      * A record in one key space.
      *
-     * @param versionHash by which replicas compare records
-     * @param bytes of the encoded record, values included
-     * @param durable fsynced already
-     * @param keptFor for a hint, the node indices it is kept for; else empty
+     * @param versionHash the hash that replicas use to compare records
+     * @param bytes the size of the encoded record, including values
+     * @param durable whether it has been fsynced
+     * @param keptFor for a hint, the node indices of its owners; otherwise empty
      */
     public record Copy(
             Space space,
@@ -77,10 +78,10 @@ public record KeyAccount(List<Copy> copies, List<String> unreadable, boolean pur
     /**
      * A sibling without its value.
      *
-     * @param hlc hybrid clock stamp
-     * @param bytes of the value
-     * @param expiryMillis absolute, 0 for none
-     * @param aliases other dots of the same write
+     * @param hlc the hybrid logical clock timestamp
+     * @param bytes the size of the value
+     * @param expiryMillis the absolute expiry time, 0 for none
+     * @param aliases the number of other dots of the same write
      */
     public record Version(
             Dot dot,
@@ -92,7 +93,7 @@ public record KeyAccount(List<Copy> copies, List<String> unreadable, boolean pur
             long expiryMillis,
             int aliases) {}
 
-    /** The copy in a space, or {@code null}. */
+    /** Returns the copy in the given key space, or {@code null}. */
     public @org.jspecify.annotations.Nullable Copy in(Space space) {
         return copies.stream().filter(copy -> copy.space() == space).findFirst().orElse(null);
     }

@@ -3,15 +3,15 @@ package io.gramme.node.coordinator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's listing of a bucket, one page.
+ * A client's request for one page of a bucket's keys.
  *
- * @param prefix of the keys, may be empty
- * @param fromHash where in the ring to begin, 0 for the start
- * @param limit most keys of the page, 1 or more
- * @param values whether each key's value is read too
- * @param r owners that must answer for each partition, or {@code null} for the default
- * @param budgetMillis remaining time; the page is cut short well before its end
- * @param requestId for logs
+ * @param prefix the key prefix; may be empty
+ * @param fromHash the ring position to start at, 0 for the beginning
+ * @param limit the maximum number of keys in the page, at least 1
+ * @param values whether to read each key's value too
+ * @param r owners that must respond for each partition, or {@code null} for the default
+ * @param budgetMillis the remaining time; the page is cut short well before it runs out
+ * @param requestId identifies the request in logs
  */
 public record ListRequest(
         byte[] bucket,

@@ -6,14 +6,14 @@ import io.gramme.ring.Key;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** How a listing ended: {@link Page} or {@link RequestFailure}. */
+/** The result of a listing: {@link Page} or {@link RequestFailure}. */
 public sealed interface ListResult permits ListResult.Page, RequestFailure {
     /**
-     * A page.
+     * One page of keys.
      *
-     * @param keys in ring order, possibly fewer than asked for
-     * @param next first hash that was not looked at, or {@code null} at the end
-     * @param unread partitions of which R owners did not answer, and keys that could not be read: the page misses them
+     * @param keys in ring order, possibly fewer than requested
+     * @param next the first hash that was not scanned, or {@code null} at the end of the ring
+     * @param unread the number of omissions: partitions with fewer than R responses, and unreadable keys
      */
     record Page(List<Listed> keys, @Nullable Long next, int unread, Epoch epoch) implements ListResult {
         public Page {
@@ -22,9 +22,9 @@ public sealed interface ListResult permits ListResult.Page, RequestFailure {
     }
 
     /**
-     * A key.
+     * A listed key.
      *
-     * @param view its siblings and context where values were asked for
+     * @param view its siblings and context, if values were requested
      */
     record Listed(Key key, @Nullable LiveView view) {}
 }

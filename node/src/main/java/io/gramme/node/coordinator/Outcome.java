@@ -4,9 +4,9 @@ package io.gramme.node.coordinator;
 public enum Outcome {
     /** Nothing was sent or applied. */
     NONE("none"),
-    /** At least one replica may hold the write; fewer than asked for. */
+    /** Some replicas may hold the write, but fewer than required. */
     PARTIAL("partial"),
-    /** It may have happened in full. */
+    /** The write may have succeeded completely. */
     UNKNOWN("unknown");
 
     private final String text;
@@ -15,7 +15,7 @@ public enum Outcome {
         this.text = text;
     }
 
-    /** As the API shows it; frozen. */
+    /** The name in the API; must not change. */
     public String text() {
         return text;
     }

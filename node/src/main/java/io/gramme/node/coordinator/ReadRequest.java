@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * A client's read.
  *
- * @param key what is read
- * @param r replies needed, or {@code null} for the bucket's or the row's default; naming one makes it explicit
+ * @param key the key to read
+ * @param r an explicit number of required responses, or {@code null} for the default of the bucket or the replica set
  * @param pr how many of R must be owners, or {@code null} for the default
- * @param budgetMillis remaining time
- * @param consistent whether the merged record must be on R owners before the answer
- * @param readAfter the answer must cover this context, or {@code null}
- * @param requestId for logs, at most 64 characters
- * @param phases where its times are noted
+ * @param budgetMillis the remaining time
+ * @param consistent whether R owners must store the merged record before the coordinator responds
+ * @param readAfter a context that the result must cover, or {@code null}
+ * @param requestId identifies the request in logs; at most 64 characters
+ * @param phases records the request's timings
  */
 public record ReadRequest(
         Key key,
@@ -26,7 +26,7 @@ public record ReadRequest(
         @Nullable CausalContext readAfter,
         String requestId,
         Phases phases) {
-    /** One whose times nobody reads. */
+    /** Creates a request whose timings are discarded. */
     public ReadRequest(
             Key key,
             @Nullable Integer r,
@@ -38,7 +38,7 @@ public record ReadRequest(
         this(key, r, pr, budgetMillis, consistent, readAfter, requestId, new Phases());
     }
 
-    /** The same read once more. */
+    /** Returns a copy of this read that records its timings separately. */
     public ReadRequest again(Phases itsPhases) {
         return new ReadRequest(key, r, pr, budgetMillis, consistent, readAfter, requestId, itsPhases);
     }

@@ -8,16 +8,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * An expected failure of a read or a write.
  *
- * @param reason what went wrong
- * @param needed replies or acknowledgements needed, 0 where it does not apply
- * @param got replies or acknowledgements counted, 0 where it does not apply
- * @param failed who did not deliver, and why, in the order asked
- * @param outcome whether a write may have happened
- * @param detail one sentence for people
- * @param context what the client needs to try again (conflict, too many siblings), or {@code null}
- * @param etag the present ETag, for a failed precondition, or {@code null}
- * @param retryAfterMillis when trying again makes sense, 0 for no advice
- * @param epoch ring version that the request was judged by, {@link Epoch#NONE} before any
+ * @param reason the kind of failure
+ * @param needed responses or acknowledgements required, 0 if not applicable
+ * @param got responses or acknowledgements counted, 0 if not applicable
+ * @param failed the nodes that failed, with reasons, in the order in which they were contacted
+ * @param outcome whether a write may have taken effect
+ * @param detail a human-readable sentence
+ * @param context the context that the client needs to retry (conflict, too many siblings), or {@code null}
+ * @param etag the current ETag after a failed precondition, or {@code null}
+ * @param retryAfterMillis the suggested retry delay, 0 for none
+ * @param epoch the ring version that the request used, or {@link Epoch#NONE} if none was known
  */
 public record RequestFailure(
         Reason reason,
@@ -35,15 +35,15 @@ public record RequestFailure(
         failed = List.copyOf(failed);
     }
 
-    /** A failure without counts, context or tag. */
+    /** Creates a failure without counts, context or ETag. */
     public static RequestFailure of(Reason reason, Outcome outcome, String detail) {
         return new RequestFailure(reason, 0, 0, List.of(), outcome, detail, null, null, 0, Epoch.NONE);
     }
 
-    /** A node that did not deliver: its name, and why in two or three words. */
+    /** The name of a node that failed, with a short reason. */
     public record FailedNode(String node, String reason) {}
 
-    /** What went wrong. The names in the API are these in lower case with dashes. */
+    /** The kind of failure. The API uses these names in lower case with dashes. */
     public enum Reason {
         NOT_ENOUGH_REPLICAS("not-enough-replicas"),
         QUORUM_FAILED("quorum-failed"),
@@ -68,7 +68,7 @@ public record RequestFailure(
             this.text = text;
         }
 
-        /** As the type of a problem; frozen. */
+        /** The problem type in the API; must not change. */
         public String text() {
             return text;
         }

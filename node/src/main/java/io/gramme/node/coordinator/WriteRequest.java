@@ -11,14 +11,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * A client's put or delete.
  *
- * @param key what is written
- * @param content the value or tombstone; its expiry is already absolute, 0 leaves the bucket's {@code ttl} to decide
- * @param context what the writer was shown, or {@code null} for a blind write
- * @param id the write's name across retries, or {@code null}: the first coordinator or forwarder makes one
- * @param options quorum, preconditions and what to answer
- * @param budgetMillis remaining time
- * @param requestId for logs, at most 64 characters
- * @param phases where its times are noted
+ * @param key the key to write
+ * @param content the value or tombstone; its expiry is absolute, and 0 means that the bucket's {@code ttl} applies
+ * @param context the causal context that the client has seen, or {@code null} for a blind write
+ * @param id identifies the write across retries; if {@code null}, the first coordinator or forwarding node generates
+ *     one
+ * @param options the quorum, the preconditions and the form of the response
+ * @param budgetMillis the remaining time
+ * @param requestId identifies the request in logs; at most 64 characters
+ * @param phases records the request's timings
  */
 public record WriteRequest(
         Key key,
@@ -29,7 +30,7 @@ public record WriteRequest(
         int budgetMillis,
         String requestId,
         Phases phases) {
-    /** One whose times nobody reads. */
+    /** Creates a request whose timings are discarded. */
     public WriteRequest(
             Key key,
             Content content,
@@ -42,13 +43,13 @@ public record WriteRequest(
     }
 
     /**
-     * @param w acknowledgements needed, or {@code null} for the bucket's or the row's default
+     * @param w acknowledgements required, or {@code null} for the default of the bucket or the replica set
      * @param pw how many of W must be owners, or {@code null} for the default
-     * @param ifMatch ETags of which one must be the present one, empty for no such condition
+     * @param ifMatch ETags of which one must match the current ETag; empty for no condition
      * @param ifNoneMatchAny the key must not exist ({@code If-None-Match: *})
-     * @param rejectSiblings refuse the write when it would leave siblings
-     * @param returnBody answer with the merged record
-     * @param force a delete without context takes the context of a read at R
+     * @param rejectSiblings reject the write if it would leave siblings
+     * @param returnBody respond with the merged record
+     * @param force a delete without a context obtains one from a quorum read
      */
     public record Options(
             @Nullable Integer w,

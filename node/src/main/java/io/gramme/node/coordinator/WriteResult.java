@@ -5,14 +5,14 @@ import io.gramme.node.causality.Dot;
 import io.gramme.node.causality.LiveView;
 import org.jspecify.annotations.Nullable;
 
-/** How a write ended: {@link Written} or {@link RequestFailure}. */
+/** The result of a write: {@link Written} or {@link RequestFailure}. */
 public sealed interface WriteResult permits WriteResult.Written, RequestFailure {
     /**
-     * W was reached.
+     * The write reached W replicas.
      *
-     * @param dot the write's name
-     * @param context the given context and the new dot; with {@code returnBody} the merged record's
-     * @param etag the ETag of what the coordinator holds now
+     * @param dot identifies the write
+     * @param context the client's context plus the new dot; with {@code returnBody}, the merged record's context
+     * @param etag the ETag of the coordinator's current record
      * @param view the merged record, only with {@code returnBody}
      */
     record Written(

@@ -1,10 +1,13 @@
 /**
- * Quorum reads and writes: one operation object per request over pure decision cores, and the replica's side of them.
+ * Quorum reads and writes, on both the coordinator and the replicas (Dynamo 2007 §4.3-4.7). Each request has one
+ * operation object, which drives a pure decision core.
  *
- * <p>Invariants: W counts fsynced acknowledgements of distinct nodes and distinct owner slots; an error is no vote and a
- * storage error never a not-found; a dot is issued only after room for it was set aside; an answer says what was
- * achieved and a failure whether the write may have happened. Sources: Dynamo 2007 §4.3-4.7. Thread rule: everything of
- * a key happens on the loop of the shard that owns its partition.
+ * <p>Invariants: W counts fsynced acknowledgements from distinct nodes in distinct owner slots. An error does not count
+ * towards a quorum, and a storage error is never reported as not-found. A dot is issued only after disk space has been
+ * reserved for the write. A success reports the counts achieved, and a failure reports whether the write may have taken
+ * effect.
+ *
+ * <p>Thread rule: all work on a key runs on the event loop of the shard that owns its partition.
  */
 @NullMarked
 package io.gramme.node.coordinator;

@@ -3,24 +3,24 @@ package io.gramme.node.handoff;
 import io.gramme.ring.Key;
 import org.jspecify.annotations.Nullable;
 
-/** How far the delivery to one node is. */
+/** The progress of hint delivery to one node. Confined to the shard's event loop. */
 final class DeliveryTarget {
     final int node;
 
-    /** Whether it is its turn now. */
+    /** Whether hints are currently being delivered to this node. */
     boolean active;
-    /** Whether the next turn begins a pass; else it goes on with one that a failure broke off. */
+    /** Whether the next turn starts a new pass, rather than resuming one that a failure interrupted. */
     boolean passOver = true;
-    /** The last key looked at in the partition where its pass stands. */
+    /** The last key visited in the current partition. */
     @Nullable
     Key after;
 
-    /** The partitions of its pass, in order, and where it stands. */
+    /** The partitions of the current pass, in order, and the position among them. */
     private int[] order = {};
 
     private int at;
 
-    /** Whether its pass looks for hints that may be dropped, though it cannot be reached. */
+    /** Whether the pass looks for droppable hints even if the node is unreachable. */
     boolean sweeps;
 
     private boolean sweptOnce;
@@ -34,7 +34,7 @@ final class DeliveryTarget {
         this.node = node;
     }
 
-    /** What membership says of it at this moment. */
+    /** Records the node's current health according to membership. */
     void seen(boolean well, long nowNanos) {
         if (well && !wellSeen) {
             wellSinceNanos = nowNanos;
@@ -46,7 +46,7 @@ final class DeliveryTarget {
         return wellSeen && nowNanos - wellSinceNanos >= nanos;
     }
 
-    /** Its turn ends; it gets another one no sooner than this. */
+    /** Ends the node's turn and delays the next one until at least the given time. */
     void rest(long untilNanos) {
         active = false;
         restUntilNanos = resting && restUntilNanos - untilNanos > 0 ? restUntilNanos : untilNanos;
@@ -58,7 +58,7 @@ final class DeliveryTarget {
         return resting;
     }
 
-    /** A pass begins, over these partitions in this order. */
+    /** Starts a pass over the given partitions, in order. */
     void begin(int[] partitions, boolean hasDroppable, long sweepNanos, long nowNanos) {
         order = partitions;
         at = 0;
@@ -70,7 +70,7 @@ final class DeliveryTarget {
         }
     }
 
-    /** Where its pass stands, -1 at its end. */
+    /** Returns the current partition, or -1 at the end of the pass. */
     int partition() {
         return at < order.length ? order[at] : -1;
     }

@@ -6,12 +6,12 @@ import io.gramme.ring.Key;
 import java.util.HashSet;
 import java.util.Set;
 
-/** How many hints of a shard may be on their way at once: a fixed window, filled as the background budget allows. */
+/** Limits a shard's hints in flight to a fixed window, which is filled as the background budget allows. */
 final class DeliveryWindow {
     static final int MAX_IN_FLIGHT = 64;
     static final long MAX_IN_FLIGHT_BYTES = 256 * 1024;
 
-    /** Room asked of the background budget at a time. */
+    /** Bytes requested from the background budget at a time. */
     private static final long STEP_BYTES = 64 * 1024;
 
     private final Background background;
@@ -23,20 +23,20 @@ final class DeliveryWindow {
 
     private record InFlight(int node, Key key) {}
 
-    /** @param onRoom called when the budget has granted what was asked for */
+    /** @param onRoom called when the budget grants a request */
     DeliveryWindow(Background background, Runnable onRoom) {
         this.background = background;
         this.onRoom = onRoom;
     }
 
-    /** Whether a hint of that size may leave now. */
+    /** Whether a hint of this size may be sent now. */
     boolean hasRoom(long bytes) {
         return hasAllowance()
                 && (inFlight.isEmpty()
                         || (inFlight.size() < MAX_IN_FLIGHT && bytesInFlight + bytes <= MAX_IN_FLIGHT_BYTES));
     }
 
-    /** Whether the budget has granted something that is not used up; asks for more where not. */
+    /** Whether any granted bytes remain. If not, requests more. */
     private boolean hasAllowance() {
         if (allowance <= 0 && !asking) {
             asking = background.request(Task.HINTS, STEP_BYTES, () -> {
@@ -48,7 +48,7 @@ final class DeliveryWindow {
         return allowance > 0;
     }
 
-    /** {@code false} when a transfer of this hint to this node is under way already. */
+    /** Returns {@code false} if this hint is already in flight to this node. */
     boolean begin(HintTransfer transfer) {
         if (!inFlight.add(new InFlight(transfer.node(), transfer.key()))) {
             return false;

@@ -16,22 +16,22 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a node out of the way of clients: it says that it is not ready, and when those who ask have had time to send
- * clients elsewhere, it answers 503 {@code draining} and coordinates nothing. It goes on as a replica and as a keeper of
- * hints, which it delivers. The task ends when no hint can be delivered any more: what is kept for a node that is gone, or
- * accepts nothing, stays here, and is reported. Lives on the control loop.
+ * Drains a node. The node first reports that it is not ready. After load balancers have had time to redirect clients,
+ * it responds with 503 {@code draining} and stops coordinating. It continues to serve as a replica and to store and
+ * deliver hints. The task ends when no more hints can be delivered; hints for a node that is down or accepts none
+ * remain here and are reported. Confined to the control loop.
  */
 public final class Drain {
-    /** Enough for a load balancer that asks every second and believes the second answer. */
+    /** Long enough for a load balancer that polls every second and acts on the second failure. */
     private static final long NOTICE_MILLIS = 3_000;
 
     private static final long LOOK_MILLIS = 500;
-    /** Looks without a hint less, after which the drain waits no longer: a minute. */
+    /** Checks without progress after which the drain stops waiting: one minute. */
     private static final int PATIENT_LOOKS = 120;
 
     private final Ports ports;
     private boolean drained;
-    /** Until then clients are still served. */
+    /** The timer for the notice period, during which clients are still served. */
     private @Nullable Timer notice;
 
     private @Nullable Task handingOver;
@@ -39,10 +39,10 @@ public final class Drain {
     private int looksInVain;
 
     /**
-     * What it stands on.
+     * The dependencies of a drain.
      *
-     * @param hints what this node keeps for others
-     * @param clients gets whether clients are turned away, or served again
+     * @param hints the hints that this node stores for other nodes
+     * @param clients receives {@code true} to reject clients and {@code false} to serve them again
      */
     public record Ports(
             Tasks tasks, ViewBoard board, Timers timers, Supplier<List<HintTarget>> hints, Consumer<Boolean> clients) {}
@@ -55,7 +55,9 @@ public final class Drain {
         return drained;
     }
 
-    /** Turns clients away; the task ends when the hints are delivered. {@code null} when too many tasks are running. */
+    /**
+     * Starts a drain task, which ends when the hints are delivered. Returns {@code null} if too many tasks are running.
+     */
     public @Nullable Task drain() {
         Task running = handingOver;
         if (running != null) {
@@ -71,13 +73,13 @@ public final class Drain {
         return task;
     }
 
-    /** Serves clients again. {@code null} when too many tasks are running. */
+    /** Resumes serving clients. Returns {@code null} if too many tasks are running. */
     public @Nullable Task undrain() {
         Task task = ports.tasks().begin(new Task.Start("undrain", name(), () -> {}));
         if (task != null) {
             giveUp();
             turnAway(false);
-            task.done("clients are served again");
+            task.done("serving clients again");
         }
         return task;
     }
@@ -88,7 +90,7 @@ public final class Drain {
 
     private String name() {
         ClusterView view = view();
-        return view.selfIndex() == ClusterView.NO_SEAT ? "a node without a seat" : view.name(view.selfIndex());
+        return view.selfIndex() == ClusterView.NO_SEAT ? "a node that has not joined the ring" : view.name(view.selfIndex());
     }
 
     private void turnAway(boolean clients) {
@@ -109,7 +111,7 @@ public final class Drain {
         ports.clients().accept(true);
     }
 
-    /** The node stays drained; only the task ends. */
+    /** Cancels the task; the node stays drained. */
     private void giveUp() {
         Task running = handingOver;
         handingOver = null;
@@ -122,7 +124,7 @@ public final class Drain {
         return hints.stream().mapToLong(HintTarget::pending).sum();
     }
 
-    /** Looks until nothing is left to deliver; twice, since other shards' numbers come a look late. */
+    /** Polls until two consecutive checks find nothing to deliver, because other shards' counts lag by one check. */
     private void look(Task task, int settled) {
         if (task.state().isOver()) {
             return;
@@ -140,16 +142,16 @@ public final class Drain {
         boolean over = awaited.isEmpty() || looksInVain >= PATIENT_LOOKS;
         if (over && settled > 0 && notice == null) {
             handingOver = null;
-            task.done(kept.isEmpty() ? "no client is served, no hint is left" : left(pending, gone, awaited));
+            task.done(kept.isEmpty() ? "not serving clients; no hints remain" : left(pending, gone, awaited));
             return;
         }
         if (!awaited.isEmpty()) {
-            task.waitsFor("no client is served; hints are being delivered to " + String.join(", ", awaited));
+            task.waitsFor("not serving clients; delivering hints to " + String.join(", ", awaited));
         }
         ports.timers().schedule(LOOK_MILLIS, () -> look(task, over ? settled + 1 : 0));
     }
 
-    /** For whom hints are kept: those that are gone, or the others. */
+    /** Returns the names of the nodes with pending hints: either those that are down, or the others. */
     private List<String> names(List<HintTarget> kept, boolean gone) {
         ClusterView view = view();
         return kept.stream()
@@ -171,12 +173,12 @@ public final class Drain {
     private static String left(long pending, List<String> gone, List<String> silent) {
         StringJoiner why = new StringJoiner("; ");
         if (!gone.isEmpty()) {
-            why.add(String.join(", ", gone) + (gone.size() == 1 ? " is" : " are") + " away");
+            why.add(String.join(", ", gone) + (gone.size() == 1 ? " is" : " are") + " down");
         }
         if (!silent.isEmpty()) {
-            why.add(String.join(", ", silent) + (silent.size() == 1 ? " accepts" : " accept") + " none");
+            why.add(String.join(", ", silent) + (silent.size() == 1 ? " accepts" : " accept") + " no hints");
         }
-        return "no client is served; " + pending + (pending == 1 ? " hint stays" : " hints stay")
+        return "not serving clients; " + pending + (pending == 1 ? " hint stays" : " hints stay")
                 + " here until they can be delivered: " + why;
     }
 }

@@ -1,11 +1,11 @@
 package io.gramme.node.handoff;
 
-/** Takes partitions in which an owner may lack a write without a hint for it: anti-entropy compares them soon. */
+/** Schedules early anti-entropy for partitions in which an owner may have missed a write that has no hint. */
 @FunctionalInterface
 public interface DuePartitions {
-    /** On the shard's loop; cheap to call often. */
+    /** Called on the shard's event loop. Cheap enough to call often. */
     void markDue(int partition);
 
-    /** Without anti-entropy. */
+    /** Does nothing; for use without anti-entropy. */
     DuePartitions NONE = partition -> {};
 }

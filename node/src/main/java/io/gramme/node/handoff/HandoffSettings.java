@@ -1,17 +1,17 @@
 package io.gramme.node.handoff;
 
 /**
- * How much is kept, and what counts as delivered.
+ * The limits on stored hints, and the condition for a successful delivery.
  *
- * @param maxBytes room of one shard's hints
- * @param maxAgeMillis age from which a hint may be dropped, if enough owners are known to hold it
- * @param needsDurable whether an owner must have fsynced; false only under {@code sync: interval}, where no
- *     acknowledgement of any write waits for the disk
+ * @param maxBytes the maximum size of one shard's hints
+ * @param maxAgeMillis the age after which a hint may be dropped, if enough owners are known to hold its record
+ * @param needsDurable whether an owner must have fsynced; false only with {@code sync: interval}, in which no write
+ *     acknowledgement waits for the disk
  */
 public record HandoffSettings(long maxBytes, long maxAgeMillis, boolean needsDurable) {
     public HandoffSettings {
         if (maxBytes < 0 || maxAgeMillis < 0) {
-            throw new IllegalArgumentException("room of " + maxBytes + " bytes, age of " + maxAgeMillis + " ms");
+            throw new IllegalArgumentException("hint limits must not be negative: " + maxBytes + " bytes, age " + maxAgeMillis + " ms");
         }
     }
 }

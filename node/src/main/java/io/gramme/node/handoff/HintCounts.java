@@ -8,8 +8,9 @@ import java.util.NavigableSet;
 import java.util.TreeMap;
 
 /**
- * How many hints a shard keeps, for whom and in which partitions, so that delivery scans only where there is something.
- * Memory grows with targets times partitions, and with the minutes in which hints arose, not with hints.
+ * Counts a shard's hints by target node and partition, so that delivery scans only partitions that have hints. Memory
+ * grows with targets times partitions and with the number of minutes in which hints were created, not with the number
+ * of hints. Confined to the shard's event loop.
  */
 final class HintCounts {
     private static final long MINUTE_MILLIS = 60_000;
@@ -25,12 +26,12 @@ final class HintCounts {
         private long bytes;
     }
 
-    /** Hints that arose within one minute: how many, and when the first of them did. */
+    /** The number of hints created within one minute, and the creation time of the first. */
     private record Minute(long hints, long firstMillis) {}
 
     /**
-     * Hints of one partition: how many, and when the oldest arose of those that were there since it last had none.
-     * Delivery empties a partition before it goes on, so that is nearly always the oldest there is.
+     * The number of hints in one partition, and the earliest creation time since it was last empty. Delivery empties a
+     * partition before it continues, so this is almost always the oldest remaining hint.
      */
     private record Part(int hints, long oldestMillis) {
         Part and(Part other) {
@@ -38,22 +39,22 @@ final class HintCounts {
         }
     }
 
-    /** Hints, each once. */
+    /** The number of hints, each counted once. */
     long pending() {
         return pending;
     }
 
-    /** Bytes of their payloads, each once. */
+    /** Their payload bytes, each hint counted once. */
     long bytes() {
         return bytes;
     }
 
-    /** Whom anything is kept for, ascending. A view: not to be walked while hints change. */
+    /** The nodes with pending hints, ascending. A live view: do not iterate while hints change. */
     NavigableSet<Integer> targets() {
         return targets.navigableKeySet();
     }
 
-    /** The partitions that keep something for a node, the one with the oldest hint first. */
+    /** Returns the partitions with hints for a node, ordered by their oldest hint. */
     int[] oldestFirst(int node) {
         Target target = targets.get(node);
         if (target == null) {
@@ -65,13 +66,16 @@ final class HintCounts {
                 .toArray();
     }
 
-    /** Whether a partition keeps something for a node. */
+    /** Whether a partition has hints for a node. */
     boolean keeps(int node, int partition) {
         Target target = targets.get(node);
         return target != null && target.partitions.containsKey(partition);
     }
 
-    /** When the oldest hint for a node arose, by the wall clock, exact to a minute; the far future when there is none. */
+    /**
+     * Returns the wall-clock creation time of a node's oldest hint, accurate to a minute, or {@code Long.MAX_VALUE} if
+     * it has none.
+     */
     long oldestMillis(int node) {
         Target target = targets.get(node);
         return target == null ? Long.MAX_VALUE : target.minutes.firstEntry().getValue().firstMillis;

@@ -35,13 +35,13 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers one shard's hints to the owners they are kept for, or to the present owners where the ring has changed. A timer
- * runs only while there are hints. Lives on the shard's loop.
+ * Delivers one shard's hints to their owners, or to the current owners if the ring has changed. Its timer runs only
+ * while there are hints. Confined to the shard's event loop.
  *
- * <p>Two nodes are served at a time, in turn. A turn goes through the partitions with hints for the node, that with the oldest
- * hint first, and ends after the last one or at a failure; then the node is left alone for a while. Order and repetition do no
- * harm, since records merge. An acknowledgement counts only for the version that was sent, not for a hint that changed
- * meanwhile.
+ * <p>Target nodes are served round-robin, two at a time. A node's turn visits the partitions with hints for it, oldest
+ * hint first, and ends after the last partition or at a failure; a back-off follows. Reordering and duplicates are
+ * harmless, because records are merged. An acknowledgement applies only to the version that was sent, not to a hint
+ * that has changed meanwhile.
  */
 public final class HintDelivery {
     static final long TICK_MILLIS = 200;
@@ -50,10 +50,10 @@ public final class HintDelivery {
     private static final int BUDGET_MILLIS = 5_000;
     private static final long WELL_NANOS = 1_000_000_000L;
     private static final long REST_NANOS = 1_000_000_000L;
-    /** For a node that stores but never says durable, while this one asks for it. */
+    /** The back-off for a node that acknowledges without an fsync although this node requires one. */
     private static final long LONG_REST_NANOS = 10_000_000_000L;
 
-    /** Between two looks at the hints of a node out of reach, for some that may be dropped. */
+    /** The interval between scans of an unreachable node's hints for droppable ones. */
     private static final long SWEEP_NANOS = 60_000_000_000L;
 
     private static final int[] OWNER = {};
@@ -68,9 +68,9 @@ public final class HintDelivery {
     private Timers.@Nullable Timer timer;
 
     /**
-     * What a shard's delivery stands on; all of it belongs to the shard's loop.
+     * The dependencies of a shard's hint delivery. All are confined to the shard's event loop.
      *
-     * @param holdsBack whether hints of a partition may be older than purges, and wait
+     * @param holdsBack whether a partition's hints must wait because they may predate purges
      */
     public record Ports(
             Clock clock,
@@ -87,14 +87,14 @@ public final class HintDelivery {
         this.window = new DeliveryWindow(ports.background(), this::deliverMore);
     }
 
-    /** Delivers from now on, as long as the node lives. */
+    /** Starts delivery, which runs until the node stops. */
     public void start() {
         hints.onWork(this::wake);
         ports.views().onChange((before, after) -> observe(after));
         wake();
     }
 
-    /** The node stops: nothing is delivered any more, since the store closes. */
+    /** Stops delivery before the store closes. */
     public void stop() {
         stopped = true;
     }
@@ -171,7 +171,7 @@ public final class HintDelivery {
         }
     }
 
-    /** Goes on with a node's pass; returns how many hints were looked at. */
+    /** Continues a node's pass and returns the number of hints visited. */
     private int deliverNext(Ring ring, DeliveryTarget target) {
         int partition = target.partition();
         if (partition < 0) {
@@ -274,7 +274,7 @@ public final class HintDelivery {
         });
     }
 
-    /** This node owns the partition itself, now: the hint becomes its own record, by merging. */
+    /** Merges a hint into the local record, because this node now owns the partition. */
     private void deliverHere(DeliveryTarget target, HintTransfer transfer) {
         try {
             RecordStore.Received received = hints.records()
@@ -299,7 +299,7 @@ public final class HintDelivery {
                 target.rest(now() + REST_NANOS);
             }
         } catch (MalformedRecordException malformed) {
-            throw new IllegalStateException("a record does not decode from its own encoding", malformed);
+            throw new IllegalStateException("cannot decode a record that was just encoded", malformed);
         }
     }
 
@@ -336,13 +336,13 @@ public final class HintDelivery {
         }
         switch (ack.status()) {
             case UNREADABLE, TOO_LARGE, MARK_REFUSED -> {
-                // Its trouble with this one record; the next pass tries again.
+                // The failure affects only this record; the next pass retries it.
             }
             default -> target.rest(now() + REST_NANOS);
         }
     }
 
-    /** The node holds what was sent; it needs the hint no more, unless another version is kept by now. */
+    /** Removes an acknowledging node from the hint, unless the hint's record has changed since it was sent. */
     private void removeRecipient(HintTransfer transfer) {
         Hints.Current hint = hints.current(transfer.key());
         if (hint == null || !hint.hint().terms().owners().contains(transfer.node())) {

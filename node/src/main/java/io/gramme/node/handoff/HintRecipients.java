@@ -3,14 +3,14 @@ package io.gramme.node.handoff;
 import io.gramme.ring.Ring;
 import io.gramme.ring.Row;
 
-/** Which nodes a hint is delivered to under the present ring; Dynamo 2007 §4.6 does not treat rows that change. */
+/** Chooses a hint's recipients under the current ring. Dynamo 2007 §4.6 does not cover changing replica sets. */
 final class HintRecipients {
     private HintRecipients() {}
 
     /**
-     * The owners it was kept for, where they still own the partition. All present owners and newcomers stand in for one that
-     * does not, and newcomers also get what present owners get. An owner that acknowledged the record is left out. Empty when
-     * the hint has served its purpose.
+     * Returns the hint's original owners that still own the partition, plus any new owners. If an original owner no
+     * longer owns it, all current owners are added too. Nodes that have acknowledged the record are excluded. The
+     * result is empty once the hint is no longer needed.
      */
     static NodeSet of(Ring ring, int partition, HintTerms terms) {
         Row current = ring.current(partition);
@@ -25,7 +25,7 @@ final class HintRecipients {
         return staying.with(more.without(terms.acknowledged()));
     }
 
-    /** Whether the owners that acknowledged make up the W that a hint serves, and a majority of the row. */
+    /** Whether the owners that acknowledged satisfy the hint's W and form a majority of the replica set. */
     static boolean isCovered(Ring ring, int partition, HintTerms terms) {
         Row current = ring.current(partition);
         int holding = terms.acknowledged().where(current::contains).size();

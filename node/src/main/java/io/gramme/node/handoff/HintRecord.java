@@ -7,15 +7,15 @@ import io.gramme.node.causality.RecordCodec;
 import io.gramme.node.causality.StoredRecord;
 
 /**
- * A hint as it lies in the store: its terms, then the record in {@link RecordCodec}'s stored form, marker included.
- * Canonical, versioned by its first byte.
+ * A stored hint: its terms, then the record in {@link RecordCodec}'s stored form, including the actor marker.
+ * The encoding is canonical, and its first byte is the format version.
  *
  * <pre>
  * hint  = 1 | created needed | nodes of owners | nodes that acknowledged | stored record, to the end
  * nodes = n [first (gap - 1)*]
  * </pre>
  *
- * @param stored the record's stored form; not to be written to
+ * @param stored the record's stored form; must not be modified
  */
 record HintRecord(HintTerms terms, byte[] stored) {
     private static final int VERSION = 1;
@@ -28,14 +28,17 @@ record HintRecord(HintTerms terms, byte[] stored) {
         return sink.toByteArray();
     }
 
-    /** @throws MalformedRecordException for anything but the canonical encoding; the record is checked by {@link #record} */
+    /**
+     * @throws MalformedRecordException if the encoding is not canonical; the record itself is checked by
+     *     {@link #record}
+     */
     static HintRecord decode(byte[] payload) throws MalformedRecordException {
         ByteSource source = begin(payload);
         HintTerms terms = HintTerms.read(source);
         return new HintRecord(terms, source.slice(source.remaining()).toByteArray());
     }
 
-    /** The terms alone: what a scan needs of a hint. */
+    /** Decodes only the terms, which is all that a scan needs. */
     static HintTerms termsOf(byte[] payload) throws MalformedRecordException {
         return HintTerms.read(begin(payload));
     }
@@ -44,7 +47,7 @@ record HintRecord(HintTerms terms, byte[] stored) {
         ByteSource source = new ByteSource(payload, 0);
         int version = source.raw();
         if (version != VERSION) {
-            throw new MalformedRecordException("hint of version " + version);
+            throw new MalformedRecordException("unsupported hint version " + version);
         }
         return source;
     }

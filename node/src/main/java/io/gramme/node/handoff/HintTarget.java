@@ -1,15 +1,15 @@
 package io.gramme.node.handoff;
 
 /**
- * What a shard, or a whole node, keeps for one node.
+ * The hints that a shard, or a whole node, stores for one target node.
  *
- * @param node node index
- * @param pending hints
- * @param bytes of those hints, each counted in full for every node that it is kept for
- * @param oldestSeconds age of the oldest, by this node's wall clock; exact to a minute
+ * @param node the target's node index
+ * @param pending the number of hints
+ * @param bytes their size; a hint with several targets counts in full for each
+ * @param oldestSeconds the age of the oldest hint by this node's wall clock, accurate to a minute
  */
 public record HintTarget(int node, long pending, long bytes, long oldestSeconds) {
-    /** Of both. */
+    /** Returns the combined totals. */
     HintTarget and(HintTarget other) {
         return new HintTarget(
                 node, pending + other.pending, bytes + other.bytes, Math.max(oldestSeconds, other.oldestSeconds));

@@ -7,24 +7,24 @@ import io.gramme.node.coordinator.shard.HintStore;
 import io.gramme.node.coordinator.shard.HintStore.Obligation;
 
 /**
- * For whom a record is kept, and since when.
+ * A hint's delivery state and age.
  *
- * @param owners who has yet to get it; not empty, at most {@link HintStore#MAX_OWNERS}
- * @param acknowledged owners that took this very record from here; none of them is among the owners. Owners that had it
- *     from its coordinator are not known here
- * @param needed greatest W among the writes that it serves, 0 when unknown
- * @param createdMillis wall clock at the oldest obligation
+ * @param owners the nodes that still need the record; not empty, at most {@link HintStore#MAX_OWNERS}
+ * @param acknowledged the nodes that acknowledged exactly this record from this node; disjoint from {@code owners}.
+ *     Nodes that received it from the coordinator are not known here
+ * @param needed the highest W among the hint's writes, 0 if unknown
+ * @param createdMillis the wall-clock time of the oldest obligation
  */
 record HintTerms(NodeSet owners, NodeSet acknowledged, int needed, long createdMillis) {
-    /** Longest encoding, in bytes. */
+    /** The maximum size of the encoding, in bytes. */
     static final int MAX_BYTES = 32 + 2 * 2 * HintStore.MAX_OWNERS;
 
     HintTerms {
         if (owners.isEmpty() || owners.size() > HintStore.MAX_OWNERS || acknowledged.size() > HintStore.MAX_OWNERS) {
-            throw new IllegalArgumentException("kept for " + owners + ", acknowledged by " + acknowledged);
+            throw new IllegalArgumentException("invalid hint terms: owners " + owners + ", acknowledged by " + acknowledged);
         }
         if (acknowledged.without(owners).size() < acknowledged.size()) {
-            throw new IllegalArgumentException("kept for " + owners + " of which some acknowledged: " + acknowledged);
+            throw new IllegalArgumentException("hint owners " + owners + " overlap with those that acknowledged: " + acknowledged);
         }
         if (needed < 0 || needed > HintStore.MAX_OWNERS || createdMillis < 0) {
             throw new IllegalArgumentException("W " + needed + ", created at " + createdMillis);
@@ -35,14 +35,14 @@ record HintTerms(NodeSet owners, NodeSet acknowledged, int needed, long createdM
         return new HintTerms(NodeSet.of(obligation.owners()), NodeSet.EMPTY, obligation.needed(), nowMillis);
     }
 
-    /** The same record is kept for more owners. */
+    /** Adds owners for the same record. */
     HintTerms joined(Obligation obligation) {
         NodeSet more = NodeSet.of(obligation.owners());
         return new HintTerms(
                 owners.with(more), acknowledged.without(more), Math.max(needed, obligation.needed()), createdMillis);
     }
 
-    /** Another record is kept now: who acknowledged the old one has yet to show that it holds this one. */
+    /** Adds owners for a changed record. Acknowledgements of the old record are discarded. */
     HintTerms changed(Obligation obligation) {
         HintTerms joined = joined(obligation);
         return new HintTerms(joined.owners, NodeSet.EMPTY, joined.needed, createdMillis);
@@ -52,7 +52,7 @@ record HintTerms(NodeSet owners, NodeSet acknowledged, int needed, long createdM
         return new HintTerms(newOwners, acknowledged.without(newOwners), needed, createdMillis);
     }
 
-    /** One of several owners holds the record now. */
+    /** Records the acknowledgement of one of several owners. */
     HintTerms acknowledgedBy(int node) {
         NodeSet one = NodeSet.of(node);
         NodeSet known = acknowledged.size() < HintStore.MAX_OWNERS ? acknowledged.with(one) : acknowledged;
@@ -72,7 +72,7 @@ record HintTerms(NodeSet owners, NodeSet acknowledged, int needed, long createdM
         NodeSet owners = NodeSet.read(source, HintStore.MAX_OWNERS);
         NodeSet acknowledged = NodeSet.read(source, HintStore.MAX_OWNERS);
         if (owners.isEmpty() || acknowledged.without(owners).size() < acknowledged.size()) {
-            throw new MalformedRecordException("a hint for " + owners + ", acknowledged by " + acknowledged);
+            throw new MalformedRecordException("invalid hint terms: owners " + owners + ", acknowledged by " + acknowledged);
         }
         return new HintTerms(owners, acknowledged, needed, created);
     }

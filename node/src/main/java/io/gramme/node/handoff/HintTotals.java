@@ -7,15 +7,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 
-/** What all shards of a node keep for others. On the control loop. */
+/** Sums the hint counts of all shards of a node. Confined to the control loop. */
 public final class HintTotals {
     private final List<SerialExecutor> loops;
     private final IntFunction<List<HintTarget>> shards;
     private final List<List<HintTarget>> known = new ArrayList<>();
 
     /**
-     * @param loops the shards', the control loop first
-     * @param shards what a shard keeps, asked on its loop
+     * @param loops the shards' event loops, the control loop first
+     * @param shards returns a shard's hint counts; called on that shard's loop
      */
     public HintTotals(List<SerialExecutor> loops, IntFunction<List<HintTarget>> shards) {
         this.loops = List.copyOf(loops);
@@ -23,7 +23,10 @@ public final class HintTotals {
         loops.forEach(loop -> known.add(List.of()));
     }
 
-    /** By node. Exact for the control loop's shard; of the others what they had when somebody last asked. */
+    /**
+     * Returns the totals per target node. Only the control loop's shard is current; the counts of the other shards date
+     * from the previous call.
+     */
     public List<HintTarget> view() {
         known.set(0, shards.apply(0));
         for (int shard = 1; shard < loops.size(); shard++) {

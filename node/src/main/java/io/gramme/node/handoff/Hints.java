@@ -26,13 +26,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The hints of one shard, in {@code Space.HINT}. A full store refuses, counts the refusal and marks the partition due; it
- * never drops what may be the last copy. What is kept is counted in memory, by partition, as soon as a partition is touched and at the
- * latest shortly after {@link #start}.
+ * Stores one shard's hints in {@code Space.HINT}. When full, it rejects new hints, counts the rejection and marks the
+ * partition for repair; it never drops a hint that may be the last copy. Hints are counted in memory per partition, on
+ * first access or shortly after {@link #start}. Confined to the shard's event loop.
  *
- * <p>The port does not say which owners took the write from its coordinator. So a hint is dropped, past its age or from nine
- * tenths full on, only where the acknowledgements given to this node alone make up its W and a majority of the row; all
- * others stay until delivered. {@link HintDelivery} looks for them.
+ * <p>This store does not know which owners received a write from its coordinator. An expired hint, or any hint once the
+ * store is 90% full, is therefore dropped only if the acknowledgements that this node received satisfy its W and form a
+ * majority of the replica set. {@link HintDelivery} finds such hints; all others stay until they are delivered.
  */
 public final class Hints implements HintStore {
     private static final OnDurable NOBODY_WAITS = durability -> {};
@@ -45,12 +45,12 @@ public final class Hints implements HintStore {
     private RecordStore records;
     private Runnable onWork = () -> {};
 
-    /** What a shard's hints stand on; all of it belongs to the shard's loop. */
+    /** The dependencies of a shard's hints. All are confined to the shard's event loop. */
     public record Ports(Clock clock, Timers timers, HandoffMetrics metrics, DuePartitions due) {}
 
     /**
-     * @param records the shard's records, whose store keeps the hints too
-     * @param partitions those of this shard, ascending
+     * @param records the shard's records, whose storage also holds the hints
+     * @param partitions this shard's partitions, ascending
      */
     public Hints(RecordStore records, Ports ports, HandoffSettings settings, int[] partitions) {
         this.records = records;
@@ -59,17 +59,17 @@ public final class Hints implements HintStore {
         this.partitions = partitions.clone();
     }
 
-    /** Begins to count what an earlier process left, one partition a turn. */
+    /** Starts counting the hints left by the previous process, one partition per event loop task. */
     public void start() {
         countFrom(0);
     }
 
-    /** This node acts as another identity from now on; the store beneath is the same. */
+    /** Switches to a new node identity. The underlying storage is unchanged. */
     public void actAs(RecordStore newRecords) {
         records = newRecords;
     }
 
-    /** For whom this shard keeps what, by ascending node index. Incomplete while the start still counts. */
+    /** Returns the hint counts by ascending node index. Incomplete until the initial count has finished. */
     public List<HintTarget> view() {
         return counts.view(ports.clock().wallMillis());
     }
@@ -110,19 +110,19 @@ public final class Hints implements HintStore {
                 return;
             }
         } catch (MalformedRecordException malformed) {
-            // As unreadable as a bad frame: it stays, and repair has to look.
+            // Treated like a corrupt frame: the hint stays, and the partition is marked for repair.
         }
         ports.due().markDue(partition);
     }
 
-    /** A hint as it is now. */
+    /** A hint as currently stored. */
     record Current(HintRecord hint, StoredRecord stored, Entry entry) {
         int bytes() {
             return entry.payload().length;
         }
     }
 
-    /** The record in a hint as it is stored; the obligation is left out. */
+    /** Extracts the stored record from a hint's payload, without its terms. */
     public static StoredRecord recordOf(byte[] payload) throws MalformedRecordException {
         return HintRecord.decode(payload).record();
     }
@@ -145,11 +145,11 @@ public final class Hints implements HintStore {
             HintRecord hint = HintRecord.decode(found.entry().payload());
             return new There(new Current(hint, hint.record(), found.entry()));
         } catch (MalformedRecordException malformed) {
-            return new NotThere("the hint does not decode: " + malformed.getMessage());
+            return new NotThere("cannot decode the hint: " + malformed.getMessage());
         }
     }
 
-    /** The hint under a key; {@code null} when there is none, or none that can be read. */
+    /** Returns a key's hint, or {@code null} if it is missing or unreadable. */
     @Nullable
     Current current(Key key) {
         return look(key) instanceof There there ? there.current : null;
@@ -167,7 +167,7 @@ public final class Hints implements HintStore {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // receive returns the very record when nothing is new
+    @SuppressWarnings("ReferenceEquality") // receive returns the same instance if nothing changed
     public Outcome keep(Key key, KeyRecord incoming, Obligation obligation, OnDurable onDurable) {
         ensureCounted(obligation.partition());
         Look look = look(key);
@@ -267,7 +267,7 @@ public final class Hints implements HintStore {
         if (before == null) {
             terms = HintTerms.of(obligation, ports.clock().wallMillis());
         } else if (tooMany(before.hint.terms(), obligation)) {
-            // Owners of rings long gone: a fallback coordinates for all owners of today, who stand in for them.
+            // Drop the owners of old rings: a fallback coordinates for all current owners, which replace them.
             terms = before.hint.terms().keptFor(NodeSet.of(obligation.owners())).changed(obligation);
         } else {
             terms = before.hint.terms().changed(obligation);
@@ -276,7 +276,7 @@ public final class Hints implements HintStore {
         write(room, key, obligation.partition(), new Change(before, terms, entry), onDurable);
     }
 
-    /** Called on every turn that leaves hints to deliver; set once. */
+    /** Sets the listener that is called whenever there are new hints to deliver. Call once. */
     void onWork(Runnable listener) {
         onWork = listener;
     }
@@ -293,7 +293,10 @@ public final class Hints implements HintStore {
         return records.storage();
     }
 
-    /** Puts other terms on what {@link #current} returned in this turn; {@code false} when the disk has no room. */
+    /**
+     * Replaces the terms of a hint that {@link #current} returned in the same event loop task. Returns {@code false} if
+     * the disk has no space.
+     */
     boolean amend(Key key, int partition, Current before, HintTerms terms) {
         byte[] payload = before.hint.with(terms).encode();
         ReserveOutcome room = storage().reserve(WriteKind.RELIEF, payload.length);
@@ -312,7 +315,7 @@ public final class Hints implements HintStore {
         }
     }
 
-    /** Removes a hint undelivered to some, whose W is on owners; the others are left to anti-entropy. */
+    /** Drops a hint whose record is on W owners. Anti-entropy repairs the remaining owners. */
     void drop(Drop reason, Key key, int partition, Current before) {
         if (remove(key, partition, before)) {
             ports.metrics().dropped(reason, 1, before.bytes());
@@ -320,7 +323,7 @@ public final class Hints implements HintStore {
         }
     }
 
-    /** Takes a hint out that was put aside; {@code false} when the disk has no room now. */
+    /** Removes a hint that was quarantined. Returns {@code false} if the disk currently has no space. */
     public boolean putAside(int partition, Key key) {
         Current now = current(key);
         ensureCounted(partition);
@@ -337,7 +340,7 @@ public final class Hints implements HintStore {
         return true;
     }
 
-    /** Why a hint would go if its W is on owners, or {@code null}. */
+    /** Returns the reason to drop a hint once its record is on W owners, or {@code null} if there is none. */
     @Nullable
     Drop wouldDrop(HintTerms terms) {
         if (isPastAge(terms.createdMillis())) {
@@ -346,7 +349,7 @@ public final class Hints implements HintStore {
         return isCrowded() ? Drop.ROOM : null;
     }
 
-    /** Whether {@link #wouldDrop} may say so of a hint that is kept for this node. */
+    /** Whether {@link #wouldDrop} may return a reason for any of this node's hints. */
     boolean mayHaveDroppable(int node) {
         return isCrowded() || isPastAge(counts.oldestMillis(node));
     }
@@ -355,7 +358,7 @@ public final class Hints implements HintStore {
         return ports.clock().wallMillis() - createdMillis > settings.maxAgeMillis();
     }
 
-    /** Nine tenths full: room is made before a hint is refused, not after. */
+    /** Whether the store is 90% full, so that space is freed before hints have to be rejected. */
     private boolean isCrowded() {
         return counts.bytes() > settings.maxBytes() - settings.maxBytes() / 10;
     }

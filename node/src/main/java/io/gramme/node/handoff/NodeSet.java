@@ -52,12 +52,12 @@ final class NodeSet {
         return of(Arrays.stream(nodes).filter(kept).toArray());
     }
 
-    /** A fresh array, ascending. */
+    /** Returns a new array, in ascending order. */
     int[] toArray() {
         return nodes.clone();
     }
 
-    /** Count, the first, then the gaps less one. */
+    /** Encodes the count, the first index, and then each gap minus one. */
     void write(ByteSink sink) {
         sink.varint(nodes.length);
         int least = 0;
@@ -73,7 +73,7 @@ final class NodeSet {
         for (int i = 0; i < nodes.length; i++) {
             nodes[i] = least + (int) source.varint(Member.MAX_INDICES - 1);
             if (nodes[i] >= Member.MAX_INDICES) {
-                throw new MalformedRecordException("node index " + nodes[i]);
+                throw new MalformedRecordException("node index out of range: " + nodes[i]);
             }
             least = nodes[i] + 1;
         }

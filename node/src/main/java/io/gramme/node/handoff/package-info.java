@@ -1,10 +1,12 @@
 /**
- * Hinted handoff (Dynamo 2007 §4.6): records kept for owners that could not be reached, and their delivery.
+ * Hinted handoff (Dynamo 2007 §4.6): stores records for unreachable owners and delivers them later. Hints are stored in
+ * {@code Space.HINT} and share the log and its fsync with the data (decision record 0004).
  *
- * <p>Invariants: a hint is merged, never coordinated on delivery (no dot, no marker); an owner is taken off a hint only
- * when it acknowledged this very record as durably as a write's acknowledgement is; a hint goes when no owner is left
- * on it; what changed since it was sent stays. Hints lie in {@code Space.HINT}, beside the data: one log, one fsync
- * (decision record 0004). Thread rule: everything of a shard's partitions happens on that shard's loop.
+ * <p>Invariants: delivery merges a hint and never creates a dot or an actor marker. An owner is removed from a hint
+ * only after it has acknowledged exactly that record, as durably as for a client write. A hint is deleted when no owner
+ * remains; a hint that changed after it was sent is kept.
+ *
+ * <p>Thread rule: all work on a shard's partitions runs on that shard's event loop.
  */
 @NullMarked
 package io.gramme.node.handoff;

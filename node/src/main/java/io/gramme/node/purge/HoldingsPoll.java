@@ -7,17 +7,17 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks every ring member, dead ones too, whether it keeps data of a partition that the owners may lack. Ends at the
- * first that does or does not answer. Pure.
+ * Polls every ring member, including dead ones, for data of a partition that the owners may lack. The poll ends at the
+ * first member that has such data or does not respond. Pure.
  */
 final class HoldingsPoll {
     private final BitSet left = new BitSet();
     private @Nullable Blocked blocked;
 
-    /** Who stands in the way, and why. */
+    /** The node that blocks a purge, and the reason. */
     record Blocked(Block why, int node) {}
 
-    /** @param members node indices of all members, at least one */
+    /** @param members the node indices of all members; at least one */
     HoldingsPoll(int[] members) {
         Arrays.stream(members).forEach(left::set);
     }
@@ -36,12 +36,12 @@ final class HoldingsPoll {
         }
     }
 
-    /** Whether no more answers are needed. */
+    /** Whether no more responses are needed. */
     boolean isOver() {
         return blocked != null || left.isEmpty();
     }
 
-    /** The member that blocks the purge; {@code null} when none does, or not yet. */
+    /** Returns the member that blocks the purge, or {@code null} if none does so far. */
     @Nullable
     Blocked blocked() {
         return blocked;

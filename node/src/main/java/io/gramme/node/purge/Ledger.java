@@ -26,13 +26,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers what one shard has purged, so that an old copy cannot bring it back: durable, in {@code Space.LEDGER}, one
- * entry per key, consulted by every merge. The index header of an entry carries the version hash and newest stamp of
- * what was purged and the time when the entry may go, so only a hit reads the log. A partition without entries costs a
- * bit test.
+ * The purge ledger of one shard: it lists purged keys so that an old copy cannot resurrect them. It is stored durably
+ * in {@code Space.LEDGER}, with one entry per key, and every merge consults it. An entry's index header holds the
+ * version hash and newest timestamp of the purged record and the entry's expiry, so only a hit reads the log. For a
+ * partition without entries, a lookup is a bit test.
  *
- * <p>An unreadable entry counts as missing: the disk has reported it, and the partition is repaired from owners whose
- * ledgers are readable. Lives on the shard's loop.
+ * <p>An unreadable entry is treated as missing: the storage layer has reported it, and the partition is repaired from
+ * owners whose ledgers are readable. Confined to the shard's event loop.
  */
 public final class Ledger implements LedgerLookup {
     private static final int MARKER_BYTES = 20;
@@ -44,7 +44,7 @@ public final class Ledger implements LedgerLookup {
     private final BitSet known = new BitSet();
     private final BitSet some = new BitSet();
 
-    /** @param keepMillis how long an entry stays at least */
+    /** @param keepMillis the minimum retention of an entry */
     public Ledger(Storage storage, Partitions partitions, Clock clock, long keepMillis) {
         this.storage = storage;
         this.partitions = partitions;
@@ -66,14 +66,14 @@ public final class Ledger implements LedgerLookup {
         }
     }
 
-    /** Whether the last purge of a key took away exactly that version. */
+    /** Whether the key's last purge removed exactly this version. */
     boolean lists(Key key, long versionHash) {
         return !isEmpty(partitions.of(key.hash()))
                 && storage.header(Space.LEDGER, key) instanceof HeaderFound found
                 && found.header().versionHash() == versionHash;
     }
 
-    /** Whether a partition has no entry. */
+    /** Whether a partition has no entries. */
     boolean isEmpty(int partition) {
         if (!known.get(partition)) {
             known.set(partition);
@@ -84,7 +84,7 @@ public final class Ledger implements LedgerLookup {
         return !some.get(partition);
     }
 
-    /** An entry as it is stored, over what is listed of the key already. */
+    /** Builds the stored form of an entry, merged with the key's existing entry. */
     Entry entryOf(Key key, LedgerEntry newer, long versionHash) {
         LedgerEntry older = entry(key);
         LedgerEntry both = older == null ? newer : newer.after(older);
@@ -92,7 +92,7 @@ public final class Ledger implements LedgerLookup {
         return new Entry(new Header(versionHash, 0, both.context().hlc(), goes), LedgerCodec.encode(both));
     }
 
-    /** Stores what {@link #entryOf} made; consumes the room. */
+    /** Stores an entry from {@link #entryOf} and consumes the reservation. */
     void store(Reservation room, Key key, Entry entry, OnDurable onDurable) {
         int partition = partitions.of(key.hash());
         known.set(partition);
@@ -101,10 +101,10 @@ public final class Ledger implements LedgerLookup {
     }
 
     /**
-     * Takes what another owner's ledger lists of a partition that comes here; what is here of the key already meets it.
+     * Adopts an entry from another owner's ledger during a transfer, and applies it to the local record.
      *
-     * @param payload as the other ledger stores it
-     * @return {@code false} when it is no entry, or the disk has no room now
+     * @param payload the entry as the other ledger stores it
+     * @return {@code false} if the payload is malformed or the disk currently has no space
      */
     public boolean adopt(RecordStore records, Key key, long versionHash, byte[] payload) {
         LedgerEntry theirs;
@@ -143,10 +143,10 @@ public final class Ledger implements LedgerLookup {
         return true;
     }
 
-    /** An entry whose time is over. */
+    /** An entry whose retention has ended. */
     record Expired(Key key, long hlc) {}
 
-    /** The first entries of a partition, in key order, whose time is over. */
+    /** Returns the first expired entries of a partition, in key order. */
     List<Expired> expired(int partition, int most) {
         List<Expired> expired = new ArrayList<>();
         if (isEmpty(partition)) {
@@ -163,7 +163,7 @@ public final class Ledger implements LedgerLookup {
         return expired;
     }
 
-    /** Forgets entries, those only that have not been renewed meanwhile. */
+    /** Removes the given entries, except those that were renewed meanwhile. */
     void forget(int partition, List<Expired> entries) {
         long now = clock.wallMillis();
         for (Expired entry : entries) {

@@ -8,7 +8,7 @@ import io.gramme.node.causality.LedgerEntry.Kind;
 import io.gramme.node.causality.MalformedRecordException;
 
 /**
- * A ledger entry in bytes. Canonical, versioned by its first byte.
+ * The canonical encoding of a purge ledger entry. The first byte is the format version.
  *
  * <pre>
  * entry = 1 | kind (0 purged, 1 trimmed) | context
@@ -29,13 +29,13 @@ final class LedgerCodec {
         return sink.toByteArray();
     }
 
-    /** @throws MalformedRecordException for anything but the canonical encoding */
+    /** @throws MalformedRecordException if the encoding is not canonical */
     static LedgerEntry decode(byte[] payload) throws MalformedRecordException {
         ByteSource source = new ByteSource(payload, 0);
         int version = source.raw();
         int kind = source.raw();
         if (version != VERSION || kind > TRIMMED) {
-            throw new MalformedRecordException("ledger entry of version " + version + ", kind " + kind);
+            throw new MalformedRecordException("unsupported ledger entry: version " + version + ", kind " + kind);
         }
         LedgerEntry entry = new LedgerEntry(kind == PURGED ? Kind.PURGED : Kind.TRIMMED, ContextCodec.read(source));
         source.end();

@@ -3,17 +3,17 @@ package io.gramme.node.purge;
 import io.gramme.node.transport.PurgeMessage.PurgeItem;
 import java.util.List;
 
-/** What a {@link PurgeRound} wants done, in the order given. The node may be this one. */
+/** An action that a {@link PurgeRound} requests, applied in list order. The node may be the local one. */
 sealed interface PurgeEffect {
-    /** Ask an owner what it has of these. */
+    /** Query an owner for its state of these items. */
     record Prepare(int node, List<PurgeItem> items) implements PurgeEffect {}
 
-    /** Ask a ring member what it keeps of the partition. */
+    /** Query a ring member for data that it holds of the partition. */
     record AskHoldings(int node) implements PurgeEffect {}
 
-    /** Tell an owner to purge these. */
+    /** Instruct an owner to purge these items. */
     record Apply(int node, List<PurgeItem> items) implements PurgeEffect {}
 
-    /** The round is over. */
+    /** End the round. */
     record Finish(PurgeResult result) implements PurgeEffect {}
 }

@@ -1,11 +1,12 @@
 package io.gramme.node.purge;
 
 /**
- * The newest stamp of anything that purges took away from a partition and that the ledger has forgotten: what a restored
- * disk brings and is not newer may be something purged. It only ever rises. On the loop that it was made for.
+ * The purge horizon of each partition: the newest timestamp among purged records that have been dropped from the purge
+ * ledger. A record on a restored disk that is not newer may have been purged. The horizon never falls. Confined to the
+ * event loop for which it was created.
  */
 public interface PurgeFence {
-    /** Purges leave nothing to fence. */
+    /** A horizon that always stays at 0. */
     PurgeFence NONE = new PurgeFence() {
         @Override
         public long newest(int partition) {
@@ -18,13 +19,13 @@ public interface PurgeFence {
         }
     };
 
-    /** That stamp, 0 while nothing was forgotten. */
+    /** Returns the horizon, or 0 if no ledger entry has been dropped. */
     long newest(int partition);
 
     /**
-     * Raises it, before the ledger forgets.
+     * Raises the horizon. Call before dropping ledger entries.
      *
-     * @param onDurable called on this loop once it is fsynced
+     * @param onDurable called on this event loop once the horizon is fsynced
      */
     void raise(int partition, long hlc, Runnable onDurable);
 }

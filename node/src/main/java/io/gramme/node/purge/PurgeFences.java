@@ -6,15 +6,15 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * The fences of all partitions of a node, in one small cell: 8 bytes for each partition, big-endian, in order. Lives on the
- * control loop; shards have ports of their own.
+ * Stores the purge horizons of all partitions in one small cell: 8 big-endian bytes per partition, in order. Confined
+ * to the control loop; each shard uses its own port.
  */
 public final class PurgeFences {
     private final long[] newest;
     private final CellWriter cell;
     private final SerialExecutor control;
 
-    /** @param stored what the cell held at the start, or nothing */
+    /** @param stored the cell's content at startup, if any */
     public PurgeFences(int partitions, Optional<byte[]> stored, CellWriter cell, SerialExecutor control) {
         this.newest = new long[partitions];
         this.cell = cell;
@@ -22,7 +22,7 @@ public final class PurgeFences {
         stored.ifPresent(bytes -> ByteBuffer.wrap(bytes).asLongBuffer().get(newest, 0, bytes.length / Long.BYTES));
     }
 
-    /** The way of a shard's loop to these, made before any loop runs. */
+    /** Creates the port for a shard's event loop. Call before any loop runs. */
     public PurgeFence port(SerialExecutor loop) {
         long[] here = newest.clone();
         return new PurgeFence() {

@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One {@link PurgeRound} under way, by the ring of its beginning: when another ring changes the partition meanwhile, owners
- * refuse. It ends within three times a request's time.
+ * Runs one {@link PurgeRound} with the ring version known at its start. If a newer ring changes the partition
+ * meanwhile, the owners reject its requests. It ends within three request timeouts. Confined to the shard's event loop.
  */
 final class PurgeOperation {
     private final PurgePeers peers;
@@ -43,10 +43,10 @@ final class PurgeOperation {
                 new PurgeRound(new Parties(job.self, ring.current(job.partition).toArray(), members(ring)), job.items);
     }
 
-    /** What is to be purged. */
+    /** The items to purge. */
     record Job(int self, int partition, List<PurgeItem> items) {}
 
-    /** Every member of a ring, dead ones too. */
+    /** Returns every member of a ring, including dead ones. */
     static int[] members(Ring ring) {
         return ring.members().all().stream().mapToInt(Member::index).toArray();
     }
@@ -60,7 +60,7 @@ final class PurgeOperation {
         }
     }
 
-    /** Answers from this node come within the call that asks: they wait until the effects before them are out. */
+    /** Applies effects through a queue, because this node responds synchronously and earlier effects must go first. */
     private void apply(List<PurgeEffect> more) {
         effects.addAll(more);
         if (applying) {

@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends purge messages to ring members, this node included, and answers them while both sides have the same owners for
- * the partition. Lives on the shard's loop.
+ * Sends purge messages to ring members, including this node, and serves them if both sides agree on the partition's
+ * owners. Confined to the shard's event loop.
  */
 public final class PurgePeers {
     private static final int BUDGET_MILLIS = 10_000;
@@ -38,7 +38,7 @@ public final class PurgePeers {
         this.views = views;
     }
 
-    /** Answers peers from now on, "not ready" before there is something to answer from. */
+    /** Starts handling requests. Peers receive "not ready" until {@link #serve} is called. */
     public void listen() {
         listenToRecalls();
         transport.handle(PurgePrepare.class, (message, responder) -> {
@@ -70,7 +70,7 @@ public final class PurgePeers {
         });
     }
 
-    /** This node has a seat and an open store. */
+    /** Starts serving, once this node is a ring member and its store is open. */
     void serve(PurgeReplica ready) {
         replica = ready;
     }
@@ -81,7 +81,7 @@ public final class PurgePeers {
         return ring != null && ring.isOwner(partition, view.selfIndex());
     }
 
-    /** The replica that answers, or {@code null} when the request was refused. */
+    /** Returns the replica that serves a request, or {@code null} if the request was rejected. */
     private @Nullable PurgeReplica admit(int partition, Epoch epoch, boolean owner, Responder responder) {
         Ring ring = views.current().ring();
         PurgeReplica ready = replica;
@@ -103,9 +103,9 @@ public final class PurgePeers {
     }
 
     /**
-     * Asks a member of the ring, or does it here.
+     * Sends a request to a ring member, or executes it locally.
      *
-     * @param onReply called once, within the call where it is done here; with {@code null} when there was no answer
+     * @param onReply called once, within this call for a local request; receives {@code null} if there was no response
      */
     public void ask(Ring ring, int node, Request request, Consumer<@Nullable Reply> onReply) {
         Member member = ring.member(node);

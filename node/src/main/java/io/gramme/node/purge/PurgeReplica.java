@@ -34,10 +34,11 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answering side of a purge, as an owner and as a member that may keep old copies. Lives on the shard's loop.
+ * Serves purge requests, both as an owner and as a member that may hold old copies. Confined to the shard's event loop.
  *
- * <p>The ledger entry is written before the removal, in one turn and one log: after any crash, a removed record is in
- * the ledger. One that is in the ledger and still stored counts as stored, so the next round finishes it.
+ * <p>The ledger entry is written before the removal, in the same event loop task and the same log, so a removed record
+ * is in the ledger after any crash. A record that is both in the ledger and still stored counts as stored, so the next
+ * round completes its purge.
  */
 final class PurgeReplica {
     private final Clock clock;
@@ -47,18 +48,18 @@ final class PurgeReplica {
     private RecordStore records;
 
     /**
-     * What is remembered of purges beyond the ledger.
+     * Evidence of purges that are no longer in the ledger.
      *
-     * @param trusted whether this node may say of a partition that it does not know a record
+     * @param trusted whether this node may report a record of a partition as unknown
      */
     record Past(PurgeFence fence, IntPredicate trusted) {}
 
-    /** @param unsettled whether this node has data of a partition that its owners may lack, in whatever key space */
+    /** @param unsettled whether this node has data of a partition, in any key space, that its owners may lack */
     PurgeReplica(Clock clock, Ledger ledger, RecordStore records, IntPredicate unsettled) {
         this(clock, ledger, records, unsettled, new Past(PurgeFence.NONE, partition -> true));
     }
 
-    /** @param past by which it is said what may have been purged */
+    /** @param past determines which records may have been purged */
     PurgeReplica(Clock clock, Ledger ledger, RecordStore records, IntPredicate unsettled, Past past) {
         this.past = past;
         this.unsettled = unsettled;
@@ -67,12 +68,12 @@ final class PurgeReplica {
         this.records = records;
     }
 
-    /** This node acts as another identity from now on; the store beneath is the same. */
+    /** Switches to a new node identity. The underlying storage is unchanged. */
     void actAs(RecordStore newRecords) {
         records = newRecords;
     }
 
-    /** What this node has of each; changes nothing. */
+    /** Returns this node's state of each item, without changing anything. */
     List<Holding> judge(List<PurgeItem> items) {
         return items.stream().map(this::judge).toList();
     }
@@ -101,9 +102,9 @@ final class PurgeReplica {
     }
 
     /**
-     * Purges each that is still the same.
+     * Purges each item whose version is unchanged.
      *
-     * @param onDone called once, when everything that was done is fsynced; never if the node stops before
+     * @param onDone called once, after all changes are fsynced; never if the node stops first
      */
     void apply(List<PurgeItem> items, Consumer<List<Holding>> onDone) {
         Waiting waiting = new Waiting(onDone);
@@ -151,7 +152,7 @@ final class PurgeReplica {
         return list(item, new LedgerEntry(Kind.TRIMMED, trimmed.removed()), shorter, onDurable);
     }
 
-    /** An actor that leaves the clock must not count on from the start: it is never used again. */
+    /** Clears the marker of an actor that was trimmed from the vector, so that its counter cannot restart. */
     private static @Nullable Marker markerAfter(@Nullable Marker marker, Trimmed trimmed) {
         boolean removed = marker != null && trimmed.removed().vector().counter(marker.actor()) > 0;
         return removed ? null : marker;
@@ -182,7 +183,7 @@ final class PurgeReplica {
         return records.storage().reserve(WriteKind.RELIEF, bytes) instanceof Reserved room ? room.reservation() : null;
     }
 
-    /** What this node knows of records of a partition that may be old; changes nothing. */
+    /** Returns this node's knowledge of records that may predate a purge, without changing anything. */
     List<Recall> recall(int partition, List<RecallItem> items) {
         return items.stream().map(item -> recall(partition, item)).toList();
     }
@@ -227,7 +228,7 @@ final class PurgeReplica {
         }
     }
 
-    /** What this node keeps of a partition; what cannot be read is kept. */
+    /** Reports the data that this node holds of a partition. Unreadable data counts as held. */
     HoldingsReport report(int partition, boolean owner) {
         boolean unpushed = unsettled.test(partition) || (!owner && holdsAny(Space.LIVE, partition));
         return new HoldingsReport(holdsAny(Space.HINT, partition), unpushed);

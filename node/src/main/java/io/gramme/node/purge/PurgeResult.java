@@ -4,12 +4,12 @@ import io.gramme.node.purge.HoldingsPoll.Blocked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a round came to.
+ * The result of a purge round.
  *
- * @param purged records that are gone from every owner
- * @param trimmed clocks that are shorter on every owner
- * @param left records that stay for a later round
- * @param first the first thing that stood in the way, {@code null} when nothing is left
+ * @param purged records removed from every owner
+ * @param trimmed version vectors trimmed on every owner
+ * @param left records that remain for a later round
+ * @param first the first obstacle, or {@code null} if nothing remains
  */
 record PurgeResult(
         int purged, int trimmed, int left, @Nullable Blocked first) {}

@@ -17,12 +17,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One round of a purge: some records of one partition. No clock, no message, no storage.
+ * The decision core that purges a batch of records of one partition. It uses no clock, network or storage.
  *
- * <p>(1) Every owner must hold the same version, fsynced, or list it. (2) After that, every ring member must say that it
- * keeps no hint and no data of the partition that its owners may not have. (3) The other owners purge what is still the
- * same; (4) this one last, and only what all others have done, so what is left to do is on its disk as long as anything
- * is. Rejected: purging at W, which lets the third owner's copy, or an old hint, bring a value back.
+ * <ol>
+ *   <li>Every owner must have the same version fsynced, or have it in its ledger.
+ *   <li>Then every ring member must confirm that it has no hints or other data of the partition that the owners may
+ *       lack.
+ *   <li>The other owners purge the records that are still unchanged.
+ *   <li>This node purges last, and only the records that all others have purged, so unfinished work stays on its disk.
+ * </ol>
+ *
+ * <p>Purging on only W owners would let the third owner's copy or an old hint resurrect a value.
  */
 final class PurgeRound {
     private final Parties parties;
@@ -35,15 +40,15 @@ final class PurgeRound {
     private Phase phase = Phase.NEW;
 
     /**
-     * Who has to agree.
+     * The nodes that must agree.
      *
-     * @param owners node indices of the current row, {@code self} among them
-     * @param members node indices of all ring members
+     * @param owners the node indices of the current replica set, including {@code self}
+     * @param members the node indices of all ring members
      */
     record Parties(int self, int[] owners, int[] members) {
         Parties {
             int own = self;
-            Invariants.check(Arrays.stream(owners).anyMatch(owner -> owner == own), "%s owns nothing to purge", self);
+            Invariants.check(Arrays.stream(owners).anyMatch(owner -> owner == own), "%s does not own the partition to purge", self);
         }
     }
 
@@ -71,7 +76,7 @@ final class PurgeRound {
         return effects;
     }
 
-    /** An owner's answer to {@link Prepare} or {@link Apply}. */
+    /** Handles an owner's response to {@link Prepare} or {@link Apply}. */
     List<PurgeEffect> onHoldings(int node, List<Holding> each) {
         List<PurgeEffect> effects = new ArrayList<>();
         if (!isAwaited(node)) {
@@ -92,7 +97,7 @@ final class PurgeRound {
         return awaited.isEmpty() ? next(effects) : effects;
     }
 
-    /** A ring member's answer to {@link AskHoldings}. */
+    /** Handles a ring member's response to {@link AskHoldings}. */
     List<PurgeEffect> onReport(int node, HoldingsReport report) {
         if (phase != Phase.POLLING) {
             return List.of();
@@ -101,7 +106,7 @@ final class PurgeRound {
         return polled();
     }
 
-    /** A node did not answer what it was asked last, or refused to. */
+    /** Handles a node that rejected its last request or did not respond. */
     List<PurgeEffect> onSilent(int node) {
         if (phase == Phase.POLLING) {
             poll.onSilent(node);

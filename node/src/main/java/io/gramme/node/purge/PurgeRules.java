@@ -5,17 +5,17 @@ import io.gramme.node.causality.KeyRecord;
 import io.gramme.node.causality.Sibling;
 import io.gramme.node.storage.Header;
 
-/** Which records may be offered for purging: nothing of them can be read any more, or their clock is too long. Pure. */
+/** Selects purge candidates: records with no live version, and records whose version vector is too long. Pure. */
 final class PurgeRules {
-    /** When a record holds a version that does not end. */
+    /** The due time of a record with a version that never expires. */
     static final long NEVER = Long.MAX_VALUE;
 
     private PurgeRules() {}
 
     /**
-     * Since when nothing of a record can be read: the latest of its deletes and expiries, by the wall clock.
+     * Returns the wall-clock time from which a record has no live version: its latest delete or expiry.
      *
-     * @return milliseconds since 1970, {@link #NEVER} while a version without expiry is there
+     * @return milliseconds since 1970, or {@link #NEVER} if it has a value without expiry
      */
     static long deadSinceMillis(KeyRecord record) {
         long since = record.siblings().isEmpty() ? HybridClock.millis(record.hlc()) : 0;
@@ -32,21 +32,21 @@ final class PurgeRules {
         return since;
     }
 
-    /** Whether nothing of a record can be read at that time. */
+    /** Whether a record has no live version at the given time. */
     static boolean isDead(KeyRecord record, long nowMillis) {
         return record.liveAt(nowMillis).isNotFound();
     }
 
-    /** Whether its clock is past the bound and would get shorter. */
+    /** Whether the version vector exceeds the limit and can be shortened. */
     static boolean isTrimmable(KeyRecord record) {
         return record.context().vector().size() > Header.LONG_CLOCK_ENTRIES && record.trimmed() != null;
     }
 
     /**
-     * When a record with this header may become due at the earliest: a screen that spares the reading of values.
+     * Returns the earliest time at which a record can be due, from its header alone, to avoid reading values.
      *
-     * @param ageMillis for how long it must have been dead
-     * @return milliseconds since 1970, {@link #NEVER} when it does not
+     * @param ageMillis how long the record must have been dead
+     * @return milliseconds since 1970, or {@link #NEVER}
      */
     static long dueAtMillis(Header header, long ageMillis) {
         if ((header.flags() & Header.LONG_CLOCK) != 0) {
@@ -58,7 +58,7 @@ final class PurgeRules {
         return header.expiryMillis() > 0 ? after(header.expiryMillis(), ageMillis) : NEVER;
     }
 
-    /** A time so much later, {@link #NEVER} where that cannot be said. */
+    /** Adds a duration to a time, saturating at {@link #NEVER}. */
     static long after(long millis, long more) {
         return millis > NEVER - more ? NEVER : millis + more;
     }

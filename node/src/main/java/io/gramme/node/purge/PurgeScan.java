@@ -12,7 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Scans one partition's headers for records that are due, a bounded number per call. Lives on the shard's loop. */
+/**
+ * Scans one partition's headers for records that are due for purging, a bounded number per call. Confined to the
+ * shard's event loop.
+ */
 final class PurgeScan {
     private static final int HEADERS = 2_048;
     private static final int RECORDS = 256;
@@ -28,7 +31,7 @@ final class PurgeScan {
     private List<PurgeItem> found = new ArrayList<>();
     private int foundBytes;
 
-    /** @param ageMillis for how long a record must have been dead */
+    /** @param ageMillis how long a record must have been dead */
     PurgeScan(RecordStore records, int partition, long nowMillis, long ageMillis) {
         this.records = records;
         this.partition = partition;
@@ -36,7 +39,7 @@ final class PurgeScan {
         this.ageMillis = ageMillis;
     }
 
-    /** Goes on; returns whether it makes sense to look at {@link #take} now. */
+    /** Continues the scan. Returns whether a batch is ready for {@link #take}. */
     boolean step() {
         int looked = 0;
         int read = 0;
@@ -58,7 +61,7 @@ final class PurgeScan {
         return over || isFull();
     }
 
-    /** Reads a record only where its header does not say enough. */
+    /** Evaluates a record, and reads it only if its header is inconclusive. Returns the number of reads. */
     private int judge(Cursor cursor) {
         Header header = cursor.header();
         boolean tombstone = (header.flags() & Header.TOMBSTONE) != 0 && (header.flags() & Header.LONG_CLOCK) == 0;
@@ -90,7 +93,7 @@ final class PurgeScan {
         return found.size() >= PurgeMessage.MAX_ITEMS || foundBytes >= MOST_KEY_BYTES;
     }
 
-    /** What is due, up to a message full; it is given away. */
+    /** Removes and returns the due items found so far, at most one message's worth. */
     List<PurgeItem> take() {
         List<PurgeItem> taken = found;
         found = new ArrayList<>();
@@ -102,7 +105,7 @@ final class PurgeScan {
         return over;
     }
 
-    /** When the first record that is not due yet will be, {@link PurgeRules#NEVER} when none will. */
+    /** Returns the earliest due time among the remaining records, or {@link PurgeRules#NEVER}. */
     long nextDueMillis() {
         return nextDueMillis;
     }

@@ -20,22 +20,22 @@ import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
 
 /**
- * Purges one shard's partitions, one after the other, as long as the node runs: records that are due go through
- * rounds, then expired ledger entries are dropped. What is left to do is what is still stored, so no progress has to
- * be saved. An unchanged partition is not scanned again before something in it is due.
+ * Continuously purges one shard's partitions, one at a time. Due records go through purge rounds, and then expired
+ * ledger entries are dropped. No progress is saved, because the stored records are the remaining work. An unchanged
+ * partition is not rescanned until a record in it is due.
  *
- * <p>The first owner of a partition purges; the others would do it later, should the first not. Two that purge at once
- * do no harm. Lives on the shard's loop.
+ * <p>A partition's first owner purges it; the other owners take over later if it does not. Concurrent purges are
+ * harmless. Confined to the shard's event loop.
  */
 public final class PurgeService {
     private static final long START_MILLIS = 2_000;
     private static final long TURN_MILLIS = 1;
     private static final long BUSY_MILLIS = 1_000;
     private static final int FORGET_AT_ONCE = 1_024;
-    /** Removed records that are worth having the store tidied; fewer go with what comes later. */
+    /** The number of removed records that justifies reclaiming space now; fewer are left to later compaction. */
     private static final long WORTH_TIDYING = 1_000;
 
-    /** What a purged record costs on this disk and on the wire: two small frames, a message's share. */
+    /** The disk and network cost of one purged record: two small frames and its share of a message. */
     private static final long ITEM_BYTES = 256;
 
     private final Ports ports;
@@ -52,12 +52,12 @@ public final class PurgeService {
     private boolean stopped;
 
     /**
-     * What it stands on; all of it belongs to the shard's loop.
+     * The dependencies of the service. All are confined to the shard's event loop.
      *
-     * @param contents a number of each partition's live keys that is another one whenever they have changed
-     * @param trusted whether this node may say of a partition that it does not know a record
-     * @param tidy has the store get back at once what was removed, from any thread
-     * @param unsettled whether this node has data of a partition that its owners may lack, in whatever key space
+     * @param contents a fingerprint of a partition's live keys, which changes whenever they do
+     * @param trusted whether this node may report a record of a partition as unknown
+     * @param tidy makes the store reclaim the space of removed records now; callable from any thread
+     * @param unsettled whether this node has data of a partition, in any key space, that its owners may lack
      */
     public record Ports(
             Clock clock,
@@ -72,10 +72,10 @@ public final class PurgeService {
             Runnable tidy,
             PurgeMetrics metrics) {}
 
-    /** A partition as it was walked last: its owner's slot, what it held, and when something will be due. */
+    /** A partition at its last scan: this node's owner slot, the fingerprint, and the next due time. */
     private record Walked(int slot, long contents, long dueMillis) {}
 
-    /** @param partitions those of this shard, ascending */
+    /** @param partitions this shard's partitions, ascending */
     public PurgeService(Ports ports, PurgeSettings settings, Ledger ledger, RecordStore records, int[] partitions) {
         this.ports = ports;
         this.settings = settings;
@@ -91,7 +91,7 @@ public final class PurgeService {
         this.peers = ports.peers();
     }
 
-    /** Serves peers, and purges, from now on. */
+    /** Starts serving peers and purging. */
     public void start() {
         if (!began) {
             began = true;
@@ -100,13 +100,13 @@ public final class PurgeService {
         }
     }
 
-    /** This node acts as another identity from now on; the store beneath is the same. */
+    /** Switches to a new node identity. The underlying storage is unchanged. */
     public void actAs(RecordStore newRecords) {
         records = newRecords;
         replica.actAs(newRecords);
     }
 
-    /** The node stops: nothing is purged any more, since the store closes. */
+    /** Stops purging before the store closes. */
     public void stop() {
         stopped = true;
     }
@@ -123,7 +123,7 @@ public final class PurgeService {
         return ports.clock().wallMillis();
     }
 
-    /** The partition at that place, then the next ones; after the last, a rest. */
+    /** Processes the partitions from the given position on, and pauses after the last one. */
     private void walk(int place) {
         if (place >= partitions.length) {
             tidy();
@@ -145,7 +145,7 @@ public final class PurgeService {
         step(new Walk(place, now, new PurgeScan(records, partition, now(), age)));
     }
 
-    /** After a pass that found little to do: an idle store would keep what it was told to remove for long. */
+    /** Reclaims space after a pass with little work, because an idle store would not do so for a long time. */
     private void tidy() {
         leavings += removedThisPass;
         if (leavings >= WORTH_TIDYING && removedThisPass < WORTH_TIDYING) {
@@ -228,7 +228,7 @@ public final class PurgeService {
         }
     }
 
-    /** Whether what stood in the way stands in the way of the whole partition. */
+    /** Whether the obstacle blocks the whole partition. */
     private static boolean isOfAll(Blocked blocked) {
         return switch (blocked.why()) {
             case OWNER_SILENT, MEMBER_SILENT, HINTS_KEPT, DATA_UNPUSHED -> true;

@@ -1,11 +1,11 @@
 package io.gramme.node.purge;
 
 /**
- * When what is dead is offered for purging.
+ * The timing of purges.
  *
- * @param afterMillis for how long it must have been dead
- * @param passMillis rest between two passes over the partitions
- * @param retryMillis time after which what could not be purged is tried again
+ * @param afterMillis how long a record must have been deleted or expired
+ * @param passMillis the pause between two passes over the partitions
+ * @param retryMillis the delay before a blocked purge is retried
  */
 public record PurgeSettings(long afterMillis, long passMillis, long retryMillis) {
     private static final long LEAST_PASS_MILLIS = 5_000;
@@ -15,17 +15,17 @@ public record PurgeSettings(long afterMillis, long passMillis, long retryMillis)
     public PurgeSettings {
         if (afterMillis < 0 || passMillis < 1 || retryMillis < 1) {
             throw new IllegalArgumentException(
-                    "after " + afterMillis + " ms, pass " + passMillis + " ms, retry " + retryMillis + " ms");
+                    "invalid purge settings: after " + afterMillis + " ms, pass " + passMillis + " ms, retry " + retryMillis + " ms");
         }
     }
 
-    /** Passes so close that little waits much longer than it has to. */
+    /** Derives a pass interval short enough that records are purged soon after they are due. */
     public static PurgeSettings after(long afterMillis) {
         long pass = Math.max(LEAST_PASS_MILLIS, Math.min(MOST_PASS_MILLIS, afterMillis / 24));
         return new PurgeSettings(afterMillis, pass, Math.min(MOST_RETRY_MILLIS, pass));
     }
 
-    /** How long a partition's owner waits before it purges in place of the first owner, which does it at once. */
+    /** Returns how long the owner in a slot waits before it takes over. The first owner does not wait. */
     long lagMillis(int slot) {
         return slot * (passMillis + retryMillis);
     }

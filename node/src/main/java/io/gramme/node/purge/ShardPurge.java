@@ -15,7 +15,10 @@ import io.gramme.ring.Partitions;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** One shard's purging and its ledger: it answers peers from the start, and purges once there is a store. On the shard's loop. */
+/**
+ * Assembles one shard's purge service and purge ledger. It responds to peers from the start, and purges once the store
+ * is open. Confined to the shard's event loop.
+ */
 public final class ShardPurge {
     private final Ports ports;
     private final Settings settings;
@@ -23,7 +26,7 @@ public final class ShardPurge {
     private @Nullable Ledger ledger;
     private @Nullable PurgeService service;
 
-    /** What it stands on; all of it belongs to the shard's loop. */
+    /** The dependencies. All are confined to the shard's event loop. */
     public record Ports(
             Clock clock,
             Timers timers,
@@ -33,13 +36,13 @@ public final class ShardPurge {
             PurgeFence fence,
             PurgeMetrics metrics) {}
 
-    /** @param ledgerKeepMillis how long it is remembered at least what was purged */
+    /** @param ledgerKeepMillis the minimum retention of a ledger entry */
     public record Settings(PurgeSettings rounds, Partitions partitions, long ledgerKeepMillis) {}
 
     /**
      * A store with its records.
      *
-     * @param tidy has the store get back at once what was removed, from any thread
+     * @param tidy makes the store reclaim the space of removed records now; callable from any thread
      */
     public record Store(RecordStore records, Trees trees, Runnable tidy) {}
 
@@ -50,12 +53,12 @@ public final class ShardPurge {
         peers.listen();
     }
 
-    /** The way to the other owners, to ask them what they purged. */
+    /** Returns the channel for querying other owners about purged records. */
     public PurgePeers peers() {
         return peers;
     }
 
-    /** The ledger of the shard's store, the same at each call. */
+    /** Returns the ledger of the shard's store, the same instance on every call. */
     public Ledger ledger(Storage storage) {
         Ledger made = ledger;
         if (made == null) {
@@ -65,17 +68,19 @@ public final class ShardPurge {
         return made;
     }
 
-    /** Takes what another owner's ledger lists of a partition that moves here; {@code false} when it cannot now. */
+    /**
+     * Adopts a ledger entry from another owner during a transfer. Returns {@code false} if that is not possible now.
+     */
     public boolean adopt(RecordStore records, Key key, long versionHash, byte[] payload) {
         return ledger != null && ledger.adopt(records, key, versionHash, payload);
     }
 
     /**
-     * The shard has records, or other ones: purges from the first such call on.
+     * Sets or replaces the shard's records. The first call starts purging.
      *
      * @param unsettled whether this node has data of a partition that its owners may lack
-     * @param trusted whether this node may say of a partition that it does not know a record
-     * @param own the partitions of this shard, ascending
+     * @param trusted whether this node may report a record of a partition as unknown
+     * @param own this shard's partitions, ascending
      */
     public void open(Store store, IntPredicate unsettled, IntPredicate trusted, int[] own) {
         if (service != null) {
@@ -103,7 +108,7 @@ public final class ShardPurge {
         return tree == null ? 0 : tree.root().sums()[0];
     }
 
-    /** The store is about to close. */
+    /** Stops purging before the store closes. */
     public void stop() {
         if (service != null) {
             service.stop();

@@ -1,11 +1,13 @@
 /**
- * Removing what is dead (tombstones, expired versions) from every owner for good, and shortening long clocks.
+ * Permanently removes tombstones and expired versions from all owners, and trims long version vectors. The pure cores
+ * are {@code PurgeRules}, {@code PurgeRound} and {@code HoldingsPoll}.
  *
- * <p>Invariants: nothing is removed anywhere before every owner has said that it holds this very version, fsynced, and
- * every ring member has said after that that it keeps no copy of the partition which its owners may not have; who is
- * silent blocks. What was removed is listed in each owner's ledger before it goes, and the list counts as a record in every
- * merge until all members have said so again. No clock decides alone. Thread rule: everything of a shard's partitions
- * happens on that shard's loop. Cores: {@code PurgeRules}, {@code PurgeRound}, {@code HoldingsPoll}.
+ * <p>Invariants: a record is removed only after every owner has confirmed that it has fsynced exactly this version, and
+ * every ring member has then confirmed that it has no data of the partition that the owners may lack. An unresponsive
+ * node blocks the purge. Each owner adds the record to its purge ledger before removing it, and the entry takes part in
+ * every merge until all members have confirmed again. No decision depends on a clock alone.
+ *
+ * <p>Thread rule: all work on a shard's partitions runs on that shard's event loop.
  */
 @NullMarked
 package io.gramme.node.purge;

@@ -12,8 +12,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What becomes of partitions that this node lost: out of the live key space at once, then handed off to the new
- * owners, kept for a while, then gone. One partition after the other. On the shard's loop.
+ * Cleans up the partitions that this node no longer owns, one at a time. Their records are retired from the live key
+ * space immediately, handed off to the new owners, retained for a while, and then deleted. Confined to the shard's
+ * event loop.
  */
 final class FormerOwnerCleanup {
     private static final long PAUSE_MILLIS = 1_000;
@@ -22,19 +23,19 @@ final class FormerOwnerCleanup {
     private final PartitionRoles roles;
     private final LiveMembers members;
     private final Runnable onDone;
-    /** By partition: owners that hold all of what this node has to push. */
+    /** By partition, the owners that have received all of this node's retired records. */
     private final Map<Integer, Set<Integer>> pushed = new HashMap<>();
 
-    /** Partitions whose returning data has been gone through. */
+    /** Partitions whose retired data has been checked for purged records before reinstatement. */
     private final Set<Integer> reviewed = new HashSet<>();
 
     private int working = -1;
-    /** The turn goes round: one that fails again and again holds up no other. */
+    /** The round-robin position, so that a partition that keeps failing does not block the others. */
     private int last = -1;
 
     private long restUntilMillis;
 
-    /** @param onDone called when the role of a partition has changed, since its work was done */
+    /** @param onDone called when a partition's role changes because its work is complete */
     FormerOwnerCleanup(ShardRebalancePorts ports, PartitionRoles roles, LiveMembers members, Runnable onDone) {
         this.ports = ports;
         this.roles = roles;
@@ -42,7 +43,7 @@ final class FormerOwnerCleanup {
         this.onDone = onDone;
     }
 
-    /** Takes the next step where none is under way; returns whether there is more to do soon. */
+    /** Starts the next step if none is in progress. Returns whether more work is due soon. */
     boolean turn(TransferStore store) {
         if (working >= 0 || ports.clock().monotonicMillis() < restUntilMillis) {
             return true;
@@ -69,7 +70,10 @@ final class FormerOwnerCleanup {
                 || (role.state() == State.HANDED_OFF && isOver(partition, role));
     }
 
-    /** What was pushed goes after its time, and at once when the partition comes back: it must not be taken for more. */
+    /**
+     * Handed-off data is deleted after the retention period, or immediately if the partition moves back, so that it is
+     * not mistaken for current data.
+     */
     private boolean isOver(int partition, PartitionRole role) {
         long age = ports.clock().wallMillis() - role.sinceMillis();
         return age >= ports.cleanupMillis() || roles.standing(partition).target();
@@ -95,7 +99,7 @@ final class FormerOwnerCleanup {
         }
     }
 
-    /** What comes back may have been purged without this node, whose ledger knows nothing of it. */
+    /** Checks retired data before reinstating it, because this node's ledger has missed the purges since the move. */
     private void review(TransferStore store, int partition) {
         working = partition;
         store.trust().checkRetired(store.records(), partition, done -> {
@@ -118,7 +122,7 @@ final class FormerOwnerCleanup {
         }
     }
 
-    /** Every live owner, and no fewer than a majority of the row, has to hold what this node has. */
+    /** Pushes the retired records to every live owner, and to at least a majority of the replica set. */
     private void push(TransferStore store, int partition) {
         Set<Integer> have = pushed.computeIfAbsent(partition, p -> new HashSet<>());
         List<RemoteOwner> live = members.ownersOf(partition);

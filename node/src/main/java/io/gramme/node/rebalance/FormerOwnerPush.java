@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Offers one present owner all that this node retired of a partition, and sends what the owner lacks: writes that reached
- * this node alone while it was cut off from the switch. On the shard's loop.
+ * Offers a partition's retired records to one current owner and sends those that it lacks. These are writes that only
+ * this node received while it was unaware of the switch. Confined to the shard's event loop.
  */
 final class FormerOwnerPush {
     private static final int OFFER_KEYS = 512;
@@ -44,7 +44,7 @@ final class FormerOwnerPush {
         this.onEnd = onEnd;
     }
 
-    /** @param onEnd called once on this loop: whether the owner holds all of it, fsynced */
+    /** @param onEnd called once on this event loop, with whether the owner has fsynced all records */
     static void start(RemoteOwner owner, ShardRebalancePorts ports, RecordStore records, Consumer<Boolean> onEnd) {
         new FormerOwnerPush(owner, ports, records, onEnd).next();
     }
@@ -114,7 +114,7 @@ final class FormerOwnerPush {
         });
     }
 
-    /** What cannot be read cannot be sent. */
+    /** Returns the encoded record, or {@code null} if it is unreadable. */
     private byte @Nullable [] read(Key key) {
         Storage.ReadOutcome outcome = records.storage().read(Space.RETIRED, key);
         try {

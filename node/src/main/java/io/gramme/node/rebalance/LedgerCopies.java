@@ -2,14 +2,17 @@ package io.gramme.node.rebalance;
 
 import io.gramme.ring.Key;
 
-/** Takes what another owner's ledger lists, so that copied records meet it. On the shard's loop. */
+/**
+ * Adopts entries from another owner's purge ledger, so that they apply to transferred records. Called on the shard's
+ * event loop.
+ */
 @FunctionalInterface
 public interface LedgerCopies {
     /**
      * Merges an entry into this node's ledger.
      *
-     * @param payload as the other ledger stores it
-     * @return {@code false} when it cannot be stored now, or is none
+     * @param payload the entry as the other ledger stores it
+     * @return {@code false} if it is malformed or cannot be stored now
      */
     boolean take(Key key, long versionHash, byte[] payload);
 }

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Which members a shard counts on, and the oldest ring that any of them acts by. Lives on the shard's loop. */
+/** A shard's view of the live members and the epoch barrier. Confined to the shard's event loop. */
 final class LiveMembers {
     private final ShardRebalancePorts ports;
     private Set<Integer> live = Set.of();
@@ -20,18 +20,18 @@ final class LiveMembers {
         this.ports = ports;
     }
 
-    /** Every live member, which are these, acts by that ring or a newer one. */
+    /** Records the live members, all of which use the given ring version or a newer one. */
     void onBarrier(long packedEpoch, Set<Integer> members) {
         barrier = packedEpoch;
         live = members;
     }
 
-    /** The packed epoch of the oldest ring that a live member acts by. */
+    /** Returns the epoch barrier: the packed epoch of the oldest ring that a live member uses. */
     long barrier() {
         return barrier;
     }
 
-    /** Present owners of a partition that are alive, this node aside. */
+    /** Returns a partition's live current owners, excluding this node. */
     List<RemoteOwner> ownersOf(int partition) {
         ClusterView view = ports.views().current();
         Ring ring = view.ring();

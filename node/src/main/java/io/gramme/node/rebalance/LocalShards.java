@@ -17,7 +17,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** All shards of this node as other members see them: how far their partitions are, and what they seal. On the control loop. */
+/**
+ * Represents all of this node's shards to other members: reports the progress of their partitions and seals them on
+ * request. Confined to the control loop.
+ */
 final class LocalShards {
     private final RebalancePorts ports;
     private final Shards division;
@@ -41,7 +44,7 @@ final class LocalShards {
         shards.add(shard);
     }
 
-    /** Has every shard do something on its own loop. */
+    /** Runs a task for every shard on that shard's event loop. */
     void each(Consumer<ShardRebalancer> task) {
         for (int i = 0; i < shards.size(); i++) {
             ShardRebalancer shard = shards.get(i);
@@ -49,12 +52,12 @@ final class LocalShards {
         }
     }
 
-    /** A shard acts by that ring from now on. */
+    /** Records that a shard now uses the given ring version. */
     void onRing(int shard, Epoch epoch) {
         inUse[shard] = epoch;
     }
 
-    /** The oldest ring that a shard of this node acts by. */
+    /** Returns the oldest ring version that any local shard uses. */
     Epoch epochInUse() {
         Epoch oldest = inUse[0];
         for (Epoch each : inUse) {
@@ -63,7 +66,7 @@ final class LocalShards {
         return oldest;
     }
 
-    /** What this node says of itself, asked of every shard anew. */
+    /** Collects a fresh report from every shard and combines them into this node's state. */
     void state(Consumer<MovesState> onState) {
         Gather.onLoops(
                 ports.loops(),
@@ -84,7 +87,10 @@ final class LocalShards {
         return new MovesState(epochInUse(), settled, ports.freeBytes().getAsLong(), checked, owned);
     }
 
-    /** Has the shards refuse writes that miss the target row; {@code onSealed} gets the partitions for which all of them do. */
+    /**
+     * Seals partitions, so that they reject writes that miss the target replica set. {@code onSealed} receives the
+     * partitions that were sealed.
+     */
     void seal(List<Owned> wanted, Consumer<List<Integer>> onSealed) {
         Gather.<Integer, List<Integer>>each(
                 IntStream.range(0, shards.size()).boxed().toList(),
@@ -100,7 +106,7 @@ final class LocalShards {
                         onSealed.accept(confirmed.stream().flatMap(List::stream).toList()));
     }
 
-    /** About how many bytes each partition that this node owns holds. */
+    /** Estimates the size in bytes of each partition that this node owns. */
     void sizes(Consumer<Map<Integer, Long>> onSizes) {
         Gather.onLoops(
                 ports.loops(), ports.control(), shard -> shards.get(shard).sizes(), sizes -> {

@@ -14,12 +14,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a partition's records out of a key space, or into another, some at a time. Each step is in the log before the next,
- * and one that a crash broke off is simply made again; it ends when all of it is fsynced, under {@code sync:
- * interval} too. On the shard's loop.
+ * Deletes a partition's records from a key space, or moves them to another, in small batches. Each batch is in the log
+ * before the next starts, and a batch interrupted by a crash is repeated. The sweep ends when everything is fsynced,
+ * even with {@code sync: interval}. Confined to the shard's event loop.
  */
 final class LocalSweep {
-    /** A step is read, written and removed in one turn of the loop: clients of the node wait that long. */
+    /** Batches are small, because each one runs in a single event loop task and delays clients. */
     private static final int STEP_KEYS = 16;
 
     private static final int STEP_BYTES = 16 * 1024;
@@ -31,18 +31,18 @@ final class LocalSweep {
     private final int partition;
     private final Kind kind;
     private final Consumer<Boolean> onEnd;
-    /** What lies up to here was dealt with: to begin at the front each time would pass all that is gone, again and again. */
+    /** The last key processed. Restarting from the beginning would rescan all removed entries for each batch. */
     private @Nullable Key after;
 
-    /** What a sweep does. */
+    /** The operation that a sweep performs. */
     enum Kind {
-        /** Live records become retired ones. */
+        /** Moves live records to the retired key space. */
         RETIRE(Space.LIVE),
-        /** Live records go. */
+        /** Deletes live records. */
         DROP_LIVE(Space.LIVE),
-        /** Retired records go. */
+        /** Deletes retired records. */
         DROP_RETIRED(Space.RETIRED),
-        /** Retired records are merged into the live ones. */
+        /** Merges retired records into the live key space. */
         REINSTATE(Space.RETIRED);
 
         private final Space from;
@@ -60,7 +60,7 @@ final class LocalSweep {
         this.onEnd = onEnd;
     }
 
-    /** @param onEnd called once on this loop: whether all of it is done, else it has to be begun anew */
+    /** @param onEnd called once on this event loop, with whether the sweep completed; if not, it must be restarted */
     static void start(Pacing pacing, RecordStore records, int partition, Kind kind, Consumer<Boolean> onEnd) {
         new LocalSweep(pacing, records, partition, kind, onEnd).next();
     }
@@ -68,19 +68,19 @@ final class LocalSweep {
     private void next() {
         long bytes = bytesOfStep();
         if (bytes == NOTHING_LEFT && after != null) {
-            // Once more from the front: the end is where nothing is left at all.
+            // Rescan from the beginning, because the sweep ends only when no record is left at all.
             after = null;
             bytes = bytesOfStep();
         }
         if (bytes == NOTHING_LEFT) {
-            // The role that says so lies in a cell of its own, which may never be ahead of the log.
+            // Fsync first: the role is stored in a separate cell, which must never be ahead of the log.
             storage().force(() -> onEnd.accept(true));
         } else if (bytes == UNREADABLE || !pacing.request(bytes, this::step)) {
             onEnd.accept(false);
         }
     }
 
-    /** What the next step moves; {@link #NOTHING_LEFT}, or {@link #UNREADABLE} where the disk does not say. */
+    /** Returns the size of the next batch, {@link #NOTHING_LEFT}, or {@link #UNREADABLE} after a disk error. */
     private long bytesOfStep() {
         long bytes = 0;
         boolean any = false;
@@ -114,7 +114,7 @@ final class LocalSweep {
         }
     }
 
-    /** The first records that are left. */
+    /** Reads the next batch of records. */
     private List<Found> batch() {
         List<Found> batch = new ArrayList<>();
         long bytes = 0;
@@ -129,7 +129,7 @@ final class LocalSweep {
         return batch;
     }
 
-    /** What cannot be read any more cannot be kept either: its other owners have it. */
+    /** Processes one record. An unreadable one is dropped, because the other owners have it. */
     private boolean move(Found found, boolean last) {
         if (found.entry != null && kind == Kind.RETIRE) {
             if (!(storage().reserve(WriteKind.RELIEF, found.entry.payload().length) instanceof Reserved room)) {

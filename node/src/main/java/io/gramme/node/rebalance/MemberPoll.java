@@ -16,12 +16,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the members how far their partitions are. Their answers lift the barrier before this node's own transfers: none begins
- * before every live member acts by the ring that asks for it. Lives on the control loop.
+ * Polls the members for the progress of their partitions. The responses raise the epoch barrier: no local transfer
+ * starts until every live member uses the ring version that requires it. Confined to the control loop.
  */
 final class MemberPoll {
     private static final int ASK_MILLIS = 2_000;
-    /** In a row, after which a member that gossip knows nothing of is not waited for. */
+    /** Consecutive failed requests after which a member that is unknown to gossip is no longer awaited. */
     private static final int FAILED_ASKS = 5;
 
     private final RebalancePorts ports;
@@ -36,8 +36,8 @@ final class MemberPoll {
     }
 
     /**
-     * Members that count as alive, this node among them: all that are not known to be dead, but for one that gossip has never
-     * heard of and that does not answer either. It died before this node came.
+     * Returns the members that are not known to be dead, including this node. A member that is unknown to gossip and
+     * does not respond is excluded, because it died before this node started.
      */
     Set<Integer> live(ClusterView view, Ring ring) {
         Set<Integer> live = new TreeSet<>();
@@ -57,7 +57,7 @@ final class MemberPoll {
         return unheard && failedAsks.getOrDefault(node, 0) >= FAILED_ASKS;
     }
 
-    /** Asks all of them; {@code onReports} is called on this loop, unless another poll has begun meanwhile. */
+    /** Polls all members. {@code onReports} runs on this event loop, unless a newer poll has started. */
     void ask(ClusterView view, Ring ring, Consumer<MemberReports> onReports) {
         long number = ++round;
         Set<Integer> live = live(view, ring);
@@ -92,7 +92,7 @@ final class MemberPoll {
         }
     }
 
-    /** Asks one other member; {@code onState} gets {@code null} when it does not answer. */
+    /** Queries one other member. {@code onState} receives {@code null} if it does not respond. */
     void askPeer(Ring ring, int node, Consumer<@Nullable MovesState> onState) {
         Member member = ring.member(node);
         if (member == null) {
@@ -116,7 +116,7 @@ final class MemberPoll {
         own.each(shard -> shard.onOwned(node, state.owned()));
     }
 
-    /** Gives the shards the oldest ring that any live member acts by: transfers for newer ones wait. */
+    /** Sends the epoch barrier to the shards. Transfers for newer ring versions wait. */
     void updateBarrier() {
         ClusterView view = ports.board().current();
         Ring ring = view.ring();

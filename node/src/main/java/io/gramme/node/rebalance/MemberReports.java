@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What the members answered when they were asked how far they are.
+ * The members' responses to a progress poll.
  *
- * @param ring the ring in force when they were asked
- * @param live members that counted as alive then
- * @param states by node index; who did not answer is not in it
+ * @param ring the ring in use at the start of the poll
+ * @param live the members that counted as alive then
+ * @param states by node index; members that did not respond are absent
  */
 record MemberReports(Ring ring, Set<Integer> live, Map<Integer, MovesState> states) {}

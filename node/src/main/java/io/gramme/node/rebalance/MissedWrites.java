@@ -4,17 +4,17 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Writes of moving partitions that their target row missed, counted by a present owner. A newcomer notes the
- * count when it begins to compare trees; the partition may switch only while every owner's count is what the newcomer
- * noted, and from the moment an owner confirms that, it takes no such write any more.
+ * Counts, on a current owner, the writes to moving partitions that missed the target replica set. A new owner records
+ * the count when it starts to compare Merkle trees. The partition may switch only if every owner's count is still the
+ * recorded one; an owner confirms this with a seal and then rejects such writes.
  *
- * <p>Counts are of one run of the process. A restart begins at nothing, under another boot counter, which voids whatever was
- * noted before: so nothing needs to be durable but the confirmation. Lives on the shard's loop.
+ * <p>Only the seal needs to be durable. After a restart the counts begin at zero under a new boot counter, which
+ * invalidates all recorded counts. Confined to the shard's event loop.
  */
 final class MissedWrites {
     private final Map<Integer, Long> counts = new HashMap<>();
 
-    /** Counts one, before it is stored. */
+    /** Counts a missed write. Call before the write is stored. */
     void note(int partition) {
         counts.merge(partition, 1L, Long::sum);
     }

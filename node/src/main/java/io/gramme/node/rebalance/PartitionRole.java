@@ -7,35 +7,35 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node is for one partition, as its disk has it. The ring alone does not say it: a node that was away may see only
- * the last of several rings, and whether its data counts depends on those between.
+ * This node's durable role for one partition. The ring alone does not determine it: a node that was down may see only
+ * the last of several ring versions, and the validity of its data depends on the versions in between.
  *
- * @param attempt packed epoch that set the target row it copies for; 0 in other states
- * @param sealedAt packed epoch of the rows for which it refuses writes that miss the target row; 0 for none
- * @param sinceMillis wall-clock time at which it had handed off what it lost; 0 in other states
- * @param cursors how far the copy from each present owner is, by node index; only while it copies
+ * @param attempt the packed epoch that set the target replica set for which it is copying; 0 in other states
+ * @param sealedAt the packed epoch of the replica sets that it has sealed; 0 for none
+ * @param sinceMillis the wall-clock time at which the handoff finished; 0 in other states
+ * @param cursors the transfer position for each current owner, by node index; only while copying
  */
 record PartitionRole(State state, long attempt, long sealedAt, long sinceMillis, Map<Integer, Cursor> cursors) {
     static final PartitionRole NONE = of(State.NONE);
     static final PartitionRole OWNER = of(State.OWNER);
 
-    /** The states; codes and texts are frozen. */
+    /** The states. Their codes and texts must not change. */
     enum State {
-        /** Neither owner nor newcomer: holds nothing. */
+        /** Neither a current nor a new owner; holds no data. */
         NONE(0, "free"),
-        /** Newcomer of the target row: copies what the present owners have. */
+        /** A new owner that is copying from the current owners. */
         INCOMING(1, "incoming"),
-        /** Owns it. */
+        /** A current owner. */
         OWNER(2, "owner"),
-        /** Owned it; its data still has to leave the live key space. */
+        /** A former owner whose data is still in the live key space. */
         RETIRING(3, "leaving"),
-        /** Its data is out of the live key space, and the owners may still lack some of it. */
+        /** The data is retired, and the owners may still lack some of it. */
         HANDOFF_PENDING(4, "unpushed"),
-        /** The owners have all of it; it is kept for a while. */
+        /** The owners have all the data; it is retained until cleanup. */
         HANDED_OFF(5, "pushed"),
-        /** Was a newcomer; the part it copied has to go. */
+        /** No longer a new owner; the partial copy must be deleted. */
         DROPPING(6, "dropping"),
-        /** A ring of a higher term made it the owner again: its data goes back into the live key space. */
+        /** An owner again under a ring of a higher term; its data is returning to the live key space. */
         REINSTATING(7, "returning");
 
         private final int code;
@@ -56,27 +56,27 @@ record PartitionRole(State state, long attempt, long sealedAt, long sinceMillis,
                     return state;
                 }
             }
-            throw new IllegalArgumentException("no state of a partition has code " + code);
+            throw new IllegalArgumentException("unknown partition state code " + code);
         }
 
-        /** As the API shows it; frozen. */
+        /** The name in the API; must not change. */
         public String text() {
             return text;
         }
     }
 
-    /** How far a copy is: all keys up to this one are durable here; {@code null} for none. */
+    /** The position of a transfer: all keys up to {@code after} are durable here; {@code null} for none. */
     record Cursor(@Nullable Key after, boolean complete) {
         static final Cursor START = new Cursor(null, false);
     }
 
     /**
-     * Where a ring puts this node.
+     * This node's position in a ring version.
      *
-     * @param owner in the current row
-     * @param target in the target row
-     * @param changedAt packed epoch that last changed the rows
-     * @param gapless whether this ring came directly after the one that was known before
+     * @param owner whether it is in the current replica set
+     * @param target whether it is in the target replica set
+     * @param changedAt the packed epoch that last changed the replica sets
+     * @param gapless whether this ring version directly follows the previously known one
      */
     record Standing(boolean owner, boolean target, long changedAt, boolean gapless) {}
 
@@ -96,7 +96,7 @@ record PartitionRole(State state, long attempt, long sealedAt, long sinceMillis,
         return new PartitionRole(State.HANDED_OFF, 0, 0, atMillis, Map.of());
     }
 
-    /** The role under another ring. */
+    /** Returns the role under a new ring version. */
     PartitionRole under(Standing now) {
         return switch (state) {
             case NONE -> now.owner ? OWNER : now.target ? incoming(now.changedAt) : this;
@@ -108,8 +108,8 @@ record PartitionRole(State state, long attempt, long sealedAt, long sinceMillis,
     }
 
     /**
-     * A copy counts for the very rows it was begun for. When they change it may go on only if no ring came
-     * between in which this node was not to own the partition: what was deleted and purged meanwhile would come back.
+     * A copy is valid only for the replica sets for which it was started. After a change it may continue only if no
+     * ring version was skipped. If a skipped one excluded this node, records purged meanwhile would be resurrected.
      */
     private PartitionRole copying(Standing now) {
         if (now.owner) {
@@ -124,7 +124,7 @@ record PartitionRole(State state, long attempt, long sealedAt, long sinceMillis,
         return now.gapless ? new PartitionRole(state, now.changedAt, 0, 0, cursors) : of(State.DROPPING);
     }
 
-    /** The work of this state is done: what comes next under the same ring. */
+    /** Returns the next role under the same ring, after the work of this state is complete. */
     PartitionRole done(Standing now, long wallMillis) {
         return switch (state) {
             case RETIRING -> of(State.HANDOFF_PENDING);
@@ -140,7 +140,7 @@ record PartitionRole(State state, long attempt, long sealedAt, long sinceMillis,
         return state == State.OWNER || state == State.INCOMING;
     }
 
-    /** Whether others may still lack what this node holds. */
+    /** Whether the owners may still lack data that this node holds. */
     boolean isUnsettled() {
         return state == State.RETIRING || state == State.HANDOFF_PENDING || state == State.REINSTATING;
     }

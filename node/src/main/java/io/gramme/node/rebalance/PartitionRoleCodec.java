@@ -15,15 +15,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Partition roles as bytes: version; whose they are (node id, generation); the epoch of the ring they were brought up to; their
- * number; for each partition, role, attempt, seal, since, and the cursors as node, complete, and bucket and name of the key.
+ * The stored format of partition roles: the format version, node id, generation, the epoch of the last applied ring,
+ * and the number of roles. Each role has its partition, state, attempt, seal, handoff time and cursors; each cursor has
+ * its node, completion flag, bucket and key name.
  */
 final class PartitionRoleCodec {
     private static final int VERSION = 1;
 
     private PartitionRoleCodec() {}
 
-    /** All partition roles of a node, with whose they are. */
+    /** All partition roles of a node, with the identity that they belong to. */
     record Stored(NodeId node, int generation, long epoch, Map<Integer, PartitionRole> roles) {}
 
     static byte[] encode(Stored stored) {
@@ -65,11 +66,11 @@ final class PartitionRoleCodec {
         out.write(bytes);
     }
 
-    /** Throws {@link IOException} for what {@link #encode} did not make. */
+    /** Throws {@link IOException} if the bytes were not produced by {@link #encode}. */
     static Stored decode(byte[] bytes) throws IOException {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             if (in.readByte() != VERSION) {
-                throw new IOException("partition roles of an unknown version");
+                throw new IOException("the partition roles have an unknown format version");
             }
             NodeId node = new NodeId(in.readLong(), in.readLong());
             int generation = in.readInt();
@@ -82,7 +83,7 @@ final class PartitionRoleCodec {
             }
             return new Stored(node, generation, epoch, roles);
         } catch (IllegalArgumentException malformed) {
-            throw new IOException("partition roles that cannot be read", malformed);
+            throw new IOException("the partition roles are malformed", malformed);
         }
     }
 

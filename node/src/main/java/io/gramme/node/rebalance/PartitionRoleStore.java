@@ -14,11 +14,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The node's partition roles on its disk. Shards hold the roles of their partitions themselves and hand every change in here;
- * changes of one turn, and those that come while a write is under way, share a write.
+ * Persists the node's partition roles. Shards keep the roles of their own partitions and submit every change here.
+ * Changes from one event loop task, and those that arrive during a write, are batched into one write.
  *
- * <p>Lives on the control loop; {@link #change} may be called from any. Cursors count only for the identity they were made
- * under: a disk that lost something has another generation.
+ * <p>Confined to the control loop, except for {@link #change}. Cursors are valid only for the identity under which they
+ * were recorded, because a disk that lost data has a new generation.
  */
 final class PartitionRoleStore {
     private final CellWriter cell;
@@ -30,7 +30,7 @@ final class PartitionRoleStore {
     private boolean writing;
     private boolean dirty;
 
-    /** @param stored what the cell held at the start */
+    /** @param stored the cell's content at startup */
     PartitionRoleStore(CellWriter cell, LocalIdentity identity, SerialExecutor control, Optional<Stored> stored) {
         this.cell = cell;
         this.identity = identity;
@@ -46,35 +46,35 @@ final class PartitionRoleStore {
     }
 
     /**
-     * What a cell holds; blocks.
+     * Reads the cell. Blocks.
      *
-     * @throws IOException when the disk fails or the cell cannot be read
+     * @throws IOException if the disk fails or the cell is malformed
      */
     static Optional<Stored> read(DurableCell cell) throws IOException {
         Optional<byte[]> bytes = cell.read();
         return bytes.isPresent() ? Optional.of(PartitionRoleCodec.decode(bytes.get())) : Optional.empty();
     }
 
-    /** As of the start, or as changed since; before any shard runs or on the control loop. */
+    /** Returns the current roles. Call before any shard runs, or on the control loop. */
     Map<Integer, PartitionRole> roles() {
         return Collections.unmodifiableMap(new TreeMap<>(roles));
     }
 
-    /** The packed epoch of the ring that all roles were brought up to, 0 for none. */
+    /** Returns the packed epoch of the last ring applied to the roles, 0 for none. */
     long epoch() {
         return epoch;
     }
 
-    /** A disk that lost something has lost copied records too. */
+    /** Discards the cursors, because a disk that lost data may have lost copied records too. */
     void voidCursors() {
         roles.replaceAll((partition, role) -> role.withoutCursors());
     }
 
     /**
-     * Changes roles; from any loop.
+     * Changes roles. Callable from any event loop.
      *
-     * @param ringEpoch the ring they were brought up to
-     * @param onDurable run on the caller's loop once they are on the disk
+     * @param ringEpoch the last ring applied to them
+     * @param onDurable runs on the caller's loop once the change is durable
      */
     void change(Map<Integer, PartitionRole> changed, long ringEpoch, SerialExecutor caller, Runnable onDurable) {
         Map<Integer, PartitionRole> copy = new TreeMap<>(changed);

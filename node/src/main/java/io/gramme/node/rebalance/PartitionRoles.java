@@ -21,16 +21,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node is for each partition of one shard. A ring changes it, and so does work that is done; every change goes to
- * the disk. An owner also counts here the writes that a moving partition's target row missed, and seals the partition: from
- * then on it refuses them. Lives on the shard's loop.
+ * Tracks this node's role for each partition of one shard. Roles change with the ring and when their work completes,
+ * and every change is persisted. On an owner, this class also counts the writes that missed a moving partition's target
+ * replica set, and rejects them once the partition is sealed. Confined to the shard's event loop.
  */
 final class PartitionRoles {
     private final ShardRebalancePorts ports;
     private final IntPredicate ofShard;
     private final PartitionRoleStore store;
     private final MissedWrites missed = new MissedWrites();
-    /** By partition: each request looks at one several times. */
+    /** An array by partition, because each request looks up a role several times. */
     private final @Nullable PartitionRole[] roles = new PartitionRole[Partitions.MAX];
 
     private @Nullable Ring ring;
@@ -66,13 +66,13 @@ final class PartitionRoles {
         return Arrays.stream(roles).anyMatch(role -> role != null && condition.test(role));
     }
 
-    /** The ring that is followed; {@code null} before there is one. */
+    /** Returns the ring in use, or {@code null} before the first one. */
     @Nullable
     Ring ring() {
         return ring;
     }
 
-    /** Follows another ring; roles change only while there is a store to carry them out in. */
+    /** Applies a new ring version. Roles change only if there is a store in which to carry them out. */
     void follow(Ring next, boolean hasStore) {
         ring = next;
         if (!hasStore) {
@@ -91,7 +91,7 @@ final class PartitionRoles {
         become(changed);
     }
 
-    /** Where the ring puts this node. */
+    /** Returns this node's position in the ring for a partition. */
     Standing standing(int partition) {
         Ring now = Invariants.present(ring, "no ring");
         int self = ports.views().current().selfIndex();
@@ -107,13 +107,13 @@ final class PartitionRoles {
         }
     }
 
-    /** The work of the partition's role is done. */
+    /** Advances a partition's role after its work is complete. */
     void done(int partition) {
         become(Map.of(
                 partition, of(partition).done(standing(partition), ports.clock().wallMillis())));
     }
 
-    /** All records of an owner up to a cursor are here. */
+    /** Records that a source owner's records have been copied up to the cursor. */
     void copied(int partition, int source, Cursor cursor, boolean durable) {
         PartitionRole next = of(partition).with(source, cursor);
         roles[partition] = next;
@@ -122,12 +122,12 @@ final class PartitionRoles {
         }
     }
 
-    /** What had been copied may be lost: this node acts as another identity. */
+    /** Discards the cursors after a change of identity, because copied records may have been lost. */
     void voidCursors() {
         forEach((partition, role) -> roles[partition] = role.withoutCursors());
     }
 
-    /** A write of a moving partition is to be stored though its target row missed it; {@code false} refuses it. */
+    /** Counts a write that missed the target replica set. Returns {@code false} if it must be rejected. */
     boolean noteMissed(int partition) {
         Ring now = ring;
         if (now != null && !now.target(partition).isEmpty() && of(partition).sealedAt() == now.changedAt(partition)) {
@@ -137,12 +137,12 @@ final class PartitionRoles {
         return true;
     }
 
-    /** Writes that the partition's target row missed, since this process began. */
+    /** Returns the partition's missed writes since the process started. */
     long missed(int partition) {
         return missed.count(partition);
     }
 
-    /** Moving partitions that this node owns. */
+    /** Returns the moving partitions that this node owns. */
     List<Owned> owned() {
         List<Owned> owned = new ArrayList<>();
         Ring now = ring;
@@ -159,7 +159,10 @@ final class PartitionRoles {
         return owned;
     }
 
-    /** Seals those that took no missed write since they were reported; {@code onSealed} is called on this loop once that is durable. */
+    /**
+     * Seals the partitions that have had no missed write since they were reported. {@code onSealed} runs on this event
+     * loop once the seals are durable.
+     */
     void seal(List<Owned> wanted, Consumer<List<Integer>> onSealed) {
         Map<Integer, PartitionRole> changed = new HashMap<>();
         for (Owned each : wanted) {

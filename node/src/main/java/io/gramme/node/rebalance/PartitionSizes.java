@@ -4,14 +4,14 @@ import io.gramme.node.storage.Space;
 import io.gramme.node.storage.Storage;
 import io.gramme.node.tree.PartitionTree;
 
-/** Estimates how much a partition holds. On the shard's loop. */
+/** Estimates the size of a partition. Called on the shard's event loop. */
 final class PartitionSizes {
-    /** Records whose size stands for those of a partition. */
+    /** The number of records sampled per partition. */
     private static final int SAMPLE = 32;
 
     private PartitionSizes() {}
 
-    /** About how many bytes: keys counted, values from a sample. */
+    /** Returns the key count times the average size of the sampled records. */
     static long bytesOf(TransferStore store, int partition) {
         PartitionTree tree = store.trees().tree(partition);
         long keys = 0;

@@ -17,17 +17,19 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets a partition from its present owners: waits until every live member acts by the ring that set the target
- * row, streams from one owner behind a durable cursor, then compares trees with every live owner until each check ends
- * clean. An owner that comes alive later is compared too, and one that took writes which missed the target row is compared again.
+ * Copies one partition from its current owners. It waits until every live member uses the ring that set the target
+ * replica set, streams from one owner using a durable cursor, and then compares Merkle trees with every live owner
+ * until each comparison is clean. An owner that comes up later is compared too, and one that accepted missed writes is
+ * compared again.
  *
- * <p>One loop owns it. It never ends by itself: a switch, or another target, ends it.
+ * <p>It never ends by itself; a switch or a change of the target replica set ends it. Confined to the shard's event
+ * loop.
  */
 final class PartitionTransfer {
-    /** A page is read, sent, merged and logged in one turn of a loop each: clients of both nodes wait that long. */
+    /** Pages are small, because reading and merging one each take a single event loop task and delay clients. */
     private static final int PAGE_BYTES = 16 * 1024;
 
-    /** After a step that failed; and between two looks at who is alive by then, where all has been checked. */
+    /** The delay after a failed step, and between checks for newly live owners once verification is complete. */
     private static final long PAUSE_MILLIS = 500;
 
     private final Parts parts;
@@ -41,7 +43,7 @@ final class PartitionTransfer {
     private long restUntilMillis;
     private long receivedBytes;
 
-    /** What it does now. */
+    /** The current phase. */
     enum State {
         WAITING("waiting"),
         STREAMING("streaming"),
@@ -55,16 +57,16 @@ final class PartitionTransfer {
             this.text = text;
         }
 
-        /** As the API shows it; frozen. */
+        /** The name in the API; must not change. */
         public String text() {
             return text;
         }
     }
 
     /**
-     * What all transfers of a shard work with.
+     * The dependencies that all transfers of a shard share.
      *
-     * @param onBytes gets the size of each page that came
+     * @param onBytes receives the size of each incoming page
      */
     record Parts(
             ShardRebalancePorts ports,
@@ -74,8 +76,8 @@ final class PartitionTransfer {
             LongConsumer onBytes) {}
 
     /**
-     * @param attempt packed epoch of the rows
-     * @param streams whether it begins on little or nothing; an owner that stays has most of it and only compares
+     * @param attempt the packed epoch of the replica sets
+     * @param streams whether to stream the data first; a remaining owner already has most of it and only compares
      */
     PartitionTransfer(Parts parts, int partition, long attempt, boolean streams) {
         this.parts = parts;
@@ -116,7 +118,7 @@ final class PartitionTransfer {
         return parts.roles().of(partition);
     }
 
-    /** Takes the next step where none is under way; called now and then. */
+    /** Starts the next step if none is in progress. Called periodically. */
     void turn() {
         boolean resting = ports.clock().monotonicMillis() < restUntilMillis;
         if (state == State.OVER || isBusy() || resting) {
@@ -147,7 +149,7 @@ final class PartitionTransfer {
         return role().cursors().values().stream().anyMatch(Cursor::complete);
     }
 
-    /** One that a copy was begun from, else the partitions are dealt to the owners. */
+    /** Prefers an owner with a partial copy to resume; otherwise spreads the partitions over the owners. */
     private RemoteOwner sourceToStream(List<RemoteOwner> sources) {
         return sources.stream()
                 .filter(source -> role().cursor(source.node()).after() != null)
@@ -181,7 +183,7 @@ final class PartitionTransfer {
         });
     }
 
-    /** The next page, once there is room in the budget for what came with the last one. */
+    /** Requests the next page once the background budget has granted the bytes of the previous one. */
     private void nextPage(RemoteOwner source, Key after, long bytes) {
         boolean asked = ports.pacing().request(bytes, () -> {
             if (state == State.STREAMING) {
@@ -193,7 +195,7 @@ final class PartitionTransfer {
         }
     }
 
-    /** The ledger comes first, so that what was purged cannot come back with the records. */
+    /** The purge ledger is copied first, so that the records cannot resurrect purged keys. */
     private void onLedger(RemoteOwner source, Page page) {
         for (Item item : page.items()) {
             if (!parts.store().ledger().take(item.key(), item.versionHash(), item.record())) {
@@ -254,7 +256,7 @@ final class PartitionTransfer {
         });
     }
 
-    /** What an owner says of its marked writes: where it took some since the check, the check is void. */
+    /** Handles an owner's report. A restart or a missed write since the verification invalidates its proof. */
     void onOwned(int source, Owned owned) {
         Proof proof = proofs.get(source);
         boolean isVoid = proof != null
@@ -269,7 +271,7 @@ final class PartitionTransfer {
         }
     }
 
-    /** What it may say of itself, or {@code null} before all checks were clean. */
+    /** Returns the verification report, or {@code null} until all comparisons are clean. */
     @Nullable
     Checked report() {
         return state == State.CHECKED ? new Checked(partition, attempt, new ArrayList<>(proofs.values())) : null;

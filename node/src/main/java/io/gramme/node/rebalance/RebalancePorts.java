@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * What rebalancing stands on in a node.
+ * The node-level dependencies of rebalancing.
  *
- * @param loops the shards' loops
- * @param freeBytes room on the disk, negative when unknown
+ * @param loops the shards' event loops
+ * @param freeBytes the free disk space, negative if unknown
  */
 public record RebalancePorts(
         Clock clock,

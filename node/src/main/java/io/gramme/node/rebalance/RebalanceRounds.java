@@ -6,13 +6,13 @@ import io.gramme.ring.Ring;
 import java.util.function.BooleanSupplier;
 
 /**
- * Once a second, asks the members how far they are where this node copies something or where it is its turn to propose what
- * follows. Any member may propose; the live one with the lowest index does, and when nothing is decided for a while the next
- * ones do too, so that a death stops no move for long and two seldom race. Lives on the control loop.
+ * Polls the members once a second while this node is copying partitions or is due to propose the next ring version. Any
+ * member may propose, and the live member with the lowest index goes first. If nothing is decided for a while, the next
+ * members join in, so a failure does not stall a move for long and proposals rarely race. Confined to the control loop.
  */
 final class RebalanceRounds {
     private static final long ROUND_MILLIS = 1_000;
-    /** What a member waits for each live one before it. */
+    /** How long a member waits for each live member with a lower index. */
     private static final long TURN_MILLIS = 9_000;
 
     private final RebalancePorts ports;
@@ -23,7 +23,7 @@ final class RebalanceRounds {
     private long changedAtMillis;
     private boolean stopped;
 
-    /** @param transferring whether this node copies or compares partitions */
+    /** @param transferring whether this node is copying or comparing partitions */
     RebalanceRounds(RebalancePorts ports, MemberPoll poll, SwitchProposer proposer, BooleanSupplier transferring) {
         this.ports = ports;
         this.poll = poll;
@@ -68,7 +68,7 @@ final class RebalanceRounds {
         return ringAgeMillis() >= before * TURN_MILLIS;
     }
 
-    /** For how long the newest ring has been in force here, as of the last round. */
+    /** Returns how long this node has used the newest ring, measured from the round that first saw it. */
     private long ringAgeMillis() {
         return ports.clock().monotonicMillis() - changedAtMillis;
     }

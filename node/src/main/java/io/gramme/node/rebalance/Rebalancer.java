@@ -19,8 +19,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything about moving partitions on one node, put together: what its shards copy and clean up, what the members report,
- * and who proposes the next ring. Lives on the control loop, but for its shards.
+ * Assembles one node's rebalancing: the shards' transfers and cleanup, the polling of members, and the proposal of the
+ * next ring version. Confined to the control loop, except for its shards.
  */
 public final class Rebalancer {
     private final RebalancePorts ports;
@@ -33,7 +33,7 @@ public final class Rebalancer {
     private final AddressUpdater addresses;
     private final LevelService levels;
 
-    /** What a disk holds of this node's partition roles; opaque. */
+    /** The opaque partition roles read from this node's disk. */
     public static final class Saved {
         private final @Nullable Stored stored;
 
@@ -42,9 +42,9 @@ public final class Rebalancer {
         }
 
         /**
-         * Reads the cell; blocks.
+         * Reads the cell. Blocks.
          *
-         * @throws IOException when the disk fails or the cell cannot be read
+         * @throws IOException if the disk fails or the cell is malformed
          */
         public static Saved read(DurableCell cell) throws IOException {
             return new Saved(PartitionRoleStore.read(cell).orElse(null));
@@ -52,12 +52,12 @@ public final class Rebalancer {
     }
 
     /**
-     * What it works with.
+     * The collaborators and settings.
      *
      * @param roles writes the cell that {@code saved} was read from
-     * @param bytesPerSecond at which partitions are copied, for estimates
-     * @param speaks the highest feature level that this release speaks
-     * @param risesAlone whether the cluster's level may rise by itself
+     * @param bytesPerSecond the transfer rate assumed in estimates
+     * @param speaks the highest feature level that this release supports
+     * @param risesAlone whether the cluster's feature level may rise automatically
      */
     public record Parts(
             RingService rings,
@@ -87,7 +87,7 @@ public final class Rebalancer {
                 new LevelService.Ports(ports.clock(), ports.timers()), rings, parts.speaks(), parts.risesAlone());
     }
 
-    /** Adds the next shard; before anything runs. Its handlers are set on return. */
+    /** Adds the next shard and registers its handlers. Call before anything runs. */
     public ShardRebalancer addShard(int number, ShardRebalancePorts shardPorts) {
         Shards division = new Shards(ports.loops().size());
         ShardRebalancer shard = new ShardRebalancer(
@@ -105,12 +105,12 @@ public final class Rebalancer {
         poll.updateBarrier();
     }
 
-    /** The addresses that this node advertises; the ring is changed to hold them. */
+    /** Sets the addresses that this node advertises. The ring is updated to match them. */
     public void listensAt(Addresses advertised) {
         addresses.listensAt(advertised);
     }
 
-    /** A ring is known. */
+    /** Starts the periodic work. Call once a ring is known. */
     public void start() {
         rounds.start();
         addresses.start();
@@ -123,22 +123,22 @@ public final class Rebalancer {
         levels.stop();
     }
 
-    /** This directory counts as restored: what it had copied may be lost. */
+    /** Discards transfer progress, because the data directory counts as restored and may have lost copied data. */
     public void onIdentityRaised() {
         roles.voidCursors();
     }
 
-    /** What moves to and from this node now. */
+    /** Returns the current transfers to and from this node. */
     public Transfers transfers() {
         return meter.transfers(ports.board().current().ring());
     }
 
-    /** Where operators change the ring. */
+    /** Returns the service through which operators change the ring. */
     public PlanService plans() {
         return plans;
     }
 
-    /** The cluster's feature level, and where it is raised. */
+    /** Returns the service that reports and raises the cluster's feature level. */
     public LevelService levels() {
         return levels;
     }

@@ -9,17 +9,20 @@ import io.gramme.ring.NodeId;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What one node asks another about one partition, stamped with the ring it acts by. On the shard's loop. */
+/**
+ * Sends requests about one partition to one of its owners, under the given ring version. Confined to the shard's event
+ * loop.
+ */
 record RemoteOwner(ShardRebalancePorts ports, int partition, Epoch epoch, int node, NodeId id) {
     private static final int ASK_MILLIS = 5_000;
     private static final int PATIENT_MILLIS = 30_000;
 
-    /** {@code onReply} is called once on this loop, with {@code null} when no such reply came. */
+    /** Sends a request. {@code onReply} runs once on this loop, with {@code null} if no reply of that type arrived. */
     <R extends Reply> void ask(Request request, Class<R> type, Consumer<@Nullable R> onReply) {
         ask(request, ASK_MILLIS, type, onReply);
     }
 
-    /** The same for what may wait at the other end for its budget. */
+    /** Like {@code ask}, with a longer timeout for requests that may wait for the peer's background budget. */
     <R extends Reply> void askPatiently(Request request, Class<R> type, Consumer<@Nullable R> onReply) {
         ask(request, PATIENT_MILLIS, type, onReply);
     }

@@ -8,11 +8,11 @@ import io.gramme.node.transport.Transport;
 import java.util.function.BooleanSupplier;
 
 /**
- * What moving partitions stands on in one shard.
+ * The dependencies of rebalancing in one shard.
  *
- * @param boot this process's boot counter at its start
- * @param hasHints whether the shard keeps hints
- * @param cleanupMillis how long data of lost partitions is kept after the owners have it
+ * @param boot this process's boot counter
+ * @param hasHints whether the shard stores any hints
+ * @param cleanupMillis how long retired data is retained after the owners have it
  */
 public record ShardRebalancePorts(
         Clock clock,

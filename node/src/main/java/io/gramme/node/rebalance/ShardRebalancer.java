@@ -17,15 +17,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One shard's part in moving partitions: it has the partitions that come copied, and those that went cleaned up, a step at a
- * time. Lives on the shard's loop.
+ * Drives one shard's rebalancing step by step: it copies incoming partitions and cleans up those that moved away.
+ * Confined to the shard's event loop.
  */
 public final class ShardRebalancer {
     private static final long TURN_MILLIS = 100;
     private static final long IDLE_MILLIS = 10_000;
-    /** How often the node gets a report while there is work; members that propose a switch ask for their own. */
+    /** The interval of progress reports while there is work. A member that proposes a switch polls separately. */
     private static final long REPORT_MILLIS = 500;
-    /** Transfers under way at once. */
+    /** Maximum concurrent transfers. */
     private static final int MAX_BUSY = 4;
 
     private final ShardRebalancePorts ports;
@@ -40,7 +40,7 @@ public final class ShardRebalancer {
     private boolean turning;
     private boolean stopped;
 
-    /** Who follows the shard; called on its loop. */
+    /** Receives the shard's ring changes and reports, on the shard's event loop. */
     record Listener(Consumer<Epoch> onRing, Consumer<ShardReport> onReport) {}
 
     ShardRebalancer(ShardRebalancePorts ports, PartitionRoles roles, Listener listener) {
@@ -53,7 +53,10 @@ public final class ShardRebalancer {
         ports.views().onChange(this::onView);
     }
 
-    /** This node has a seat, or acts as another identity from now on: then what it had copied may be lost. */
+    /**
+     * Sets the store when this node joins the ring or changes its identity. A change of identity restarts all
+     * transfers, because copied data may have been lost.
+     */
     public void open(TransferStore newStore) {
         boolean first = store == null;
         store = newStore;
@@ -68,22 +71,22 @@ public final class ShardRebalancer {
         }
     }
 
-    /** The node stops: nothing is copied, cleaned up, shown or measured any more, since the store closes. */
+    /** Stops copying, cleaning up, serving and measuring before the store closes. */
     public void stop() {
         stopped = true;
     }
 
-    /** A write of a moving partition is to be stored though its target row missed it; {@code false} refuses it. */
+    /** Counts a write that missed the target replica set. Returns {@code false} if it must be rejected. */
     public boolean noteMissed(int partition) {
         return roles.noteMissed(partition);
     }
 
-    /** Whether records of a partition may be merged here now: not while remains of an earlier ownership are in the way. */
+    /** Whether a partition accepts records, which it does not while data from an earlier ownership remains. */
     public boolean takesRecords(int partition) {
         return roles.of(partition).takesRecords();
     }
 
-    /** Whether others may lack what this node holds of a partition that it does not own any more. */
+    /** Whether the owners may lack data that this node holds as a former owner of the partition. */
     public boolean isUnsettled(int partition) {
         return roles.of(partition).isUnsettled();
     }
@@ -92,7 +95,7 @@ public final class ShardRebalancer {
         return roles;
     }
 
-    /** What this shard works on; {@code null} before there is a store, and from when it is about to close. */
+    /** Returns the store, or {@code null} before it is open and after {@link #stop}. */
     private @Nullable TransferStore store() {
         return stopped ? null : store;
     }
@@ -112,7 +115,7 @@ public final class ShardRebalancer {
         turnSoon();
     }
 
-    /** What a former owner had to do for a partition is done. */
+    /** Called when a former owner's cleanup step for a partition is complete. */
     private void onDone() {
         Ring ring = roles.ring();
         if (ring != null) {
@@ -150,13 +153,13 @@ public final class ShardRebalancer {
         });
     }
 
-    /** Every live member, which are these, acts by that ring or a newer one. */
+    /** Records the live members, all of which use the given ring version or a newer one. */
     void onBarrier(long packedEpoch, Set<Integer> liveMembers) {
         members.onBarrier(packedEpoch, liveMembers);
         turnSoon();
     }
 
-    /** What an owner says of writes that its partitions' target rows missed. */
+    /** Handles an owner's report of missed writes. */
     void onOwned(int source, List<Owned> owned) {
         for (Owned each : owned) {
             PartitionTransfer transfer = transfers.get(each.partition());
@@ -199,7 +202,7 @@ public final class ShardRebalancer {
         }
     }
 
-    /** How far the shard's partitions are now. */
+    /** Returns the current progress of the shard's partitions. */
     ShardReport report() {
         List<Checked> checked = new ArrayList<>();
         List<Progress> incoming = new ArrayList<>();
@@ -223,7 +226,7 @@ public final class ShardRebalancer {
         return new ShardReport(settled, checked, roles.owned(), motion);
     }
 
-    /** About how many bytes each partition that this node owns holds. */
+    /** Estimates the size in bytes of each partition that this node owns. */
     Map<Integer, Long> sizes() {
         Map<Integer, Long> sizes = new TreeMap<>();
         TransferStore open = store();

@@ -6,27 +6,27 @@ import io.gramme.node.transport.TransferMessage.Owned;
 import java.util.List;
 
 /**
- * How far a shard's partitions are.
+ * The rebalancing progress of a shard's partitions.
  *
- * @param settled whether it keeps nothing that others still have to get
- * @param checked partitions that this node is to own and holds all of
- * @param owned moving partitions that this node owns now
+ * @param settled whether the shard holds no data that other nodes still need
+ * @param checked partitions that this node will own and has completely verified
+ * @param owned moving partitions that this node currently owns
  */
 record ShardReport(boolean settled, List<Checked> checked, List<Owned> owned, Motion motion) {
     static final ShardReport NOTHING =
             new ShardReport(true, List.of(), List.of(), new Motion(0, 0, List.of(), List.of()));
 
     /**
-     * What moves.
+     * The data movement of a shard.
      *
-     * @param arrivedBytes that came by transfers since the start
-     * @param comparing partitions that this node keeps and compares with other owners
-     * @param incoming partitions on their way here
-     * @param retired partitions that this node lost
+     * @param arrivedBytes bytes received by transfers since startup
+     * @param comparing partitions that this node keeps and is comparing with other owners
+     * @param incoming partitions that are being copied to this node
+     * @param retired partitions that moved away from this node
      */
     record Motion(long arrivedBytes, int comparing, List<Progress> incoming, List<Progress> retired) {}
 
-    /** Whether it copies or compares anything. */
+    /** Whether the shard is copying or comparing any partition. */
     boolean isTransferring() {
         return !motion.incoming.isEmpty() || motion.comparing > 0;
     }

@@ -10,7 +10,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** Measures what a plan would move, and which members have room for it. Lives on the control loop. */
+/**
+ * Collects partition sizes and the members' free disk space, to estimate a plan's cost. Confined to the control loop.
+ */
 final class SizeSurvey {
     private final RebalancePorts ports;
     private final LocalShards own;
@@ -22,7 +24,10 @@ final class SizeSurvey {
         this.poll = poll;
     }
 
-    /** Measures this node's partitions and asks every live member for its room; {@code onSizes} is called on this loop. */
+    /**
+     * Measures this node's partitions and queries every live member's free space. {@code onSizes} runs on this event
+     * loop.
+     */
     void take(Consumer<SizeEstimates> onSizes) {
         own.sizes(bytes -> askRoom(freeBytes -> onSizes.accept(new SizeEstimates(bytes, freeBytes))));
     }

@@ -18,16 +18,17 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Proposes what follows from the members' reports: the switch of partitions that all live owners have sealed, and the
- * retirement of members that own nothing any more. One epoch at a time, so at most one a round. On the control loop.
+ * Proposes the next ring version from the members' reports: it switches partitions that all live owners have sealed,
+ * and retires members that no longer own anything. It proposes one ring version at a time, so at most one per round.
+ * Confined to the control loop.
  */
 final class SwitchProposer {
-    /** A member that left and cannot be reached has this long to come back and hand over what only it may hold. */
+    /** How long an unreachable leaving member has to return and hand off data that only it may hold. */
     private static final long GIVE_UP_MILLIS = 60_000;
 
     /**
-     * Every ring that comes into force costs clients a little, on all nodes: partitions that are ready gather for so long
-     * after the last one, unless all are. Less than what the next member waits before it takes over.
+     * Every new ring version has a small cost for clients on all nodes, so ready partitions are batched for this long
+     * after the last one, unless all are ready. Must be shorter than the delay before the next member takes over.
      */
     private static final long GATHER_MILLIS = 6_000;
 
@@ -45,12 +46,12 @@ final class SwitchProposer {
         this.rings = rings;
     }
 
-    /** Whether the ring is on its way to another. */
+    /** Whether the ring has pending moves or members to retire. */
     boolean hasWork(Ring ring) {
         return ring.ownership().pending() > 0 || !RingChanges.retirable(ring).isEmpty();
     }
 
-    /** @param ringAgeMillis for how long the ring of the reports has been in force here */
+    /** @param ringAgeMillis how long this node has used the ring of the reports */
     void onReports(MemberReports reports, long ringAgeMillis) {
         Ring ring = reports.ring();
         if (busy || !ring.equals(rings.ring())) {
@@ -75,14 +76,14 @@ final class SwitchProposer {
         }
     }
 
-    /** Whether more partitions may get ready soon. A sealed one refuses some writes and waits for nothing. */
+    /** Whether to wait for more partitions. A sealed partition never waits, because it rejects some writes. */
     private static boolean isGathering(Ring ring, SwitchRules.Next next) {
         Set<Integer> ready = new TreeSet<>();
         next.toSeal().values().forEach(list -> list.forEach(owned -> ready.add(owned.partition())));
         return next.sealed().isEmpty() && ready.size() < ring.ownership().pending();
     }
 
-    /** Asks every owner; a partition is confirmed when each of its owners has. */
+    /** Requests the seals. A partition is confirmed once each of its owners has sealed it. */
     private void seal(Ring ring, Map<Integer, List<Owned>> toSeal, Consumer<Set<Integer>> onConfirmed) {
         Map<Integer, Integer> missing = new TreeMap<>();
         toSeal.values().forEach(list -> list.forEach(owned -> missing.merge(owned.partition(), 1, Integer::sum)));

@@ -14,22 +14,22 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** When a partition may switch, from what the members report. Pure. */
+/** Decides from the members' reports when a partition may switch. Pure. */
 final class SwitchRules {
     private SwitchRules() {}
 
     /**
-     * What to do next.
+     * The next steps.
      *
-     * @param sealed partitions whose live owners all have confirmed: they may switch
-     * @param toSeal by owner: what it is to confirm
+     * @param sealed partitions that all live owners have sealed, and that may therefore switch
+     * @param toSeal by owner, the partitions that it should seal
      */
     record Next(Set<Integer> sealed, Map<Integer, List<Owned>> toSeal) {}
 
     /**
-     * @param ring the ring that would be followed
-     * @param live members that are not known to be dead
-     * @param states what live members said, by node index; who did not answer is not in it
+     * @param ring the ring that the next version would follow
+     * @param live the members that are not known to be dead
+     * @param states the live members' reports by node index; members that did not respond are absent
      */
     static Next next(Ring ring, Set<Integer> live, Map<Integer, MovesState> states) {
         Set<Integer> sealed = new TreeSet<>();
@@ -63,7 +63,7 @@ final class SwitchRules {
         }
     }
 
-    /** What the live owners say of the partition, or {@code null} while one of them has not said it by this ring. */
+    /** Returns the live owners' reports for a partition, or {@code null} if one has none for this ring yet. */
     private static @Nullable List<OwnedBy> owners(
             Ring ring, int partition, Set<Integer> live, Map<Integer, MovesState> states) {
         List<OwnedBy> owners = new ArrayList<>();
@@ -86,14 +86,20 @@ final class SwitchRules {
         return owners;
     }
 
-    /** Whether the row gets fewer newcomers than it loses owners: then those that stay have to hold what the others had. */
+    /**
+     * Whether the replica set shrinks, in which case the remaining owners must verify that they have the departing
+     * owners' data.
+     */
     static boolean stayersCheck(Ring ring, int partition) {
         Row current = ring.current(partition);
         Row target = ring.target(partition);
         return !target.isEmpty() && target.size() < current.size();
     }
 
-    /** Who has to have all of it: every newcomer, and where the row gets shorter every live owner that stays. */
+    /**
+     * Returns the nodes that must verify their copy: all new owners and, if the replica set shrinks, all remaining live
+     * owners.
+     */
     private static List<Integer> checkers(Ring ring, int partition, Set<Integer> live) {
         List<Integer> checkers = new ArrayList<>();
         for (int node : ring.target(partition).toArray()) {

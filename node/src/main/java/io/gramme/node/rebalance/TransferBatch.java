@@ -14,8 +14,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges records from an owner and reports when all of them are safe. What does not decode, or is not the version that was
- * announced, was damaged on its way or on the owner's disk: the whole batch then counts as not received.
+ * Merges a batch of records from an owner and reports when all are stored. A record that cannot be decoded or does not
+ * match its announced version hash was corrupted in transit or on the owner's disk, and fails the whole batch. Confined
+ * to the shard's event loop.
  */
 final class TransferBatch {
     private final RecordStore records;
@@ -26,10 +27,10 @@ final class TransferBatch {
     private boolean failed;
 
     /**
-     * How a batch ended.
+     * The result of a batch.
      *
-     * @param news how many records this node did not hold, or not all of
-     * @param durable whether all of it is fsynced
+     * @param news the number of records that were new to this node, wholly or partly
+     * @param durable whether all records are fsynced
      */
     record Result(boolean failed, int news, boolean durable) {}
 
@@ -38,7 +39,7 @@ final class TransferBatch {
         this.onSafe = onSafe;
     }
 
-    /** @param onSafe called once on this loop, later or inside this call */
+    /** @param onSafe called once on this event loop, possibly within this call */
     static void take(RecordStore records, List<Item> items, Consumer<Result> onSafe) {
         TransferBatch batch = new TransferBatch(records, onSafe);
         for (Item item : items) {
@@ -47,7 +48,7 @@ final class TransferBatch {
         batch.one();
     }
 
-    /** A record that was asked for by its key; whatever version came is merged. */
+    /** Merges a record that was fetched by key, without checking its version hash. */
     static void takeUnannounced(RecordStore records, Key key, byte[] bytes, Consumer<Result> onSafe) {
         TransferBatch batch = new TransferBatch(records, onSafe);
         KeyRecord record = batch.decode(bytes);

@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Measures how far and how fast partitions come to this node, from the shards' reports. Lives on the control loop. */
+/** Computes the progress and rate of incoming transfers from the shards' reports. Confined to the control loop. */
 final class TransferMeter {
     private static final long NOT_BEGUN = -1;
 
@@ -37,7 +37,7 @@ final class TransferMeter {
         most = Math.max(most, now);
     }
 
-    /** Whether any shard copies or compares partitions. */
+    /** Whether any shard is copying or comparing partitions. */
     boolean isTransferring() {
         return Arrays.stream(reports).anyMatch(ShardReport::isTransferring);
     }

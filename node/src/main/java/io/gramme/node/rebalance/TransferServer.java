@@ -33,11 +33,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An owner's side of a move: lists what it has for newcomers, and says what it lacks of what a former owner offers. It
- * answers only by a ring at least as new as the asker's, so that whatever the asker was promised under that ring holds.
+ * An owner's side of a move: serves its data to new owners, and requests the missing records that a former owner
+ * offers. It responds only if its ring is at least as new as the requester's, so that the guarantees of that ring
+ * version hold. Confined to the shard's event loop.
  *
- * <p>Pages of records wait for this node's own budget too: a newcomer has no clients yet, and would take as much as its disk
- * gives while the clients of the owners wait.
+ * <p>Pages of records also wait for this node's background budget. A new owner has no clients yet and would otherwise
+ * copy at full disk speed, at the expense of the owners' clients.
  */
 final class TransferServer {
     private static final byte[] NOTHING = {};
@@ -47,7 +48,7 @@ final class TransferServer {
     private final PartitionRoles roles;
     private final Supplier<@Nullable TransferStore> store;
 
-    /** @param store what it serves from now; {@code null} when there is nothing to serve from */
+    /** @param store supplies the current store, or {@code null} if none is open */
     TransferServer(ShardRebalancePorts ports, PartitionRoles roles, Supplier<@Nullable TransferStore> store) {
         this.ports = ports;
         this.roles = roles;
@@ -60,7 +61,7 @@ final class TransferServer {
         ports.transport().handle(Offer.class, this::onOffer);
     }
 
-    /** What it serves from, or {@code null} after a refusal. */
+    /** Returns the store to serve a request from, or {@code null} if the request was rejected. */
     private @Nullable TransferStore admit(int partition, Epoch epoch, Responder responder) {
         Ring ring = ports.views().current().ring();
         TransferStore open = store.get();
@@ -121,7 +122,7 @@ final class TransferServer {
         }
     }
 
-    /** About how long a page of records will be: a full one, but where the partition holds less. */
+    /** Estimates the size of a page of records: a full page, unless the partition is smaller. */
     private static long bytesAhead(TransferStore open, PageAsk ask) {
         PartitionTree tree = open.trees().tree(ask.partition());
         return tree == null ? ask.maxBytes() : Math.min(ask.maxBytes(), SMALL_RECORD_BYTES * (1 + tree.count()));
@@ -139,7 +140,7 @@ final class TransferServer {
         }
     }
 
-    /** A page, or {@code null} when the disk does not say what comes next. */
+    /** Reads a page. Returns {@code null} if a disk error interrupts the scan. */
     private static @Nullable Page page(Storage storage, Partitions partitions, PageAsk ask) {
         Space space = ask.kind() == PageKind.LEDGER ? Space.LEDGER : Space.LIVE;
         List<Item> items = new ArrayList<>();
@@ -165,7 +166,7 @@ final class TransferServer {
         }
     }
 
-    /** What cannot be read is left out: the check of trees finds it again, and no other owner needs to wait for it. */
+    /** Skips an unreadable record, so that it blocks no other owner; the Merkle tree comparison finds it again. */
     private static @Nullable Item item(Cursor cursor, PageKind kind) {
         long hash = cursor.header().versionHash();
         if (kind == PageKind.DIGESTS) {
@@ -185,7 +186,7 @@ final class TransferServer {
         }
     }
 
-    /** Equal hashes are equal versions; whatever else differs is sent and merged. */
+    /** Requests every offered record whose version hash differs from the local one. */
     private void onOffer(Offer offer, Responder responder) {
         TransferStore open = admit(offer.partition(), offer.epoch(), responder);
         if (open == null) {

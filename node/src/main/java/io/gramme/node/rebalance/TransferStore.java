@@ -4,5 +4,5 @@ import io.gramme.node.restore.ShardTrust;
 import io.gramme.node.storage.RecordStore;
 import io.gramme.node.storage.Trees;
 
-/** What moving partitions works on in one shard, once there is a seat. */
+/** The shard's storage that rebalancing uses once this node is a ring member. */
 public record TransferStore(RecordStore records, Trees trees, LedgerCopies ledger, ShardTrust trust) {}

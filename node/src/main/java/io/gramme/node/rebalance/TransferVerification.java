@@ -25,18 +25,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares this node's copy of a partition with one owner's: branches, then the leaves of branches that differ, then the
- * keys of leaves that differ. Keys are looked at twice, a moment apart, since writes under way reach two nodes at two
- * times; what then still differs is fetched and merged.
+ * Verifies this node's copy of a partition against one owner's Merkle tree: first the branches, then the leaves of
+ * differing branches, then the keys of differing leaves. Differing keys are checked again after a short delay, because
+ * writes in flight reach the two nodes at different times. Keys that still differ are fetched and merged. Confined to
+ * the shard's event loop.
  *
- * <p>When it ends clean, everything that the owner held when it began is held here: each leaf was either seen equal, or each
- * of its keys was. The owner's count of marked writes was taken before the first sum, so a write that this check could miss
- * raises the count above the proof's. Keys that this node has more of than the owner are fetched and found covered.
+ * <p>A clean result proves that this node has everything that the owner had at the start, because each leaf, or each of
+ * its keys, was equal. The owner's count of missed writes is read before the first hash sum, so any write that the
+ * comparison could miss raises the count above the one in the proof. A key that is newer on this node is fetched and
+ * found to be covered already.
  */
 final class TransferVerification {
     private static final long SECOND_LOOK_MILLIS = 100;
     private static final int PAGE_BYTES = 256 * 1024;
-    /** Keys that differ, beyond which the check only repairs and has to be made again. */
+    /** The limit on differing keys. Beyond it, the comparison only repairs and must be repeated. */
     private static final int MAX_DIFFERING = 4096;
 
     private final RemoteOwner peer;
@@ -51,16 +53,16 @@ final class TransferVerification {
     private boolean cutShort;
     private boolean over;
 
-    /** How a check ended. */
+    /** The result of a verification. */
     sealed interface Result {}
 
-    /** Nothing is missing here. */
+    /** Nothing is missing on this node. */
     record Clean(Proof proof) implements Result {}
 
-    /** Something was missing, and is here now; only another check can say that it was all. */
+    /** Missing records were fetched; another comparison must confirm that nothing else is missing. */
     record Repaired(int records) implements Result {}
 
-    /** The owner did not answer all, or something could not be stored. */
+    /** The owner did not respond to a request, or a record could not be stored. */
     record Broken(String why) implements Result {}
 
     private TransferVerification(
@@ -71,7 +73,7 @@ final class TransferVerification {
         this.onEnd = onEnd;
     }
 
-    /** Begins; {@code onEnd} is called once on this loop, unless {@link #abandon} comes before. */
+    /** Starts a verification. {@code onEnd} runs once on this event loop, unless {@link #abandon} is called first. */
     static TransferVerification start(
             RemoteOwner peer, ShardRebalancePorts ports, TransferStore store, Consumer<Result> onEnd) {
         TransferVerification check = new TransferVerification(peer, ports, store, onEnd);
@@ -89,7 +91,7 @@ final class TransferVerification {
                 return;
             }
             if (reply == null) {
-                end(new Broken("no answer"));
+                end(new Broken("no response"));
             } else {
                 next.accept(reply);
             }

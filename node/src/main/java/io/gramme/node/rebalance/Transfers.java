@@ -3,22 +3,22 @@ package io.gramme.node.rebalance;
 import java.util.List;
 
 /**
- * What moves to and from this node, for operators.
+ * The transfers to and from this node, as reported to operators.
  *
- * @param pending partitions of the whole cluster that have a target row
- * @param incoming partitions that this node copies
- * @param retired partitions that this node lost and still has data of
- * @param arrived partitions that came since the present moves began here
- * @param arrivedBytes what came with them
- * @param seconds since then
+ * @param pending partitions in the whole cluster that have a target replica set
+ * @param incoming partitions that this node is copying
+ * @param retired partitions that moved away but still have data on this node
+ * @param arrived partitions received since the current moves began on this node
+ * @param arrivedBytes bytes received in that time
+ * @param seconds the length of that time
  */
 public record Transfers(
         int pending, List<Progress> incoming, List<Progress> retired, int arrived, long arrivedBytes, double seconds) {
 
-    /** A partition that comes or went, and how far that is. */
+    /** The progress of an incoming or retired partition. */
     public record Progress(int partition, String state, long receivedBytes) {}
 
-    /** Seconds until all that is on its way here has come, at the rate so far; negative while unknown. */
+    /** Estimates the seconds until all incoming partitions have arrived, at the rate so far; negative if unknown. */
     public long etaSeconds() {
         if (incoming.isEmpty()) {
             return 0;

@@ -1,14 +1,15 @@
 /**
- * How data follows the ring: partitions are copied to their new owners, verified, switched, and cleaned up at the former
- * ones.
+ * Moves data after a ring change: partitions are copied to their new owners, verified, switched, and cleaned up on the
+ * former owners.
  *
- * <p>Invariants: a partition switches only when its newcomers hold what every live owner held, and what a node held of a
- * partition it lost is never merged when it returns.
+ * <p>Invariants: a partition switches only once its new owners have everything that every live owner had. A former
+ * owner's retired data is not merged when the partition moves back to it; it is reinstated, after a check for purged
+ * records, only if a ring makes the node a current owner directly.
  *
- * <p>{@code Rebalancer} puts a node's part together. On each shard's loop, {@code PartitionRoles} says what the node is for a
- * partition, {@code ShardRebalancer} has newcomers copy ({@code PartitionTransfer}) and former owners hand off and clean up
- * ({@code FormerOwnerCleanup}). On the control loop, {@code MemberPoll} asks the members how far they are, and
- * {@code SwitchProposer} proposes the next ring when {@code SwitchRules} allow it.
+ * <p>{@code Rebalancer} assembles the node's components. On each shard's event loop, {@code PartitionRoles} tracks the
+ * node's role per partition, and {@code ShardRebalancer} runs the copying on new owners ({@code PartitionTransfer}) and
+ * the handoff and cleanup on former owners ({@code FormerOwnerCleanup}). On the control loop, {@code MemberPoll} polls
+ * the members' progress, and {@code SwitchProposer} proposes the next ring version when {@code SwitchRules} allows it.
  */
 @NullMarked
 package io.gramme.node.rebalance;

@@ -23,14 +23,15 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One shard's anti-entropy: it answers peers, compares each partition with each of its other owners within an interval,
- * partitions that are marked due first, and exchanges with a named peer on request. Lives on the shard's loop.
+ * Runs one shard's anti-entropy. It serves peers' requests, compares each partition with each other owner once per
+ * interval (partitions marked due first), and runs exchanges with a given peer on request. Confined to the shard's
+ * event loop.
  */
 public final class AntiEntropy {
-    /** Exchanges that others may have under way besides the schedule's. */
+    /** Maximum concurrent exchanges started on request, in addition to the scheduled ones. */
     public static final int MOST_ASKED = 16;
 
-    /** Exchanges of the schedule under way, those counted that only wait between their two looks at leaves. */
+    /** Maximum concurrent scheduled exchanges, including those paused between their two leaf comparisons. */
     static final int MOST_SCHEDULED = 16;
 
     private static final long TICK_MILLIS = 500;
@@ -53,22 +54,22 @@ public final class AntiEntropy {
     private Totals totals = new Totals(0, 0, 0, 0);
 
     /**
-     * How it runs.
+     * The anti-entropy settings.
      *
-     * @param interval within which every pair of owners is compared while there is nothing else to do
-     * @param atOnce exchanges under way on this shard at which the schedule begins no other, resting ones apart
+     * @param interval the time within which every pair of owners is compared, if there is no other work
+     * @param atOnce the number of active (not paused) exchanges on this shard at which no more are scheduled
      */
     public record Settings(Duration interval, int atOnce) {}
 
-    /** Told how each exchange that this node began has ended; {@code peer} is a node index. */
+    /** Receives the result of each exchange that this node started. {@code peer} is a node index. */
     @FunctionalInterface
     public interface RoundListener {
         void onRound(int partition, int peer, Exchanged how);
     }
 
-    /** What this shard did since the start. */
+    /** This shard's totals since startup. */
     public record Totals(long rounds, long failed, long repaired, long bytes) {
-        /** Of both. */
+        /** Returns the combined totals. */
         public Totals and(Totals other) {
             return new Totals(
                     rounds + other.rounds, failed + other.failed, repaired + other.repaired, bytes + other.bytes);
@@ -84,10 +85,10 @@ public final class AntiEntropy {
     }
 
     /**
-     * A partition and another owner of it, for people.
+     * The state of one partition and peer, as reported to operators.
      *
-     * @param secondsAgo since the last round that this node completed, negative when there was none in this process
-     * @param last how the last exchange ended that this node began, or {@code null}
+     * @param secondsAgo the time since this node last completed an exchange; negative if there was none since startup
+     * @param last the result of the last exchange that this node started, or {@code null}
      */
     public record PairView(
             int partition,
@@ -97,7 +98,7 @@ public final class AntiEntropy {
             long secondsAgo,
             @Nullable Exchanged last) {}
 
-    /** Registers with the transport: peers are answered from now on, "not ready" before {@link #seat}. */
+    /** Registers with the transport. Peers receive "not ready" until {@link #seat} is called. */
     public AntiEntropy(ExchangePorts ports, Settings settings) {
         this.ports = ports;
         this.settings = settings;
@@ -120,13 +121,13 @@ public final class AntiEntropy {
     }
 
     /**
-     * This node has a seat and its store is open, or acts as another identity: exchanges go on from these records.
+     * Sets the records to compare, when this node's store opens as a ring member or its identity changes.
      *
-     * @param division of the hash space
-     * @param own the partitions of this shard, ascending
+     * @param division the division of the hash space
+     * @param own this shard's partitions, ascending
      */
     public void seat(RecordStore records, Trees trees, Partitions division, int[] own) {
-        // What is under way merges as the identity of before.
+        // Cancel running exchanges, because they merge under the previous identity.
         List.copyOf(running.values()).forEach(each -> each.cancel("this node has a new identity"));
         PartitionContents contents = new PartitionContents(division, records.storage(), trees);
         holdings = new Holdings(records, contents);
@@ -139,50 +140,50 @@ public final class AntiEntropy {
         tick();
     }
 
-    /** Only these partitions are compared; set once, before anything runs. */
+    /** Restricts the partitions that may be compared. Call once, before anything runs. */
     public void mayCompare(IntPredicate partitions) {
         mayCompare = partitions;
         service.mayCompare(partitions);
     }
 
-    /** Told of every exchange that this node begins; for as long as the node lives. */
+    /** Registers a permanent listener for the exchanges that this node starts. */
     public void onRound(RoundListener listener) {
         listeners.add(listener);
     }
 
-    /** Something may be missing on an owner of the partition: it is compared soon. Cheap to call often. */
+    /** Schedules an early comparison, because an owner may be missing data. Cheap enough to call often. */
     public void markDue(int partition) {
         schedule.markDue(partition, now());
         tellDue();
     }
 
-    /** All partitions of this shard are due. */
+    /** Marks all partitions of this shard as due. */
     public void markAllDue() {
         for (int partition : partitions) {
             markDue(partition);
         }
     }
 
-    /** The schedule rests, or goes on. */
+    /** Pauses or resumes scheduled exchanges. */
     public void pause(boolean rest) {
         paused = rest;
         tick();
     }
 
-    /** The node stops: no exchange begins any more, and what is under way ends before the store closes. */
+    /** Stops scheduling and cancels running exchanges before the store closes. */
     public void stop() {
         paused = true;
-        List.copyOf(running.values()).forEach(exchange -> exchange.cancel("this node stops"));
+        List.copyOf(running.values()).forEach(exchange -> exchange.cancel("this node is stopping"));
     }
 
     /**
-     * Compares a partition with a named peer now and merges what differs, both ways. The peer must be an owner or a target
-     * owner by the newest ring, and so must this node.
+     * Compares a partition with the given peer now and merges the differences in both directions. Both nodes must be
+     * current or target owners in the newest ring.
      *
-     * @param peer node index
-     * @param task whose part of the background budget it takes
-     * @param onEnd called once, never inside this call unless it cannot begin; {@link Exchanged#isEqual} is a tree check
-     *     without difference
+     * @param peer a node index
+     * @param task the task whose share of the background budget is used
+     * @param onEnd called once; within this call only if the exchange cannot start. {@link Exchanged#isEqual} means
+     *     that the trees did not differ
      */
     public void exchange(int partition, int peer, Task task, Consumer<Exchanged> onEnd) {
         Pair pair = new Pair(partition, peer);
@@ -210,17 +211,17 @@ public final class AntiEntropy {
         }
     }
 
-    /** Pairs that are due. */
+    /** Returns the number of pairs that are due. */
     public int due() {
         return schedule.due();
     }
 
-    /** What was done since the start. */
+    /** Returns the totals since startup. */
     public Totals totals() {
         return totals;
     }
 
-    /** Every pair, by partition. */
+    /** Returns every pair, ordered by partition. */
     public List<PairView> view() {
         return schedule.rows(now()).stream()
                 .map(row -> new PairView(
@@ -245,7 +246,7 @@ public final class AntiEntropy {
         }
     }
 
-    /** Takes the pairs of a ring. */
+    /** Rebuilds the schedule's pairs from a ring. */
     private void repair(Ring ring) {
         int self = ports.views().current().selfIndex();
         List<Pair> pairs = new ArrayList<>();
@@ -284,18 +285,21 @@ public final class AntiEntropy {
             schedule.began(pair);
             begin(pair, Task.REPAIR, how -> {
                 scheduled--;
-                // On a turn of its own: an exchange that cannot begin ends at once.
+                // In a separate task, because an exchange that cannot start ends synchronously.
                 ports.timers().schedule(0, this::work);
             });
         }
     }
 
-    /** Exchanges that pause between their two comparisons do not count. */
+    /** Counts the running exchanges, except those paused between their two comparisons. */
     private long active() {
         return running.values().stream().filter(each -> !each.isResting()).count();
     }
 
-    /** One exchange per partition at a time: an owner that lost data would else get it from each of the others. */
+    /**
+     * Allows one exchange per partition at a time, so that an owner that lost data does not receive it from every other
+     * owner.
+     */
     private boolean isPossible(Pair pair) {
         return running(pair.partition()).isEmpty()
                 && !service.isAsked(pair.partition())

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Passes damage that the engine finds on to the control loop, and keeps it until the node is put together. */
+/** Forwards the storage engine's damage reports to the control loop, and buffers them until the node is assembled. */
 public final class DamageReports implements EngineEvents {
     private final SerialExecutor control;
     private final Set<Integer> groups = new TreeSet<>();
@@ -23,9 +23,9 @@ public final class DamageReports implements EngineEvents {
     }
 
     /**
-     * Sets the listeners, on the control loop; they hear at once of what was found already.
+     * Sets the listeners on the control loop and replays the reports received so far.
      *
-     * @param logDamage called for each stretch of the log that is lost
+     * @param logDamage called for each lost range of the log
      */
     public void reportTo(Runnable logDamage, DiskWatch people) {
         control.execute(() -> {
@@ -61,7 +61,7 @@ public final class DamageReports implements EngineEvents {
         });
     }
 
-    /** Those keys answer as unreadable until the next start; nothing of this node's identity depends on them. */
+    /** The affected keys are unreadable until the next start. This node's identity does not depend on them. */
     @Override
     public void onIndexDamage(int group, IndexDamage damage) {
         control.execute(() -> {

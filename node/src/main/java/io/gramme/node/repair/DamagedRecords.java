@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unreadable records of one shard, repaired one at a time; those whose other owners are unreachable are retried.
- * Bounded: what does not fit is found again by the next audit. Lives on the shard's loop.
+ * Queues a shard's unreadable records and repairs them one at a time, retrying if the other owners are unreachable. The
+ * queue is bounded; the next scrub finds any overflow again. Confined to the shard's event loop.
  */
 public final class DamagedRecords {
     static final int MOST = 10_000;
@@ -24,9 +24,9 @@ public final class DamagedRecords {
     private boolean busy;
     private boolean resting;
 
-    /** Hears what became of a damaged record. */
+    /** Receives the result of repairing a damaged record. */
     public interface Listener {
-        /** @param lossless whether it has all versions that it had */
+        /** @param lossless whether all versions of the record were recovered */
         void onRescued(int partition, boolean lossless);
     }
 
@@ -35,12 +35,12 @@ public final class DamagedRecords {
         this.listener = listener;
     }
 
-    /** Repairs go into these records from now on. */
+    /** Sets the store that receives the repaired records. */
     public void seat(RecordStore newRecords) {
         records = newRecords;
     }
 
-    /** The node stops: nothing is repaired any more, since the store closes. */
+    /** Stops repairing before the store closes. */
     public void stop() {
         records = null;
         RecordRescue present = rescue;
@@ -49,7 +49,7 @@ public final class DamagedRecords {
         }
     }
 
-    /** A record cannot be read; {@code false} when that was known. */
+    /** Queues an unreadable record. Returns {@code false} if it is already queued or the queue is full. */
     public boolean found(int partition, Key key) {
         if (waiting.containsKey(key) || waiting.size() >= MOST) {
             return false;
@@ -60,7 +60,7 @@ public final class DamagedRecords {
         return true;
     }
 
-    /** Records that wait for their repair. */
+    /** Returns the number of records that are waiting for repair. */
     public int waiting() {
         return waiting.size();
     }

@@ -7,8 +7,8 @@ import io.gramme.node.storage.log.DiskRoom;
 import io.gramme.node.transport.Shards;
 
 /**
- * Tells people by alarms what is wrong with this node's disk, and peers, by a flag that gossip carries, that it has no room
- * for new values. The writes themselves are judged where room is set aside for them. Lives on the control loop.
+ * Reports disk problems to operators through alarms, and a full disk to peers through a gossip flag. It does not reject
+ * writes; that happens when space is reserved. Confined to the control loop.
  */
 public final class DiskWatch {
     private final ViewBoard board;
@@ -20,7 +20,7 @@ public final class DiskWatch {
         this.events = events;
     }
 
-    /** Keys of some partitions answer as unreadable. */
+    /** Reports that the keys of an index group's partitions are unreadable. */
     void onIndexDamage(int group) {
         events.alarm("a part of the index cannot be read: keys of partitions " + group + ", " + (group + Shards.GROUPS)
                 + " and so on are unreadable until the next start rebuilds it");
@@ -32,10 +32,10 @@ public final class DiskWatch {
             events.alarm("this node's disk is full: " + room.text() + "; "
                     + (room.level() == DiskRoom.Level.NONE
                             ? "it serves reads only"
-                            : "it accepts deletes, and other nodes accept its writes where they can")
-                    + ": free space on it, or give the node a larger one");
+                            : "it still accepts deletes, and other nodes take over its writes if they can")
+                    + "; free up space or give the node a larger disk");
         } else if (full) {
-            events.tell("this node's disk has room again: " + room.text());
+            events.tell("this node's disk has free space again: " + room.text());
         }
         full = room.isFull();
     }

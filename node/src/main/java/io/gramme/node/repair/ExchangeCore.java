@@ -18,14 +18,14 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * One exchange as a state machine: compare branches, then leaves; pause; compare the differing leaves again; then list
- * their keys page by page, pull what the peer has and push what this node has. The pause keeps writes in flight from
- * looking like differences.
+ * The state machine of one anti-entropy exchange. It compares the Merkle trees' branches and then their leaves, pauses,
+ * and compares the differing leaves again. It then lists their keys page by page, pulls the peer's records and pushes
+ * its own. The pause keeps writes in flight from being mistaken for differences.
  *
- * <p>Each answer returns the next effect. Pure: what either side holds is an argument.
+ * <p>Each event returns the next effect. Pure: the data of both sides is passed as arguments.
  */
 final class ExchangeCore {
-    /** Between the two looks at leaves. */
+    /** The pause between the two leaf comparisons. */
     static final long PAUSE_MILLIS = 500;
 
     private enum State {
@@ -60,17 +60,17 @@ final class ExchangeCore {
         return new AskBranches();
     }
 
-    /** No further page of keys is begun: there are others to serve. */
+    /** Ends the exchange after the current page of keys, so that other partitions are served. */
     void endSoon() {
         mayGoOn = false;
     }
 
     private void enter(State from, State to) {
-        Invariants.check(state == from, "from %s to %s, but it is %s", from, to, state);
+        Invariants.check(state == from, "illegal transition from %s to %s in state %s", from, to, state);
         state = to;
     }
 
-    /** @param theirs without nodes when the roots are equal */
+    /** @param theirs empty if the roots are equal */
     ExchangeEffect onBranches(Sums mine, Sums theirs) {
         int[] differing = theirs.size() == 0 ? new int[0] : mine.differences(theirs);
         if (differing.length == 0) {
@@ -89,7 +89,7 @@ final class ExchangeCore {
         return new End(true, false);
     }
 
-    /** Answers {@link AskLeafSums}: the sums of the leaves that were asked for, in that order. */
+    /** Handles the response to {@link AskLeafSums}: the sums of the requested leaves, in the same order. */
     ExchangeEffect onLeaves(Sums mine, Sums theirs) {
         leaves = Arrays.stream(mine.differences(theirs)).map(at -> leaves[at]).toArray();
         if (leaves.length == 0) {
@@ -109,8 +109,8 @@ final class ExchangeCore {
     }
 
     /**
-     * A page of keys of both sides from the same position. Where one list breaks off before the other, the rest of the
-     * other waits for the next page.
+     * Compares both sides' pages of keys, which start at the same position. If one page ends earlier, the rest of the
+     * other is left for the next page.
      */
     ExchangeEffect onKeys(KeyList mine, KeyList theirs) {
         lastPage = mine.complete() && theirs.complete();
@@ -144,7 +144,7 @@ final class ExchangeCore {
         return new KeyList(Arrays.copyOf(list.keyHashes(), count), Arrays.copyOf(list.versionHashes(), count), true);
     }
 
-    /** The peer answered so many of the key hashes that were pulled, and what it sent is safe here. */
+    /** Called after the peer has returned this many of the pulled key hashes and their records are stored. */
     ExchangeEffect onPulled(int answered) {
         Invariants.check(state == State.PULLING, "pulled while %s", state);
         Invariants.check(answered > 0 && pulled + answered <= pull.length, "%d of %d", answered, pull.length);
@@ -161,14 +161,14 @@ final class ExchangeCore {
         return push.isEmpty() ? onPushed() : new PushRecords(push);
     }
 
-    /** The peer has said of all keys that were to be pushed that it holds them. */
+    /** Called after the peer has acknowledged all pushed keys. */
     ExchangeEffect onPushed() {
         if (lastPage || !mayGoOn) {
             enter(State.PUSHING, State.OVER);
             return new End(lastPage, !anyDifference);
         }
         enter(State.PUSHING, State.KEYS);
-        // Leaves lie in the order of their key hashes: those before the page's last one are done with.
+        // Leaves are ordered by key hash, so those before the page's last leaf are finished.
         int reached = partitions.leaf(pageEnd);
         int[] left = Arrays.stream(leaves).filter(leaf -> leaf >= reached).toArray();
         return new AskKeyList(left, true, pageEnd);

@@ -3,26 +3,26 @@ package io.gramme.node.repair;
 import io.gramme.node.repair.KeyDifferences.Push;
 import java.util.List;
 
-/** What an exchange wants done next; there is one at a time, and its answer comes before the next. */
+/** The next action of an exchange. Each effect completes before the next one is issued. */
 sealed interface ExchangeEffect {
     /** Compare the roots. */
     record AskBranches() implements ExchangeEffect {}
 
-    /** Ask for these leaves' sums. */
+    /** Request the sums of these leaves. */
     record AskLeafSums(int[] leaves) implements ExchangeEffect {}
 
-    /** Let writes under way arrive. */
+    /** Wait for writes in flight to arrive. */
     record Pause(long millis) implements ExchangeEffect {}
 
-    /** Ask which keys lie in these leaves, after a key hash if {@code resumes}. */
+    /** Request the keys in these leaves, starting after a key hash if {@code resumes} is set. */
     record AskKeyList(int[] leaves, boolean resumes, long after) implements ExchangeEffect {}
 
-    /** Get the peer's records of these key hashes and merge them here. */
+    /** Fetch the peer's records with these key hashes and merge them locally. */
     record Pull(long[] keyHashes) implements ExchangeEffect {}
 
-    /** Send this node's records of these keys, where the peer does not hold them already. */
+    /** Send this node's records of these keys, unless the peer already has them. */
     record PushRecords(List<Push> keys) implements ExchangeEffect {}
 
-    /** It is over. */
+    /** End the exchange. */
     record End(boolean complete, boolean treeSuspect) implements ExchangeEffect {}
 }

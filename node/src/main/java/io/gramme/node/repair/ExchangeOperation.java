@@ -30,16 +30,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One exchange under way: turns the effects of its {@link ExchangeCore} into questions, merges and pushes, one at a time.
- * Every question has a deadline; every step that moves keys or records asks the background budget first. It ends with the
- * first failure: the partition stays due, and whatever was merged by then stays merged.
+ * One exchange in progress. Turns the effects of its {@link ExchangeCore} into requests, merges and pushes, one at a
+ * time. Every request has a deadline, and every step that moves keys or records waits for the background budget. The
+ * first failure ends the exchange; the partition stays due, and completed merges are kept. Confined to the shard's
+ * event loop.
  */
 final class ExchangeOperation {
-    /** For one question, the peer's wait for its own budget included. */
+    /** The timeout of one request, including the peer's wait for its own background budget. */
     static final int BUDGET_MILLIS = 10_000;
-    /** After so long no further page of keys is begun, so that other partitions get their turn. */
+    /** After this time no new page of keys is started, so that other partitions are not starved. */
     static final long LONG_NANOS = 30_000_000_000L;
-    /** Between two tries to get into the queue of the budget. */
+    /** The retry delay when the background budget's queue is full. */
     private static final long QUEUE_FULL_MILLIS = 200;
 
     final Terms terms;
@@ -60,14 +61,14 @@ final class ExchangeOperation {
     private Runnable onRest = () -> {};
 
     /**
-     * What is exchanged with whom.
+     * The partition and peer of an exchange.
      *
-     * @param epoch of the ring that says that both are owners
-     * @param task whose part of the budget it takes
+     * @param epoch the ring version in which both nodes are owners
+     * @param task the task whose share of the background budget is used
      */
     record Terms(int partition, int peer, Epoch epoch, Task task) {}
 
-    /** What a shard of a node with a seat exchanges from. */
+    /** The shard's local data that an exchange compares. */
     record Holdings(RecordStore records, PartitionContents contents) {}
 
     ExchangeOperation(ExchangePorts ports, Holdings holdings, Terms terms, Member peer, Consumer<Exchanged> onEnd) {
@@ -85,22 +86,22 @@ final class ExchangeOperation {
         run(core.start());
     }
 
-    /** Ends it from outside. */
+    /** Cancels the exchange, which ends as failed. */
     void cancel(String why) {
         fail(why);
     }
 
-    /** Whether it waits between its two looks at leaves. */
+    /** Whether the exchange is paused between its two leaf comparisons. */
     boolean isResting() {
         return resting;
     }
 
-    /** Whether the peer said that the two hold different things. */
+    /** Whether the peer's tree was found to differ. */
     boolean isDiffering() {
         return differing;
     }
 
-    /** Told when it begins to rest; set once, before it starts. */
+    /** Sets the listener for the start of the pause. Call once, before {@link #start}. */
     void onRest(Runnable listener) {
         onRest = listener;
     }
@@ -160,13 +161,13 @@ final class ExchangeOperation {
 
     private void onBranches(Outcome reply) {
         if (!(reply instanceof TreeNodes nodes)) {
-            fail("an unexpected answer");
+            fail("unexpected response");
             return;
         }
         Sums theirs = decode(nodes);
         Sums mine = contents.branches(terms.partition);
         if (theirs.size() != 0 && theirs.size() != mine.size()) {
-            fail("the peer's trees have another size");
+            fail("the peer's Merkle trees have a different size");
         } else {
             run(core.onBranches(mine, theirs));
         }
@@ -176,7 +177,7 @@ final class ExchangeOperation {
         if (reply instanceof TreeNodes nodes && decode(nodes).size() == leaves.length) {
             run(core.onLeaves(contents.leaves(terms.partition, leaves), decode(nodes)));
         } else {
-            fail("an unexpected answer");
+            fail("unexpected response");
         }
     }
 
@@ -187,7 +188,7 @@ final class ExchangeOperation {
         AskKeys question = new AskKeys(terms.partition, terms.epoch, wanted.leaves(), wanted.resumes(), wanted.after());
         ask(question, reply -> {
             if (!(reply instanceof KeyList theirs)) {
-                fail("an unexpected answer");
+                fail("unexpected response");
                 return;
             }
             try {
@@ -213,12 +214,12 @@ final class ExchangeOperation {
                         })
                         .start();
             } else {
-                fail("an unexpected answer");
+                fail("unexpected response");
             }
         });
     }
 
-    /** Told by the push that all of it is held by the peer, but for what could not be moved. */
+    /** Called when a push has finished and the peer has all records except those that could not be moved. */
     void onPushed(long changed, long notMoved) {
         if (!over) {
             pushed += changed;
@@ -227,7 +228,7 @@ final class ExchangeOperation {
         }
     }
 
-    /** Goes on when the budget allows that many bytes, beside those of answers, which are counted as they come. */
+    /** Continues once the background budget grants the bytes. Responses are charged separately on arrival. */
     void whenGranted(long wanted, Runnable then) {
         boolean queued = ports.background().request(terms.task, wanted, () -> {
             if (!over) {
@@ -243,7 +244,7 @@ final class ExchangeOperation {
         }
     }
 
-    /** Asks the peer, under the rows that the exchange began with, and goes on with its reply. */
+    /** Sends a request to the peer, unless the partition's replica sets have changed since the exchange began. */
     void ask(Request question, Consumer<Outcome> onReply) {
         Ring ring = ports.views().current().ring();
         if (ring == null || ring.changedAt(terms.partition) > terms.epoch.packed()) {
@@ -281,16 +282,16 @@ final class ExchangeOperation {
         if (failure instanceof Failure.Refused refused) {
             if (refused.refusal() instanceof Refusal.StaleRing stale) {
                 ports.views().wantRing(stale.epoch(), peer.id());
-                return "the peer has other owners for the partition";
+                return "the peer's ring has different owners for the partition";
             }
             if (refused.refusal() instanceof Refusal.NotServed why) {
-                return "the peer: " + why.reason().text();
+                return "rejected by the peer: " + why.reason().text();
             }
         }
         if (failure instanceof Failure.TimedOut) {
             return "timed out";
         }
-        return failure instanceof Failure.Overloaded ? "too many requests wait for the peer" : "unreachable";
+        return failure instanceof Failure.Overloaded ? "too many requests are queued for the peer" : "unreachable";
     }
 
     void fail(String why) {

@@ -8,7 +8,7 @@ import io.gramme.node.runtime.Randomness;
 import io.gramme.node.runtime.Timers;
 import io.gramme.node.transport.Transport;
 
-/** What one shard's anti-entropy stands on; all of it belongs to the shard's loop. */
+/** The dependencies of one shard's anti-entropy. All are confined to the shard's event loop. */
 public record ExchangePorts(
         Clock clock,
         Timers timers,

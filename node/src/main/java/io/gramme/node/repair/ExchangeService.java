@@ -23,9 +23,9 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answering side of an exchange. It refuses peers that do not own the partition or use another version of its
- * rows, and lets one peer at a time find differences in a partition; apart from that it keeps no state between
- * requests.
+ * The responding side of an exchange. It rejects peers that do not own the partition or use a different version of its
+ * replica sets, and lets only one peer at a time repair a partition. It keeps no other state between requests. Confined
+ * to the shard's event loop.
  */
 final class ExchangeService {
     private static final byte[] NO_DELTA = {};
@@ -36,12 +36,12 @@ final class ExchangeService {
     private IntPredicate mayCompare = partition -> true;
     private @Nullable PartitionContents contents;
 
-    /** What the rounds of peers have to do with this node's own. */
+    /** Coordinates the exchanges that peers start with those that this node starts. */
     interface OwnRounds {
-        /** A peer has begun to compare a partition. */
+        /** Called when a peer starts to compare a partition. */
         void onRoundOf(int partition, int peer);
 
-        /** Whether this node has found that it and some other peer differ in a partition, and exchanges it. */
+        /** Whether this node is exchanging differences in the partition with a different peer. */
         boolean differsFromAnother(int partition, int peer);
     }
 
@@ -54,7 +54,7 @@ final class ExchangeService {
         this.own = own;
     }
 
-    /** Refuses everything until {@link #seat}. */
+    /** Registers the handlers, which reject all requests until {@link #seat} is called. */
     void listen() {
         ports.transport().handle(CompareRoot.class, this::onCompare);
         ports.transport().handle(AskLeaves.class, this::onLeaves);
@@ -70,7 +70,7 @@ final class ExchangeService {
         contents = now;
     }
 
-    /** Whether a peer finds differences in the partition at present, or did a moment ago. */
+    /** Whether a peer is exchanging differences in the partition, or did so very recently. */
     boolean isAsked(int partition) {
         return rounds.isUnderWay(partition, now());
     }
@@ -137,7 +137,7 @@ final class ExchangeService {
         }
     }
 
-    /** What is answered from, or {@code null} for a question that was refused. */
+    /** Returns the data to serve a request from, or {@code null} if the request was rejected. */
     private @Nullable PartitionContents held(Question ask, Responder responder) {
         Refusal refusal = refusal(ask.partition(), ask.epoch(), responder);
         PartitionContents held = contents;
@@ -148,7 +148,7 @@ final class ExchangeService {
         return held;
     }
 
-    /** Records wait for this node's budget; what only compares is small and goes at once. */
+    /** Sends a reply. Records wait for the background budget; hashes and key lists are small and do not. */
     private void send(Reply reply, Responder responder) {
         long bytes = WireSize.of(reply);
         if (!(reply instanceof RecordList)) {

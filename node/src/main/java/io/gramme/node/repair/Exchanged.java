@@ -3,15 +3,15 @@ package io.gramme.node.repair;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How an exchange ended.
+ * The result of an exchange.
  *
- * @param pulled keys whose records changed here
- * @param pushed keys whose records changed at the peer
- * @param bytes of all messages, both ways, records included
- * @param complete whether everything that differed was looked at; {@code false} after a failure, when there was more than
- *     one exchange may move, or when the peer was busy with another owner
- * @param treeSuspect leaves differed twice, their keys did not: one of the two trees may be wrong
- * @param failure in a few words, or {@code null}
+ * @param pulled keys whose records changed on this node
+ * @param pushed keys whose records changed on the peer
+ * @param bytes the size of all messages in both directions, including records
+ * @param complete whether all differences were examined; {@code false} after a failure, if there were too many for one
+ *     exchange, or if the peer was busy with another owner
+ * @param treeSuspect whether leaves differed twice although their keys did not, so that a Merkle tree may be wrong
+ * @param failure a short reason, or {@code null}
  */
 public record Exchanged(
         long pulled,
@@ -24,17 +24,17 @@ public record Exchanged(
         return new Exchanged(0, 0, 0, false, false, why);
     }
 
-    /** The peer compares the partition with another owner at present; nothing was done, and it is no failure. */
+    /** The peer is comparing the partition with another owner. Nothing was done, and this is not a failure. */
     static Exchanged postponed(long bytes) {
         return new Exchanged(0, 0, bytes, false, false, null);
     }
 
-    /** Whether it goes on some other time and has moved nothing so far. */
+    /** Whether the exchange was deferred without moving anything. */
     boolean isPostponed() {
         return !complete && failure == null && repaired() == 0;
     }
 
-    /** Whether both sides held the same from the first look to the last: a check without difference. */
+    /** Whether the exchange completed without finding a difference. */
     public boolean isEqual() {
         return complete && pulled == 0 && pushed == 0;
     }

@@ -6,17 +6,17 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What two lists of the same leaves do not have in common. A key hash stands for all keys that share it: where its
- * version hashes are not the same on both sides, all its records travel.
+ * The differences between two key lists of the same leaves. Keys that share a hash are treated as one: if their version
+ * hashes differ, all their records are sent.
  *
- * @param pull key hashes of which the peer has versions that are not here, ascending
- * @param push keys of which this node may have versions that the peer has not, ascending
+ * @param pull key hashes for which the peer has versions that this node lacks, ascending
+ * @param push keys for which this node may have versions that the peer lacks, ascending
  */
 record KeyDifferences(long[] pull, List<Push> push) {
     /**
      * A key hash to push.
      *
-     * @param theirs version hashes under it at the peer: what has become equal to one of them by a pull need not go
+     * @param theirs the peer's version hashes for it; a record that matches one after the pull is not sent
      */
     record Push(long keyHash, long[] theirs) {
         boolean isThere(long versionHash) {
@@ -33,7 +33,7 @@ record KeyDifferences(long[] pull, List<Push> push) {
         return pull.length == 0 && push.isEmpty();
     }
 
-    /** Both lists ascend by unsigned key hash and cover the same hashes. */
+    /** Both lists must be sorted by unsigned key hash and cover the same range. */
     static KeyDifferences between(KeyList mine, KeyList theirs) {
         long[] pull = new long[theirs.size()];
         int pulls = 0;

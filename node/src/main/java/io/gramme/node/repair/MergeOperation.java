@@ -13,7 +13,7 @@ import io.gramme.node.storage.Storage;
 import io.gramme.node.transport.AntiEntropyMessage.Keyed;
 import java.util.List;
 
-/** Merges records that a peer sent into the store and waits until all of them are safe. */
+/** Merges a peer's records into the store and waits until the store has acknowledged all of them. */
 final class MergeOperation {
     private final RecordStore records;
     private final List<Keyed> arrived;
@@ -22,7 +22,7 @@ final class MergeOperation {
     private long changed;
     private long notMerged;
 
-    /** Told once; {@code notMerged} counts those that could not be merged, for want of room or of a readable record. */
+    /** Called once. {@code notMerged} counts records that failed because of a full disk or an unreadable record. */
     @FunctionalInterface
     interface OnMerged {
         void onMerged(long changed, long notMerged);

@@ -16,18 +16,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repair of a whole node: its state for operators, the repairs they start, and the scrubbing of the disk. On the
- * control loop.
+ * Node-wide repair: the status for operators, manually started repairs, and the disk scrub. Confined to the control
+ * loop.
  */
 public final class NodeRepair {
     private final Ports ports;
     private final List<ShardRepair> shards;
 
     /**
-     * What it stands on.
+     * The dependencies.
      *
-     * @param loops the shards', the control loop first
-     * @param scrubMillis pause between two readings of the whole disk
+     * @param loops the shards' event loops, the control loop first
+     * @param scrubMillis the pause between two reads of the whole disk
      */
     public record Ports(
             List<SerialExecutor> loops, Timers timers, BackgroundBudget budget, Tasks tasks, long scrubMillis) {
@@ -36,18 +36,18 @@ public final class NodeRepair {
         }
     }
 
-    /** @param shards in the order of their loops */
+    /** @param shards in the order of their event loops */
     public NodeRepair(Ports ports, List<ShardRepair> shards) {
         this.ports = ports;
         this.shards = List.copyOf(shards);
     }
 
-    /** What repairs a shard, for its loop. */
+    /** Returns a shard's repair component, for use on that shard's event loop. */
     public ShardRepair shard(int shard) {
         return shards.get(shard);
     }
 
-    /** Gathers what the shards say; answers on the control loop. */
+    /** Collects the status of all shards. The callback runs on the control loop. */
     public void view(Consumer<RepairView> onView) {
         Gather.<ShardRepair.View>onLoops(
                 ports.loops(), ports.control(), shard -> shards.get(shard).view(), all -> onView.accept(sum(all)));
@@ -83,8 +83,8 @@ public final class NodeRepair {
     /**
      * Compares partitions with all their other owners now.
      *
-     * @param partition one partition, or {@code null} for all of this node
-     * @return {@code null} when too many tasks are running
+     * @param partition one partition, or {@code null} for all of this node's partitions
+     * @return {@code null} if too many tasks are running
      */
     public @Nullable Task start(@Nullable Integer partition) {
         RepairRun run = new RepairRun(ports, shards);
@@ -100,7 +100,7 @@ public final class NodeRepair {
         return task;
     }
 
-    /** Reads the whole disk periodically; the engine reports what is damaged. */
+    /** Reads the whole disk periodically. The engine reports any damage. */
     public void scrub(Engine engine, long firstMillis) {
         ports.timers()
                 .schedule(

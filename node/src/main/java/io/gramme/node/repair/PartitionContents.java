@@ -22,9 +22,12 @@ import java.util.List;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** What this node holds of a partition, in the terms of an exchange. On the shard's loop; reads the index and the log. */
+/**
+ * Provides an exchange with this node's Merkle tree sums, key lists and records, read from the index and the log.
+ * Confined to the shard's event loop.
+ */
 final class PartitionContents {
-    /** Keys listed at once; a turn of the loop must stay short. */
+    /** Keys per page, limited to keep event loop tasks short. */
     static final int PAGE_KEYS = 1024;
 
     private final Partitions partitions;
@@ -47,7 +50,7 @@ final class PartitionContents {
         return tree == null ? empty(partitions.fanout()) : tree.branches();
     }
 
-    /** The sums of some leaves, in that order. */
+    /** Returns the sums of the given leaves, in the same order. */
     Sums leaves(int partition, int[] leaves) {
         PartitionTree tree = trees.tree(partition);
         long[] sums = new long[leaves.length];
@@ -64,12 +67,12 @@ final class PartitionContents {
         return new Sums(new long[nodes], new int[nodes]);
     }
 
-    /** Whether every leaf is one of this partition's trees. */
+    /** Whether all the leaf numbers are within range. */
     boolean hasLeaves(int[] leaves) {
         return leaves[leaves.length - 1] < partitions.leaves();
     }
 
-    /** The partition's index cannot be read to the end: what is missing there is unknown, not absent. */
+    /** The partition's index could not be read to the end. The remaining keys are unknown, not absent. */
     static final class Interrupted extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -79,9 +82,9 @@ final class PartitionContents {
     }
 
     /**
-     * The first {@link #PAGE_KEYS} keys of some leaves, strictly after a key hash if {@code resumes}. A page ends between two
-     * hashes, but for more keys of one hash than a message takes, which only keys made to collide can have: the exchange may
-     * miss some of those, and the trees go on to differ.
+     * Returns the first {@link #PAGE_KEYS} keys of the given leaves, strictly after a key hash if {@code resumes} is
+     * set. A page ends between two hashes, unless more keys share one hash than fit in a message, which requires
+     * deliberate collisions. The exchange may then miss some of them, and the trees continue to differ.
      */
     KeyList keys(int partition, int[] leaves, boolean resumes, long after) throws Interrupted {
         long[] keyHashes = new long[AntiEntropyMessage.MAX_KEYS];
@@ -118,7 +121,7 @@ final class PartitionContents {
         return new KeyList(Arrays.copyOf(keyHashes, count), Arrays.copyOf(versionHashes, count), complete);
     }
 
-    /** The records of some key hashes, until an answer's bytes are full. */
+    /** Returns the records with the given key hashes, up to the size limit of a response. */
     RecordList records(int partition, long[] keyHashes) throws Interrupted {
         List<Keyed> records = new ArrayList<>();
         long bytes = 0;
@@ -131,7 +134,7 @@ final class PartitionContents {
                 }
                 Storage.ReadOutcome outcome = storage.read(Space.LIVE, each.key);
                 byte[] wire = wire(outcome);
-                // Several records under one hash that do not fit into one message: the rest is said to be missing.
+                // Records of one hash that do not fit in one message are reported as unreadable.
                 boolean fits = bytes + each.payloadBytes <= WireLimits.MAX_BODY_BYTES;
                 if (wire != null && fits && records.size() < AntiEntropyMessage.MAX_KEYS) {
                     records.add(new Keyed(each.key, wire));
@@ -144,15 +147,15 @@ final class PartitionContents {
         return new RecordList(records, keyHashes.length, unreadable);
     }
 
-    /** Without the records of a hash that is not answered whole. */
+    /** Removes the records of a hash that is only partly included. */
     private static List<Keyed> whole(List<Keyed> records, long broken) {
         return records.stream().filter(each -> each.key().hash() != broken).toList();
     }
 
-    /** A key that may have to travel. */
+    /** A key whose record may have to be sent. */
     record Candidate(Key key, long versionHash, int payloadBytes) {}
 
-    /** The keys of a leaf whose hashes are wanted. */
+    /** Returns the keys of a leaf whose hashes match the predicate. */
     List<Candidate> keysWhere(int partition, int leaf, LongPredicate wanted) throws Interrupted {
         List<Candidate> keys = new ArrayList<>();
         try (Cursor cursor = storage.scanLeaf(partition, leaf)) {
@@ -167,7 +170,7 @@ final class PartitionContents {
         return keys;
     }
 
-    /** The newest record of a key as it travels; {@code null} when it is gone or cannot be read. */
+    /** Returns a key's latest record in wire format, or {@code null} if it is missing or unreadable. */
     byte @Nullable [] wire(Key key) {
         return wire(storage.read(Space.LIVE, key));
     }
@@ -183,7 +186,7 @@ final class PartitionContents {
         }
     }
 
-    /** Whether nothing is held of a key any more. */
+    /** Whether the key no longer has a record. */
     boolean isGone(Key key) {
         return storage.header(Space.LIVE, key) instanceof Storage.Absent;
     }

@@ -5,27 +5,27 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which peer is comparing which partition with this node. Meanwhile no other exchange of that partition starts: an
- * owner that lost data would else get it from every other owner.
+ * Tracks which peer is comparing each partition with this node. No other exchange of that partition starts meanwhile,
+ * because an owner that lost data would otherwise receive it from every other owner.
  *
- * <p>A peer does not announce its end, so an exchange counts as over after some time without a request. Pure: time is
- * an argument. At most one entry per partition.
+ * <p>A peer does not announce the end of an exchange, so it counts as finished after a period without requests. Pure:
+ * time is an argument. Holds at most one entry per partition.
  */
 final class PeerRounds {
-    /** So long another one waits for a peer that died, or that waits for its budget between two questions. */
+    /** How long other peers wait for one that has died or is waiting for its budget between two requests. */
     static final long QUIET_NANOS = 5_000_000_000L;
 
     private final Map<Integer, Round> rounds = new HashMap<>();
 
     private record Round(int peer, long lastNanos) {}
 
-    /** Whether a peer other than that one is at it. */
+    /** Whether a different peer is exchanging the partition. */
     boolean isOther(int partition, int peer, long nowNanos) {
         Round round = current(partition, nowNanos);
         return round != null && round.peer != peer;
     }
 
-    /** Whether a peer is at it. */
+    /** Whether any peer is exchanging the partition. */
     boolean isUnderWay(int partition, long nowNanos) {
         return current(partition, nowNanos) != null;
     }
@@ -35,17 +35,17 @@ final class PeerRounds {
         return round == null || nowNanos - round.lastNanos >= QUIET_NANOS ? null : round;
     }
 
-    /** The peer was told that its tree differs from this node's. */
+    /** Records that the peer's tree differs from this node's. */
     void differs(int partition, int peer, long nowNanos) {
         rounds.put(partition, new Round(peer, nowNanos));
     }
 
-    /** The peer asks for more. */
+    /** Records another request from the peer. */
     void goesOn(int partition, int peer, long nowNanos) {
         rounds.computeIfPresent(partition, (same, round) -> round.peer == peer ? new Round(peer, nowNanos) : round);
     }
 
-    /** The peer was told that its tree is equal to this node's. */
+    /** Records that the peer's tree equals this node's. */
     void equal(int partition, int peer) {
         rounds.computeIfPresent(partition, (same, round) -> round.peer == peer ? null : round);
     }

@@ -16,7 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Sends this node's records of some keys to the peer as writes to merge, a batch at a time. */
+/** Sends this node's records of the given keys to the peer as replica writes, one batch at a time. */
 final class PushOperation {
     static final int MAX_BATCH = 64;
     static final int MAX_BATCH_BYTES = 256 * 1024;
@@ -58,7 +58,7 @@ final class PushOperation {
         }
     }
 
-    /** Looks up the keys of the next leaf that the peer does not hold already; {@code false} when there is no more. */
+    /** Looks up the next leaf's keys that the peer lacks. Returns {@code false} if none are left. */
     private boolean prepare() throws Interrupted {
         while (ready.isEmpty() && !left.isEmpty()) {
             int leaf = exchange.contents.leaf(left.element().keyHash());
@@ -101,7 +101,7 @@ final class PushOperation {
 
     private void onAck(Outcome reply) {
         if (!(reply instanceof WriteAck ack)) {
-            exchange.fail("an unexpected answer");
+            exchange.fail("unexpected response");
             return;
         }
         if (ack.status() == WriteStatus.STORED) {

@@ -21,10 +21,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces an unreadable record from the other owners. The index still knows its version hash: when the merge of what
- * the others hold has the same hash, nothing is lost. Otherwise the merge replaces the record once all of them have
- * answered, even if none has anything. An only owner keeps the record: its operator decides. On the shard's loop; ends
- * once.
+ * Replaces an unreadable record with the merge of the other owners' copies. The index still has its version hash, so a
+ * merge with the same hash proves that nothing was lost. Otherwise the merge replaces the record only after all owners
+ * have responded, even if none has a copy. A sole owner keeps the record and leaves the decision to the operator.
+ * Confined to the shard's event loop; reports one result.
  */
 final class RecordRescue {
     private static final int BUDGET_MILLIS = 5_000;
@@ -40,15 +40,15 @@ final class RecordRescue {
     private boolean abandoned;
     private @Nullable KeyRecord merged;
 
-    /** What became of it. */
+    /** The result of a repair. */
     enum Result {
-        /** The record is readable again, with the versions it had. */
+        /** The record is readable again, with all its versions. */
         WHOLE,
-        /** What the other owners hold is here; versions that only this node had are gone. */
+        /** The other owners' versions were restored; versions that only this node had are lost. */
         REDUCED,
-        /** Not all owners could be asked; to be tried again. */
+        /** Not all owners responded; the repair must be retried. */
         WAITING,
-        /** This node owns the partition no more: nobody needs its copy. */
+        /** This node no longer owns the partition, so its copy is not needed. */
         NOT_OWNED
     }
 
@@ -60,7 +60,7 @@ final class RecordRescue {
         this.onEnd = onEnd;
     }
 
-    /** Ends it without a result: the store closes. */
+    /** Ends the repair without a result, because the store is closing. */
     void abandon() {
         abandoned = true;
     }
@@ -110,7 +110,7 @@ final class RecordRescue {
             return Result.WHOLE;
         }
         KeyRecord found = merged;
-        // What was purged counts as a clock without versions, and is stored nowhere.
+        // A purged key reads as a context without versions, which is never stored.
         if (found == null || found.siblings().isEmpty()) {
             return allAnswered && asked > 0 ? remove() : Result.WAITING;
         }

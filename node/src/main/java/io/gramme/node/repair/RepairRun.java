@@ -11,11 +11,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A repair that an operator started: all pairs of partition and peer, one at a time on each shard; a pair that waits
- * for a retry delays no other. On the control loop.
+ * A repair that an operator started. It runs an exchange for every pair of partition and peer, one at a time per shard;
+ * a pair that waits for a retry does not delay the others. Confined to the control loop.
  */
 final class RepairRun {
-    /** Tries at one partition with one peer, when the schedule is at it already or the peer does not answer. */
+    /** Attempts per pair, in case a scheduled exchange is already running or the peer does not respond. */
     private static final int TRIES = 3;
 
     private static final long AGAIN_MILLIS = 2_000;
@@ -23,14 +23,14 @@ final class RepairRun {
     private final NodeRepair.Ports ports;
     private final List<ShardRepair> shards;
     private final List<Deque<Wanted>> queues = new ArrayList<>();
-    /** Shards at work. */
+    /** The shards with a running exchange. */
     private final BitSet working = new BitSet();
 
     private @Nullable Task task;
     private boolean cancelled;
     private int total;
     private int done;
-    /** Pairs under way, or waiting for another try. */
+    /** The number of pairs that are running or waiting for a retry. */
     private int busy;
 
     private long repaired;
@@ -39,7 +39,7 @@ final class RepairRun {
     private String firstFailure = "";
 
     private record Wanted(int shard, int partition, int peer, int tries) {
-        /** What was broken off only to give others a turn goes on as often as it takes. */
+        /** Only failures count as attempts; an exchange that merely yielded to others is resumed without limit. */
         Wanted after(Exchanged how) {
             return new Wanted(shard, partition, peer, how.failure() == null ? tries : tries + 1);
         }
@@ -51,10 +51,10 @@ final class RepairRun {
     }
 
     /**
-     * Begins.
+     * Starts the repair.
      *
      * @param all the pairs of each shard
-     * @param partition the only one that is wanted, or {@code null} for all
+     * @param partition the only partition to repair, or {@code null} for all
      */
     void begin(Task begun, List<List<PairView>> all, @Nullable Integer partition) {
         task = begun;
@@ -143,7 +143,7 @@ final class RepairRun {
         if (cancelled) {
             ending.cancelled("stopped after " + what);
         } else if (failed > 0) {
-            ending.failed(what + "; " + failed + " failed, the first: " + firstFailure);
+            ending.failed(what + "; " + failed + " failed, first failure: " + firstFailure);
         } else {
             ending.done(what);
         }

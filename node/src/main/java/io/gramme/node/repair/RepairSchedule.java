@@ -10,12 +10,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which partition is compared with which of its other owners next: first the pairs that are due, longest due first, then
- * those whose last round is longest ago.
+ * Chooses the next pair of partition and peer to compare: first the pairs that have been due longest, then those whose
+ * last exchange is oldest.
  *
- * <p>Of two owners one begins the rounds of a partition, by turns over the partitions; the other one steps in when it has
- * not seen any for half as long again. A pair that failed rests, longer each time. Pure: time is an argument. Memory grows
- * with partitions times copies.
+ * <p>One of the two owners initiates a pair's exchanges, alternating by partition. The other takes over if it has seen
+ * none for one and a half periods. A failed pair backs off exponentially. Pure: time is an argument. Memory grows with
+ * partitions times replicas.
  */
 final class RepairSchedule {
     private static final long FIRST_REST_NANOS = 2_000_000_000L;
@@ -27,7 +27,7 @@ final class RepairSchedule {
             new TreeMap<>(Comparator.comparingInt(Pair::partition).thenComparingInt(Pair::peer));
     private int due;
 
-    /** A partition of this shard and another of its owners, by node index. */
+    /** A partition of this shard, and the node index of another of its owners. */
     record Pair(int partition, int peer) {}
 
     private static final class State {
@@ -50,10 +50,10 @@ final class RepairSchedule {
     }
 
     /**
-     * One pair, for people.
+     * The state of one pair, as reported to operators.
      *
-     * @param secondsAgo since its last round, negative when there was none in this process
-     * @param last how the last exchange that this node began ended, or {@code null}
+     * @param secondsAgo the time since its last exchange; negative if there was none since startup
+     * @param last the result of the last exchange that this node started, or {@code null}
      */
     record Row(
             Pair pair,
@@ -62,13 +62,13 @@ final class RepairSchedule {
             long secondsAgo,
             @Nullable Exchanged last) {}
 
-    /** @param intervalNanos within which every pair gets a round when there is nothing else to do */
+    /** @param intervalNanos the time within which every pair is compared, if there is no other work */
     RepairSchedule(long intervalNanos, Randomness randomness) {
         this.intervalNanos = intervalNanos;
         this.randomness = randomness;
     }
 
-    /** These are the pairs from now on; what is known of those that stay is kept. New ones are spread over an interval. */
+    /** Replaces the set of pairs. Remaining pairs keep their state; new ones are spread over one interval. */
     void pairs(int self, Collection<Pair> now, long nowNanos) {
         TreeMap<Pair, State> next = new TreeMap<>(pairs.comparator());
         for (Pair pair : now) {
@@ -83,19 +83,19 @@ final class RepairSchedule {
         due = (int) pairs.values().stream().filter(state -> state.due).count();
     }
 
-    /** The interval, less what a round may have to wait for its turn. */
+    /** Returns the interval minus an allowance for queueing. */
     private long periodNanos() {
         return intervalNanos / 5 * 4;
     }
 
-    /** Something may be missing in a partition. */
+    /** Marks all pairs of a partition as due, because data may be missing. */
     void markDue(int partition, long nowNanos) {
         pairs.subMap(new Pair(partition, -1), new Pair(partition + 1, -1))
                 .values()
                 .forEach(state -> markDue(state, nowNanos));
     }
 
-    /** Something may be missing between two. */
+    /** Marks one pair as due, because data may be missing. */
     void markDue(Pair pair, long nowNanos) {
         State state = pairs.get(pair);
         if (state != null) {
@@ -112,7 +112,7 @@ final class RepairSchedule {
         }
     }
 
-    /** The pair whose turn it is, or {@code null}. */
+    /** Returns the next pair to compare, or {@code null}. */
     @Nullable
     Pair next(long nowNanos, Predicate<Pair> possible) {
         Pair best = null;
@@ -138,7 +138,7 @@ final class RepairSchedule {
             return one.due;
         }
         long earlier = one.due ? one.dueSinceNanos - other.dueSinceNanos : 0;
-        // The owners of a partition that is due as a whole take turns: none sends all that another one lost.
+        // If a whole partition is due, its peers take turns, so that no single owner sends all the lost data.
         return earlier == 0 ? one.lastRoundNanos - other.lastRoundNanos < 0 : earlier < 0;
     }
 
@@ -149,7 +149,7 @@ final class RepairSchedule {
         }
     }
 
-    /** An exchange that this node began is over. */
+    /** Records the end of an exchange that this node started. */
     void ended(Pair pair, Exchanged how, long nowNanos) {
         State state = pairs.get(pair);
         if (state == null) {
@@ -177,7 +177,7 @@ final class RepairSchedule {
         }
     }
 
-    /** The peer has begun a round of its own. */
+    /** Records that the peer has started an exchange. */
     void seen(Pair pair, long nowNanos) {
         State state = pairs.get(pair);
         if (state != null && !state.begins) {
@@ -185,12 +185,12 @@ final class RepairSchedule {
         }
     }
 
-    /** Pairs that are due. */
+    /** Returns the number of pairs that are due. */
     int due() {
         return due;
     }
 
-    /** All pairs, by partition. */
+    /** Returns all pairs, ordered by partition. */
     List<Row> rows(long nowNanos) {
         List<Row> rows = new ArrayList<>(pairs.size());
         pairs.forEach((pair, state) -> {

@@ -4,11 +4,11 @@ import io.gramme.node.background.BudgetState;
 import java.util.List;
 
 /**
- * The state of a node's repair at one moment.
+ * A snapshot of a node's repair status.
  *
- * @param pairs every partition with every other owner, by partition
- * @param untrusted partitions whose data this node does not trust yet, ascending
- * @param damagedRecords records that cannot be read and wait for another owner
+ * @param pairs every pair of partition and other owner, ordered by partition
+ * @param untrusted the partitions that are not trusted yet, ascending
+ * @param damagedRecords unreadable records that are waiting for another owner's copy
  */
 public record RepairView(
         BudgetState budget,

@@ -10,7 +10,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What repairs one shard: exchanges with other owners, the audit, and damaged records. On the shard's loop. */
+/**
+ * Assembles one shard's repair: anti-entropy, the scrub, and the repair of damaged records. Confined to the shard's
+ * event loop.
+ */
 public final class ShardRepair implements StoreAudit.Listener {
     private final ExchangePorts ports;
     private final Consumer<String> alarm;
@@ -19,10 +22,10 @@ public final class ShardRepair implements StoreAudit.Listener {
     private final StoreAudit audit;
     private final DamagedRecords damaged;
 
-    /** How often what is looked at. */
+    /** The intervals of anti-entropy and the scrub. */
     public record Settings(AntiEntropy.Settings exchanges, Duration auditInterval) {}
 
-    /** What a shard's repair says of itself at one moment. */
+    /** A snapshot of a shard's repair status. */
     record View(
             AntiEntropy.Totals totals,
             StoreAudit.Progress audit,
@@ -32,10 +35,10 @@ public final class ShardRepair implements StoreAudit.Listener {
             int damagedRecords) {}
 
     /**
-     * It answers peers from now on.
+     * Registers with the transport and starts responding to peers.
      *
-     * @param trust says which partitions may be compared, and learns which were
-     * @param alarm tells people, from any thread
+     * @param trust decides which partitions may be compared, and is notified of completed exchanges
+     * @param alarm alerts operators; callable from any thread
      */
     public ShardRepair(ExchangePorts ports, Settings settings, ShardTrust trust, Consumer<String> alarm) {
         this.ports = ports;
@@ -50,9 +53,9 @@ public final class ShardRepair implements StoreAudit.Listener {
     }
 
     /**
-     * Repairs these records from now on.
+     * Sets the records to repair.
      *
-     * @param own the partitions of this shard, ascending
+     * @param own this shard's partitions, ascending
      */
     public void seat(RecordStore records, Trees trees, Partitions division, int[] own) {
         exchanges.seat(records, trees, division, own);
@@ -60,7 +63,7 @@ public final class ShardRepair implements StoreAudit.Listener {
         audit.seat(records, trees, division, own);
     }
 
-    /** The store is about to close. */
+    /** Stops all repair before the store closes. */
     public void stop() {
         exchanges.stop();
         audit.stop();
@@ -71,7 +74,10 @@ public final class ShardRepair implements StoreAudit.Listener {
         return exchanges;
     }
 
-    /** Wall clock of a partition's last round with any other owner, to the second; 0 for none in this process. */
+    /**
+     * Returns the wall-clock time of a partition's last exchange, accurate to a second; 0 if there was none since
+     * startup.
+     */
     public long lastRoundMillis(int partition) {
         return exchanges.view().stream()
                 .filter(pair -> pair.partition() == partition && pair.secondsAgo() >= 0)
@@ -101,8 +107,9 @@ public final class ShardRepair implements StoreAudit.Listener {
 
     @Override
     public void onDrift(int partition, int leaves) {
-        alarm.accept("the hash tree of partition " + partition + " did not match the store in " + leaves
-                + " leaves; it was recomputed, and the partition is compared with its other owners. This is a bug:"
+        alarm.accept("the Merkle tree of partition " + partition + " did not match the store in " + leaves
+                + " leaves; it was recomputed, and the partition will be compared with its other owners."
+ + " This is a bug:"
                 + " please report it");
         exchanges.markDue(partition);
     }
@@ -111,7 +118,7 @@ public final class ShardRepair implements StoreAudit.Listener {
     public void onDamage(int partition, Key key, String reason) {
         if (damaged.found(partition, key)) {
             alarm.accept("a record of partition " + partition + " cannot be read (" + reason
-                    + "); it is restored from the other owners");
+                    + "); it will be restored from the other owners");
             exchanges.markDue(partition);
         }
     }
@@ -119,14 +126,14 @@ public final class ShardRepair implements StoreAudit.Listener {
     @Override
     public void onIndexDamage(int partition, String reason) {
         alarm.accept("the index of partition " + partition + " cannot be read in " + reason
-                + "; it is rebuilt at the next start");
+                + "; it will be rebuilt at the next start");
     }
 
     private void onRescued(int partition, boolean lossless) {
         ports.metrics().rescued(lossless);
         if (!lossless) {
             alarm.accept("a damaged record of partition " + partition
-                    + " was replaced by what its other owners hold; versions that only this node had are lost");
+                    + " was replaced with the other owners' copy; versions that only this node had are lost");
         }
     }
 }

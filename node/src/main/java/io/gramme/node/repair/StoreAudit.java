@@ -18,19 +18,19 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scrubs one shard: recomputes its hash trees from the store and reads every record, leaf by leaf, spread over a week.
- * A tree that has drifted hides differences for good, and a bad sector only shows when it is read. Lives on the
- * shard's loop.
+ * Scrubs one shard: recomputes its Merkle trees from the store and reads every record, leaf by leaf, spread over a
+ * week. Without it, a drifted tree would hide differences forever and a bad sector would go unnoticed until it is read.
+ * Confined to the shard's event loop.
  *
- * <p>Suspect partitions go first. What is found is repaired where possible and always reported: drift is a bug, damage
- * comes from the disk.
+ * <p>Suspect partitions are checked first. Findings are repaired if possible and always reported, because drift
+ * indicates a bug and damage a disk fault.
  */
 public final class StoreAudit {
-    /** Leaves looked at in one turn, and keys in them, unless one leaf has more. */
+    /** Limits on the leaves and keys checked per event loop task. A single leaf may exceed the key limit. */
     private static final int LEAVES_A_TURN = 64;
 
     private static final int KEYS_A_TURN = 512;
-    /** Records read in one turn, and their bytes, unless one is larger. */
+    /** Limits on the records and bytes read per event loop task. A single record may exceed the byte limit. */
     private static final int RECORDS_A_TURN = 32;
 
     private static final long BYTES_A_TURN = 128 * 1024;
@@ -51,37 +51,37 @@ public final class StoreAudit {
     private long done;
     private long records;
 
-    /** Hears what is found, on the shard's loop. */
+    /** Receives the findings, on the shard's event loop. */
     public interface Listener {
-        /** A partition's tree did not say what the store holds, in so many leaves; it does now. */
+        /** A partition's Merkle tree disagreed with the store in this many leaves, and has been corrected. */
         void onDrift(int partition, int leaves);
 
         /** A record cannot be read. */
         void onDamage(int partition, Key key, String reason);
 
-        /** A part of a partition's index cannot be read, so nobody knows which keys are there. */
+        /** Part of a partition's index cannot be read, so its keys are unknown. */
         void onIndexDamage(int partition, String reason);
     }
 
     private record Stand(Storage storage, Trees trees, Partitions partitions) {}
 
     /**
-     * How far it is.
+     * The progress of the scrub.
      *
-     * @param passes whole rounds over the store since the start
-     * @param partitionsDone of this round, and how many there are
-     * @param records read since the start
+     * @param passes complete passes over the store since startup
+     * @param partitionsDone partitions finished in the current pass, out of {@code partitions}
+     * @param records records read since startup
      */
     public record Progress(long passes, int partitionsDone, int partitions, long records) {}
 
-    /** @param interval for one round over everything */
+    /** @param interval the duration of one complete pass */
     public StoreAudit(ExchangePorts ports, Duration interval, Listener listener) {
         this.ports = ports;
         this.interval = interval;
         this.listener = listener;
     }
 
-    /** It has a store to look at from now on, these partitions of it. */
+    /** Sets the store and the partitions to scrub, and starts scrubbing. */
     public void seat(RecordStore recordStore, Trees trees, Partitions division, int[] own) {
         stand = new Stand(recordStore.storage(), trees, division);
         partitions = own.clone();
@@ -92,7 +92,7 @@ public final class StoreAudit {
         }
     }
 
-    /** A partition's tree may be wrong: it is compared with the store soon. */
+    /** Schedules an early check of a partition whose Merkle tree may be wrong. */
     public void suspect(int suspectPartition) {
         suspects.add(suspectPartition);
         if (!walksSuspects) {
@@ -101,7 +101,6 @@ public final class StoreAudit {
         }
     }
 
-    /** How far it is. */
     public Progress progress() {
         int all = Math.max(1, partitions.length);
         return new Progress(done / all, (int) (done % all), partitions.length, records);
@@ -134,7 +133,7 @@ public final class StoreAudit {
         }
     }
 
-    /** The node stops: nothing is looked at any more, since the store closes. */
+    /** Stops scrubbing before the store closes. */
     public void stop() {
         stopped = true;
     }
@@ -153,7 +152,7 @@ public final class StoreAudit {
         after(millis, this::step);
     }
 
-    /** So that a round over all leaves takes about the interval; a little less, for steps take time too. */
+    /** Returns the delay between steps. It aims slightly below the interval, because the steps take time too. */
     private long stepMillis() {
         Stand now = stand;
         if (now == null) {
@@ -175,7 +174,7 @@ public final class StoreAudit {
         read(now, new Stretch(walk, first, walk.leaf), null);
     }
 
-    /** Leaves of a walk whose records are read. */
+    /** A range of leaves whose records are being read. */
     private static final class Stretch {
         private final int partition;
         private final int end;
@@ -188,7 +187,7 @@ public final class StoreAudit {
         }
     }
 
-    /** How far the comparison of one partition's tree is. */
+    /** The progress of checking one partition's Merkle tree. */
     private static final class Walk {
         private final int partition;
         private int leaf;
@@ -199,7 +198,7 @@ public final class StoreAudit {
             this.partition = partition;
         }
 
-        /** Compares the next leaves with the index and moves on behind them. */
+        /** Compares the next leaves with the index and advances past them. */
         void checkLeaves(Stand now, Listener listener) {
             PartitionTree tree = now.trees.tree(partition);
             int keys = 0;
@@ -222,7 +221,7 @@ public final class StoreAudit {
             }
         }
 
-        /** A bad page may be met by every leaf of the partition, and is one thing to say. */
+        /** Reports index damage only once, because every leaf of the partition may hit the same bad page. */
         private void tellOnce(Listener listener) {
             if (!unreadable) {
                 unreadable = true;
@@ -231,7 +230,7 @@ public final class StoreAudit {
         }
     }
 
-    /** Reads the records of some leaves, a few at a time, then goes on with the next leaves. */
+    /** Reads the records of a range of leaves in small batches, then continues with the next range. */
     private void read(Stand now, Stretch stretch, @Nullable Key after) {
         List<Key> batch = new ArrayList<>();
         Key resume = gather(now, stretch, after, batch);
@@ -250,7 +249,10 @@ public final class StoreAudit {
         return now.storage.header(Space.LIVE, key) instanceof Storage.HeaderFound found ? found.payloadBytes() : 0;
     }
 
-    /** The next keys to read; returns the key to go on after within the stretch's leaf, or {@code null} for its begin. */
+    /**
+     * Collects the next keys to read. Returns the key to resume after within the current leaf, or {@code null} to start
+     * at its beginning.
+     */
     private static @Nullable Key gather(Stand now, Stretch stretch, @Nullable Key after, List<Key> batch) {
         long bytes = 0;
         Key resume = after;

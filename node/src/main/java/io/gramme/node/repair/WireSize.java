@@ -11,7 +11,7 @@ import io.gramme.node.transport.ReplicaMessage.ReplicaWrite;
 
 /** Approximate size of a message on the wire, for the budget and for statistics. */
 final class WireSize {
-    /** Numbers, partition, epoch and the frame round them. */
+    /** The fixed overhead: numbers, partition, epoch and framing. */
     private static final long OTHER_BYTES = 40;
 
     private WireSize() {}

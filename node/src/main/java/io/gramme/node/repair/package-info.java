@@ -1,10 +1,12 @@
 /**
- * Anti-entropy (Dynamo 2007 §4.7): two owners of a partition compare their trees by root, branches and leaves, then the
- * keys of leaves that differ, and merge the records that differ, both ways.
+ * Anti-entropy (Dynamo 2007 §4.7). Two owners of a partition compare their Merkle trees by root, branches and leaves,
+ * then compare the keys of differing leaves, and merge the differing records in both directions.
  *
- * <p>Invariants: what arrives is merged, never overwrites; only differences are sent; the answering side changes
- * nothing, so questions may be repeated and lost; only owners of the partition's rows take part, under the same rows.
- * Thread rule: everything of a shard's partitions happens on that shard's loop.
+ * <p>Invariants: incoming records are merged and never overwrite. Only differences are sent. Comparison requests change
+ * nothing on the responding side, so they may be repeated or lost. Only the partition's owners take part, and both must
+ * use the same replica sets.
+ *
+ * <p>Thread rule: all work on a shard's partitions runs on that shard's event loop.
  */
 @NullMarked
 package io.gramme.node.repair;

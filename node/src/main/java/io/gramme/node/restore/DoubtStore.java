@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Keeps on the disk which partitions the shards do not trust, and in which term of the ring the disk was restored while there
- * are any. On the control loop.
+ * Persists the shards' untrusted partitions and, while there are any, the ring term in which the disk was restored.
+ * Confined to the control loop.
  */
 final class DoubtStore {
     private final CellWriter cell;
@@ -16,8 +16,8 @@ final class DoubtStore {
     private int term;
 
     /**
-     * @param shards how many have doubts to keep
-     * @param term the one that the cell holds, 0 for none
+     * @param shards the number of shards
+     * @param term the term stored in the cell, 0 for none
      */
     DoubtStore(CellWriter cell, int shards, int term) {
         this.cell = cell;
@@ -25,7 +25,7 @@ final class DoubtStore {
         this.term = term;
     }
 
-    /** The doubts of a shard are these from now on. */
+    /** Replaces a shard's encoded untrusted partitions. */
     void keep(int shard, byte[] encoded) {
         boolean doubted = isDoubted();
         doubts.put(shard, encoded);
@@ -35,7 +35,7 @@ final class DoubtStore {
         write();
     }
 
-    /** The disk was restored in that term; one that is kept already is older, and stays. */
+    /** Records the term in which the disk was restored, unless an earlier term is already stored. */
     void keepTerm(int restoredIn) {
         if (term == 0) {
             term = restoredIn;
@@ -51,7 +51,7 @@ final class DoubtStore {
         return doubts.size() == shards;
     }
 
-    /** What a shard has not taken up yet is in the cell alone: until all have, it stays as it is. */
+    /** Writes only after all shards have reported, because until then the cell holds the only copy of their state. */
     private void write() {
         if (!isComplete()) {
             return;

@@ -9,7 +9,9 @@ import io.gramme.node.storage.Storage;
 import io.gramme.ring.Key;
 import org.jspecify.annotations.Nullable;
 
-/** What a shard has in one key space, for the check of what may have been purged. On the shard's loop. */
+/**
+ * A shard's records in one key space, as the subject of a check for purged records. Confined to the shard's event loop.
+ */
 record KeptRecords(RecordStore records, Space space) implements RecallCheck.Subject {
     @Override
     public Storage storage() {
@@ -32,7 +34,7 @@ record KeptRecords(RecordStore records, Space space) implements RecallCheck.Subj
         return true;
     }
 
-    /** The hints, which are counted. */
+    /** The hints, which are removed through {@link Hints} to keep its counts correct. */
     record Hinted(RecordStore records, Hints hints) implements RecallCheck.Subject {
         @Override
         public Space space() {

@@ -20,11 +20,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Learns that this node's disk was restored or has lost something, tells its shards, and keeps what they do not trust yet on
- * the disk. On the control loop, where nothing else is said.
+ * Reacts to a restored or damaged disk: notifies the shards and persists their untrusted partitions. Confined to the
+ * control loop, unless a method states otherwise.
  */
 public final class NodeTrust {
-    /** Two rounds in which all members are told: whoever is alive or was so lately is known by then. */
+    /** Two rounds of gossip to all members, after which every member that is or was recently alive is known. */
     private static final long HEARING_MILLIS = 10_000;
 
     private final Ports ports;
@@ -35,37 +35,40 @@ public final class NodeTrust {
     private boolean damaged;
     private boolean fromSnapshot;
     private boolean hearing;
-    /** Of the ring that was known first, by the process that found the disk restored if one did; 0 before. */
+    /**
+     * The term of the first known ring, as seen by the process that detected the restore if there was one; 0 until
+     * then.
+     */
     private int firstTerm;
 
     /**
-     * What it stands on.
+     * The dependencies.
      *
-     * @param cell where it is kept which partitions are not trusted
-     * @param disk blocks for fsyncs
+     * @param cell stores the untrusted partitions
+     * @param disk an executor that may block on fsyncs
      */
     public record Ports(
             SerialExecutor control, Timers timers, CellWriter cell, SerialExecutor disk, FatalHandler fatal) {}
 
-    /** A shard's part, and the loop it lives on. */
+    /** A shard's trust state and its event loop. */
     public record OfShard(ShardTrust trust, SerialExecutor loop) {}
 
     /**
      * @param shards in the order of their numbers
-     * @param left what an earlier process left in the cell
+     * @param left the cell's content from the previous process
      */
     public NodeTrust(Ports ports, Membership membership, List<OfShard> shards, byte[] left) {
         this.ports = ports;
         this.membership = membership;
         this.shards = List.copyOf(shards);
         this.left = left.clone();
-        // A restart in the midst of comparing goes on from it.
+        // After a restart during the checks, continue with the stored term.
         this.firstTerm = RestoredTerm.in(left);
         this.fromSnapshot = firstTerm != 0;
         this.doubts = new DoubtStore(ports.cell(), shards.size(), firstTerm);
     }
 
-    /** The node is put together: its shards take up what an earlier process did not trust. */
+    /** Passes the previous process's untrusted partitions to the shards. Call once the node is assembled. */
     public void begin() {
         for (int i = 0; i < shards.size(); i++) {
             int number = i;
@@ -75,7 +78,7 @@ public final class NodeTrust {
         }
     }
 
-    /** Before a ring of a later term can be on the disk: one executor writes both. */
+    /** Stores the term before a ring of a later term can reach the disk, because one executor writes both. */
     private void keepTerm() {
         if (fromSnapshot && firstTerm != 0) {
             doubts.keepTerm(firstTerm);
@@ -86,14 +89,14 @@ public final class NodeTrust {
         shards.forEach(shard -> shard.loop.execute(() -> news.accept(shard.trust)));
     }
 
-    /** A stretch of the log is lost: keys may be missing, and only the others can say which. */
+    /** Handles the loss of part of the log. Keys may be missing, and only the other owners know which. */
     public void onLogDamage() {
         damaged = true;
         tell(trust -> trust.doubt(Level.NO_ABSENCE));
         membership.onDamage();
     }
 
-    /** The store is open: one that came from a snapshot is as old as that. */
+    /** Called when the store is open. Reports it to membership if it was restored from a snapshot. */
     public void onStore(Engine engine) {
         if (engine.wasRestored()) {
             fromSnapshot = true;
@@ -103,8 +106,9 @@ public final class NodeTrust {
     }
 
     /**
-     * This directory counts as restored, the new generation is durable. What it holds may be old: it says nothing before a
-     * round with each other owner, unless it was damage alone that raised the generation, which is known to be no older.
+     * Called when the data directory counts as restored and the new generation is durable. Its data may be outdated, so
+     * it serves no reads until an exchange with each other owner has completed. This does not apply if only damage
+     * raised the generation, because the remaining data is then known to be current.
      *
      * @param engine {@code null} before the store is open
      */
@@ -118,7 +122,7 @@ public final class NodeTrust {
         damaged = false;
     }
 
-    /** Runs a task where it may block, once all that the shards were told to doubt so far is on the disk. */
+    /** Runs a task on the blocking executor once all partitions marked untrusted so far are persisted. */
     void onceKept(Runnable task) {
         Gather.<Boolean>onLoops(
                 shards.stream().map(OfShard::loop).toList(),
@@ -131,11 +135,11 @@ public final class NodeTrust {
         try {
             engine.clearRestored();
         } catch (IOException fault) {
-            ports.fatal().onFatal("the mark of a restored directory could not be removed", fault);
+            ports.fatal().onFatal("cannot remove the restore marker from the data directory", fault);
         }
     }
 
-    /** Another ring: one of a later term than this disk was restored in is that of a cluster that came back with it. */
+    /** Handles a new ring. A term later than the one of the restore means that the whole cluster was restored. */
     public void onRing(Ring ring, DiskIdentity identity) {
         int term = ring.epoch().term();
         if (firstTerm == 0) {
@@ -153,10 +157,10 @@ public final class NodeTrust {
     }
 
     /**
-     * The others began the term of this ring without this node. Of whom they have heard it knows once it has been with most of
-     * those who decided that term for a while; alone, it has heard of nobody.
+     * Handles a term that the other members began without this node. This node knows which members they have seen only
+     * after it has been in contact with a majority of that term's voters for a while.
      *
-     * @param before whether it was with them at the last look
+     * @param before whether it was in contact with them at the previous check
      */
     private void hear(boolean before) {
         boolean now = isWithDeciders();

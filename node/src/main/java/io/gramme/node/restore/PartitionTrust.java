@@ -8,22 +8,22 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Which partitions of a shard this node may not speak for yet: those of a restored disk serve no reads, those that may
- * have lost keys to damage do not say that a key is absent, until one complete round with each of the other owners.
+ * Tracks a shard's untrusted partitions. A partition of a restored disk serves no reads, and a partition that may have
+ * lost keys to damage returns no not-found, until it has completed one exchange with each other owner.
  *
- * <p>A round between two that are untrusted counts as any other, so a cluster that was restored whole comes up by itself.
- * Rounds with nodes that are owners no more are not waited for. Lives on the shard's loop; whoever owns it makes every
- * change durable.
+ * <p>An exchange between two untrusted copies counts like any other, so a cluster that was restored as a whole recovers
+ * by itself. Exchanges with former owners are not awaited. Confined to the shard's event loop; the caller persists
+ * every change.
  */
 public final class PartitionTrust {
     private final Map<Integer, Doubt> doubts = new TreeMap<>();
     private Runnable onChange = () -> {};
 
-    /** How far a partition is trusted. */
+    /** The trust level of a partition. */
     public enum Level {
-        /** As any other. */
+        /** Fully trusted. */
         FULL,
-        /** What is there is served; what is not is no vote. */
+        /** Records are served, but a not-found does not count towards R. */
         NO_ABSENCE,
         /** Nothing is served. */
         NOTHING
@@ -31,12 +31,12 @@ public final class PartitionTrust {
 
     private record Doubt(Level level, TreeSet<Integer> done) {}
 
-    /** Told on this loop after each change; set once. */
+    /** Sets the listener that runs on this event loop after each change. Call once. */
     public void onChange(Runnable listener) {
         onChange = listener;
     }
 
-    /** How far a partition is trusted now. Cheap: asked on each read. */
+    /** Returns a partition's trust level. Cheap, because every read calls it. */
     public Level level(int partition) {
         if (doubts.isEmpty()) {
             return Level.FULL;
@@ -45,12 +45,12 @@ public final class PartitionTrust {
         return doubt == null ? Level.FULL : doubt.level;
     }
 
-    /** Partitions that are not trusted fully, ascending. */
+    /** Returns the partitions that are not fully trusted, ascending. */
     public List<Integer> doubtful() {
         return List.copyOf(doubts.keySet());
     }
 
-    /** These partitions are not trusted from now on; rounds so far count for nothing. A stronger doubt stays. */
+    /** Marks partitions as untrusted and discards their completed exchanges. A stricter existing level is kept. */
     public void doubt(int[] partitions, Level level) {
         for (int partition : partitions) {
             Level before = level(partition);
@@ -60,9 +60,9 @@ public final class PartitionTrust {
     }
 
     /**
-     * A complete round with another owner is over.
+     * Records a complete exchange with another owner.
      *
-     * @param others the other owners by the ring of now
+     * @param others the other owners in the current ring
      */
     public void onRound(int partition, int peer, int[] others) {
         Doubt doubt = doubts.get(partition);
@@ -72,7 +72,7 @@ public final class PartitionTrust {
         }
     }
 
-    /** Another ring: rounds with those who left are not waited for. */
+    /** Handles a ring change, after which exchanges with former owners are no longer awaited. */
     public void onOwners(int partition, int[] others) {
         if (doubts.containsKey(partition) && settle(partition, others)) {
             onChange.run();
@@ -96,7 +96,7 @@ public final class PartitionTrust {
         return true;
     }
 
-    /** The doubts for the disk: for each partition its number, level, rounds done and with whom. */
+    /** Encodes each untrusted partition: its number, its level, and the count and peers of its completed exchanges. */
     public byte[] encode() {
         ByteBuffer bytes = ByteBuffer.allocate(doubts.values().stream()
                 .mapToInt(doubt -> 4 + 2 * doubt.done.size())
@@ -111,10 +111,10 @@ public final class PartitionTrust {
     }
 
     /**
-     * Takes those of some encoded doubts that concern this shard.
+     * Loads the encoded entries that belong to this shard.
      *
-     * @param own partitions of this shard, ascending
-     * @throws IllegalArgumentException when the bytes are not what {@link #encode} wrote
+     * @param own this shard's partitions, ascending
+     * @throws IllegalArgumentException if the bytes were not produced by {@link #encode}
      */
     public void decode(byte[] encoded, int[] own) {
         ByteBuffer bytes = ByteBuffer.wrap(encoded);
@@ -135,7 +135,7 @@ public final class PartitionTrust {
                 }
             }
         } catch (java.nio.BufferUnderflowException cut) {
-            throw new IllegalArgumentException("the doubts of " + encoded.length + " bytes are cut off", cut);
+            throw new IllegalArgumentException("the list of untrusted partitions is truncated at " + encoded.length + " bytes", cut);
         }
     }
 }

@@ -3,13 +3,16 @@ package io.gramme.node.restore;
 import io.gramme.node.transport.AntiEntropyMessage.Keyed;
 import java.util.List;
 
-/** Where records go that may have been purged elsewhere: kept for operators, never read by the node. On the shard's loop. */
+/**
+ * Stores records that other owners may have purged. They are kept for operators, and the node never reads them. Called
+ * on the shard's event loop.
+ */
 @FunctionalInterface
 public interface Quarantine {
     /**
-     * Puts records of a partition aside.
+     * Quarantines records of a partition.
      *
-     * @param onDurable called on this loop once they are fsynced; never if that fails, which stops the node
+     * @param onDurable called on this event loop once they are fsynced; never after a failure, which stops the node
      */
     void keep(int partition, List<Keyed> records, Runnable onDurable);
 }

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Quarantined records, in files {@code quarantine/PARTITION-TIME-NUMBER}: the number of records, then for each its bucket, key
- * and encoded record, every one after its length. Made before any loop runs; each shard has its own port.
+ * Writes quarantined records to files named {@code quarantine/PARTITION-TIME-NUMBER}. A file holds the number of
+ * records and then each record's bucket, key and encoding, all length-prefixed. Created before any event loop runs;
+ * each shard has its own port.
  */
 public final class QuarantineFiles {
     private static final String DIRECTORY = "quarantine";
@@ -22,9 +23,9 @@ public final class QuarantineFiles {
     private int written;
 
     /**
-     * What it stands on.
+     * The dependencies.
      *
-     * @param disk blocks for fsyncs
+     * @param disk an executor that may block on fsyncs
      */
     public record Ports(Files files, Clock clock, SerialExecutor disk, FatalHandler fatal) {}
 
@@ -32,7 +33,7 @@ public final class QuarantineFiles {
         this.ports = ports;
     }
 
-    /** The way of a shard's loop to the files. */
+    /** Creates the port for a shard's event loop. */
     public Quarantine port(SerialExecutor loop) {
         return (partition, records, onDurable) -> ports.disk().execute(() -> {
             try {

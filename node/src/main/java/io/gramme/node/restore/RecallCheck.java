@@ -33,12 +33,13 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks one partition in one key space against the other owners, where it may be older than their purges: on a restored
- * disk, or among the retired records of a former owner that comes back. What no other owner knows and some may have purged is
- * moved to quarantine files, so neither a read nor an exchange ever meets it; all else stays.
+ * Checks one partition in one key space for records that the other owners may have purged. This is needed on a restored
+ * disk, and for the retired data of a former owner that becomes an owner again. A record that no other owner knows and
+ * that one may have purged is quarantined, so that no read or exchange can see it.
  *
- * <p>All other owners have to answer. A record stays when one of them knows all of its dots, or when none of them can have
- * purged it; it is compared by version hash first, by dots only where they hold another version. Lives on the shard's loop.
+ * <p>All other owners must respond. A record stays if one of them knows all its dots, or if none of them can have
+ * purged it. Records are compared by version hash first, and by dots only if an owner has a different version. Confined
+ * to the shard's event loop.
  */
 public final class RecallCheck {
     private static final int MOST_KEYS = 256;
@@ -51,10 +52,10 @@ public final class RecallCheck {
     private @Nullable Key after;
 
     /**
-     * What it stands on; all of it belongs to the shard's loop.
+     * The dependencies. All are confined to the shard's event loop.
      *
-     * @param awaited whether an owner has to answer
-     * @param stopped whether the node stops: the store closes, and a check that is under way never ends
+     * @param awaited whether an owner's response is required
+     * @param stopped whether the node is stopping; a check in progress then never completes
      */
     public record Ports(
             PurgePeers peers,
@@ -65,17 +66,17 @@ public final class RecallCheck {
             IntPredicate awaited,
             BooleanSupplier stopped) {}
 
-    /** What is checked. */
+    /** The records to check. */
     public interface Subject {
         Space space();
 
         Storage storage();
 
-        /** The record under a key; {@code null} when there is none, or none that can be read. */
+        /** Returns a key's record, or {@code null} if it is missing or unreadable. */
         @Nullable
         KeyRecord record(Key key);
 
-        /** Takes it out; {@code false} when the disk has no room now. */
+        /** Removes a record. Returns {@code false} if the disk currently has no space. */
         boolean remove(int partition, Key key);
     }
 
@@ -86,7 +87,7 @@ public final class RecallCheck {
         this.onEnd = onEnd;
     }
 
-    /** @param onEnd called once on this loop: whether all of it was checked; if not, start again */
+    /** @param onEnd called once on this event loop, with whether the check completed; if not, it must be restarted */
     public static void start(Ports ports, Subject subject, int partition, Consumer<Boolean> onEnd) {
         RecallCheck check = new RecallCheck(ports, subject, partition, onEnd);
         check.unlessStopped(check::next);
@@ -125,7 +126,7 @@ public final class RecallCheck {
         }
     }
 
-    /** Asks all other owners; {@code onAnswers} gets for each item what all of them said, in any order. */
+    /** Queries all other owners. {@code onAnswers} receives their responses for each item, in any order. */
     private void ask(List<RecallItem> items, Consumer<List<List<Recall>>> onAnswers) {
         Ring ring = ports.views().current().ring();
         if (ring == null) {
@@ -144,7 +145,7 @@ public final class RecallCheck {
                 all -> unlessStopped(() -> onReplies(items.size(), all, onAnswers)));
     }
 
-    /** Nothing from an owner that did not answer. */
+    /** Returns an owner's responses, or an empty list if it did not respond. */
     private static List<Recall> said(@Nullable Reply reply) {
         return reply instanceof RecallReport report ? report.each() : List.of();
     }
@@ -222,7 +223,7 @@ public final class RecallCheck {
     private void takeOut(List<Keyed> records) {
         for (Keyed each : records) {
             KeyRecord now = subject.record(each.key());
-            // What was written meanwhile is new.
+            // A record that was written meanwhile is new, and stays.
             boolean same = now != null && Arrays.equals(RecordCodec.encode(now), each.record());
             if (same && !subject.remove(partition, each.key())) {
                 onEnd.accept(false);

@@ -14,10 +14,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Goes through a restored partition, whose records may have hashes under another cluster's key: a snapshot without the keys
- * of its cluster, started where a new one was founded. They would differ from their equals for ever, and no partition that
- * moves would ever be found whole. The oldest record in a page is looked at: where it is sound the page is, since what
- * was written under the new key is newer than what came with the disk. On the shard's loop.
+ * Recomputes the version hashes of a restored partition if they were made with another cluster's key. This happens if a
+ * snapshot without its cluster's keys is started in a newly bootstrapped cluster. Identical records would otherwise
+ * differ forever, and no transfer could be verified.
+ *
+ * <p>Only the oldest record of each page is checked. If its hash is correct, so is the whole page, because records
+ * written with the new key are newer than the restored ones. Confined to the shard's event loop.
  */
 final class Rehash implements RestoredCheck.Check {
     private static final int PAGE = 256;
@@ -26,7 +28,7 @@ final class Rehash implements RestoredCheck.Check {
     private final Background background;
     private final BooleanSupplier stopped;
 
-    /** @param stopped whether the store closes; what is under way then never ends */
+    /** @param stopped whether the store is closing; work in progress then never completes */
     Rehash(RecordStore records, Background background, BooleanSupplier stopped) {
         this.records = records;
         this.background = background;

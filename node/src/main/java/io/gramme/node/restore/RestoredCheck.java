@@ -12,8 +12,8 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks what a restored disk brought before any of it is shown to others, one partition after the other. One that another
- * owner is silent about is tried again later. On the shard's loop.
+ * Checks a restored disk's partitions one at a time, before any of their data is exposed to other nodes. A partition is
+ * retried later if one of its owners does not respond. Confined to the shard's event loop.
  */
 final class RestoredCheck {
     private static final long RETRY_MILLIS = 2_000;
@@ -26,12 +26,12 @@ final class RestoredCheck {
     private boolean working;
     private boolean timed;
 
-    /** Checks one partition; {@code onEnd} gets whether all of it was checked. */
+    /** Checks one partition. {@code onEnd} receives whether the check completed. */
     @FunctionalInterface
     interface Check {
         void start(int partition, Consumer<Boolean> onEnd);
 
-        /** One check after the other, as long as each gets through. */
+        /** Runs the checks in sequence and stops at the first that does not complete. */
         static Check inOrder(List<Check> steps) {
             return (partition, onEnd) -> {
                 if (steps.isEmpty()) {
@@ -49,26 +49,26 @@ final class RestoredCheck {
         }
     }
 
-    /** @param onChecked called with each partition that may be compared from now on */
+    /** @param onChecked called with each partition once anti-entropy may compare it */
     RestoredCheck(PartitionTrust trust, Timers timers, IntConsumer onChecked) {
         this.trust = trust;
         this.timers = timers;
         this.onChecked = onChecked;
     }
 
-    /** Checks with this from now on. */
+    /** Sets the check to run. */
     void with(Check with) {
         check = with;
         work();
     }
 
-    /** All has to be checked anew. */
+    /** Restarts the check of all untrusted partitions. */
     void begin() {
         checked.clear();
         work();
     }
 
-    /** Whether nothing of a partition may be shown to others yet. */
+    /** Whether the partition's data must not be exposed to other nodes yet. */
     boolean holdsBack(int partition) {
         return trust.level(partition) == Level.NOTHING && !checked.contains(partition);
     }
@@ -98,7 +98,7 @@ final class RestoredCheck {
                 checked.add(partition);
                 onChecked.accept(partition);
             }
-            // On a turn of its own: an empty partition is done within the call.
+            // In a separate task, because an empty partition completes synchronously.
             timers.schedule(0, () -> tryNext(with, waiting));
         });
     }

@@ -3,8 +3,8 @@ package io.gramme.node.restore;
 import java.nio.ByteBuffer;
 
 /**
- * In which term of the ring a disk was restored, kept behind the doubts of its partitions: as one more of them, of a
- * partition that there is not, so that releases which do not know it pass it over.
+ * Encodes the ring term in which a disk was restored. It is appended to the untrusted partitions as an entry for a
+ * nonexistent partition, so that older releases skip it.
  */
 final class RestoredTerm {
     private static final short NO_PARTITION = -1;
@@ -12,7 +12,7 @@ final class RestoredTerm {
 
     private RestoredTerm() {}
 
-    /** @param term 0 for a disk that was not restored, or is trusted again */
+    /** @param term 0 for a disk that was not restored or is trusted again */
     static byte[] encode(int term) {
         return term == 0
                 ? new byte[0]
@@ -24,7 +24,7 @@ final class RestoredTerm {
                         .array();
     }
 
-    /** The term in what a cell holds; 0 when there is none. */
+    /** Returns the term in a cell's content, or 0 if there is none. */
     static int in(byte[] doubts) {
         int at = doubts.length - BYTES;
         ByteBuffer bytes = ByteBuffer.wrap(doubts);

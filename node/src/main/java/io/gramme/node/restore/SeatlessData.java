@@ -13,8 +13,9 @@ import io.gramme.ring.Ring;
 import java.util.List;
 
 /**
- * Detects that this node has keys and no seat in the ring: it serves no client, and keys that only it has are missing. It comes
- * from a directory of another cluster, or from a snapshot without a ring of a node that is no seed. Lives on the control loop.
+ * Detects that this node has data but is not a ring member. It then serves no clients, and keys that only it has are
+ * missing from the cluster. The cause is a data directory from another cluster, or a snapshot without a ring on a node
+ * that is not a seed. Confined to the control loop.
  */
 public final class SeatlessData {
     private final List<SerialExecutor> loops;
@@ -22,14 +23,14 @@ public final class SeatlessData {
     private final ClusterEvents events;
     private boolean alarmed;
 
-    /** @param loops the shards', the control loop first */
+    /** @param loops the shards' event loops, the control loop first */
     public SeatlessData(List<SerialExecutor> loops, Membership membership, ClusterEvents events) {
         this.loops = List.copyOf(loops);
         this.membership = membership;
         this.events = events;
     }
 
-    /** Looks again under a ring; the store is open. */
+    /** Re-evaluates the condition for a ring. The store must be open. */
     public void look(Ring ring, Engine engine) {
         boolean seated = ring.members().byId(membership.self()).isPresent()
                 || ring.members().hasDeparted(membership.self());
@@ -64,9 +65,12 @@ public final class SeatlessData {
         membership.onCondition(Condition.SEATLESS_DATA, data);
         if (data && !alarmed) {
             events.alarm(
-                    "this node holds keys and has no seat in the ring: it serves no client, and keys that only it holds"
-                            + " are missing from the cluster: write them into the cluster with gramme snapshot create, gramme snapshot export and gramme"
-                            + " import, then empty the directory, or start the node in the cluster that the directory is from");
+                    "this node holds keys but has not joined the ring: it serves no clients, and keys that"
+ + " only it holds"
+                            + " are missing from the cluster. Copy them into the cluster with gramme snapshot create,"
+ + " gramme snapshot export and gramme"
+                            + " import and then empty the data directory, or start the node in the cluster that the"
+ + " directory belongs to");
         }
         alarmed = data;
     }

@@ -22,8 +22,8 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node may say of one shard's partitions: everybody who serves, compares or moves them asks here. On the shard's
- * loop.
+ * Tracks which of a shard's partitions are trusted after a restore. Reads, repair and rebalancing check it first.
+ * Confined to the shard's event loop.
  */
 public final class ShardTrust implements ReadTrust {
     private final Ports ports;
@@ -37,9 +37,9 @@ public final class ShardTrust implements ReadTrust {
     private boolean stopped;
 
     /**
-     * What it stands on; all of it belongs to the shard's loop.
+     * The dependencies. All are confined to the shard's event loop.
      *
-     * @param peers asked what they know of restored records
+     * @param peers queries the other owners about restored records
      */
     public record Ports(
             Timers timers,
@@ -50,7 +50,7 @@ public final class ShardTrust implements ReadTrust {
             PurgeMetrics purged,
             AntiEntropyMetrics untrusted) {}
 
-    /** @param own the partitions of this shard, ascending */
+    /** @param own this shard's partitions, ascending */
     public ShardTrust(Ports ports, int[] own) {
         this.ports = ports;
         this.partitions = own.clone();
@@ -58,16 +58,16 @@ public final class ShardTrust implements ReadTrust {
     }
 
     /**
-     * Follows the cluster's views from now on.
+     * Subscribes to cluster view changes.
      *
-     * @param due told of each partition that has to be compared with its other owners soon
+     * @param due receives each partition that must be compared with its other owners soon
      */
     public void follow(IntConsumer due) {
         onDue = due;
         ports.views().onChange((before, after) -> onView(after));
     }
 
-    /** The shard has records from now on, or other ones: checks what may be old of them. */
+    /** Sets or replaces the shard's records, and starts checking those that may be outdated. */
     public void open(RecordStore records, Hints hints) {
         onView(ports.views().current());
         restored.with(Check.inOrder(List.of(
@@ -90,25 +90,26 @@ public final class ShardTrust implements ReadTrust {
     }
 
     /**
-     * Takes out of a partition's retired records what the other owners have purged: the partition comes back to this node.
+     * Quarantines retired records that the other owners have purged, before this node owns the partition again.
      *
-     * @param onEnd called once, possibly within this call: whether all of it is done, else it has to be begun anew
+     * @param onEnd called once, possibly within this call, with whether the check completed; if not, it must be
+     *     restarted
      */
     public void checkRetired(RecordStore records, int partition, Consumer<Boolean> onEnd) {
         recall(new KeptRecords(records, Space.RETIRED)).start(partition, onEnd);
     }
 
-    /** The store is about to close: a check that is under way never ends. */
+    /** Stops before the store closes. A check in progress never completes. */
     public void stop() {
         stopped = true;
     }
 
-    /** Whether nothing of a partition may be shown to others yet. */
+    /** Whether the partition's data must not be exposed to other nodes yet. */
     public boolean holdsBack(int partition) {
         return restored.holdsBack(partition);
     }
 
-    /** Partitions that are not trusted fully, ascending. */
+    /** Returns the partitions that are not fully trusted, ascending. */
     public List<Integer> untrusted() {
         return trust.doubtful();
     }
@@ -124,9 +125,9 @@ public final class ShardTrust implements ReadTrust {
     }
 
     /**
-     * Takes what an earlier process left on the disk that concerns this shard.
+     * Loads this shard's part of the state that the previous process stored.
      *
-     * @param onChange gets the whole state, now and after each change, to be made durable
+     * @param onChange receives the whole state, now and after each change, and must persist it
      */
     void restore(byte[] encoded, Consumer<byte[]> onChange) {
         trust.decode(encoded, partitions);
@@ -135,7 +136,7 @@ public final class ShardTrust implements ReadTrust {
         onChange.accept(trust.encode());
     }
 
-    /** This node may not speak for what it holds until it was repaired. */
+    /** Marks all of the shard's partitions as untrusted until they are repaired. */
     void doubt(Level level) {
         trust.doubt(partitions, level);
         begin();
@@ -148,8 +149,8 @@ public final class ShardTrust implements ReadTrust {
     }
 
     /**
-     * The cluster goes on from its backup, since this disk was restored: what an owner knows that has not come back is lost,
-     * or comes later.
+     * Sets whether the whole cluster has resumed from its backup since this disk was restored. Owners that have not
+     * returned are then not awaited: their data is lost or arrives later.
      */
     void onReturn(boolean all) {
         if (returned != all) {
@@ -158,13 +159,16 @@ public final class ShardTrust implements ReadTrust {
         }
     }
 
-    /** The same, and this node missed its beginning: only an owner that nobody has heard of since has not come back. */
+    /**
+     * Like {@link #onReturn}, for a node that missed the cluster's restart. Only owners that no member has seen since
+     * then are not awaited.
+     */
     void onLateReturn() {
         returnedLate = true;
         onView(ports.views().current());
     }
 
-    /** Whether an owner's word is needed before this node speaks for what a restored disk holds. */
+    /** Whether an owner's response is required before a restored partition is trusted. */
     private boolean awaits(int owner) {
         Liveness believed = ports.views().current().peer(owner).liveness();
         return returned ? believed.isPresent() : !returnedLate || believed != Liveness.UNKNOWN;
@@ -175,7 +179,7 @@ public final class ShardTrust implements ReadTrust {
         onView(ports.views().current());
     }
 
-    /** A partition was compared with another owner, and all that differed is repaired. */
+    /** Records a complete exchange with another owner, in which all differences were repaired. */
     public void onRound(int partition, int peer) {
         int[] others = others(partition);
         if (others != null) {
@@ -206,7 +210,10 @@ public final class ShardTrust implements ReadTrust {
         }
     }
 
-    /** The other owners that count; {@code null} without a ring or a seat. Of a partition that is another's, nobody. */
+    /**
+     * Returns the other owners to wait for: none if this node does not own the partition, and {@code null} if it has
+     * not joined a ring.
+     */
     private int @Nullable [] others(int partition) {
         Ring ring = ports.views().current().ring();
         int self = ports.views().current().selfIndex();

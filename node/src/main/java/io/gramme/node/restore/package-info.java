@@ -1,22 +1,25 @@
 /**
- * What a node may say of its data when its disk is older than the cluster, or has lost a part.
+ * Decides which data a node may serve after its disk was restored from a backup or damaged.
  *
- * <p>A backup can hold what the other owners have deleted since, and purged without a trace. So a restored disk is believed
- * again one partition at a time:
+ * <p>A backup may contain records that the other owners have since deleted and purged without a trace. A restored disk
+ * therefore regains trust one partition at a time:
  *
  * <ol>
- *   <li>{@code NodeTrust} learns that the disk was restored and tells every shard's {@code ShardTrust}, the one way in for
- *       everybody else. {@code PartitionTrust} keeps the state, which outlives a restart.
- *   <li>Such a partition gives no vote in reads, takes part in no repair, and none of its hints is delivered.
- *   <li>{@code RestoredCheck} goes through it: records hashed under another cluster's key are hashed anew ({@code Rehash}),
- *       then {@code RecallCheck} asks the other owners what they know of every record. What they may have purged goes into
- *       files of their own ({@code QuarantineFiles}) and out of the store.
- *   <li>Repair may compare the partition now. After one complete round with each other owner it is as any other.
+ *   <li>{@code NodeTrust} learns of the restore and notifies each shard's {@code ShardTrust}, the entry point for all
+ *       other packages. {@code PartitionTrust} holds the state, which survives a restart.
+ *   <li>An untrusted partition does not count in reads or take part in repair, and its hints are not delivered.
+ *   <li>{@code RestoredCheck} processes the partition. Records hashed with another cluster's key are rehashed
+ *       ({@code Rehash}), and {@code RecallCheck} queries the other owners about every record. Records that they may
+ *       have purged are moved from the store to quarantine ({@code QuarantineFiles}).
+ *   <li>Anti-entropy may now compare the partition. It is trusted after one complete exchange with each other owner.
  * </ol>
  *
- * <p>After damage only the last step is left: what can be read is served, and a missing key is no not-found until then.
- * Records of a former owner that comes back go through the same check ({@code ShardTrust.checkRetired}). Thread rule: what
- * belongs to a shard happens on its loop; {@code NodeTrust} and {@code SeatlessData} live on the control loop.
+ * <p>After damage, only the last step applies: readable records are served, but a not-found does not count until the
+ * exchanges are complete. The retired records of a former owner that becomes an owner again go through the same check
+ * ({@code ShardTrust.checkRetired}).
+ *
+ * <p>Thread rule: a shard's state is confined to its event loop; {@code NodeTrust} and {@code SeatlessData} are
+ * confined to the control loop.
  */
 @NullMarked
 package io.gramme.node.restore;

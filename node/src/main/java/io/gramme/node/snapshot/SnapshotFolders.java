@@ -25,11 +25,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the parts of a cluster's snapshot where they lie and gives what they hold together: each key once, with the
- * siblings that a read of the cluster would have shown. For any other cluster, of any size: an import writes them anew.
+ * Reads the parts of a cluster snapshot in place and merges them, returning each key once with the siblings that a read
+ * would have returned. The result can be imported into any cluster of any size, because an import writes the keys
+ * again.
  */
 public final class SnapshotFolders implements AutoCloseable {
-    /** Copies of owners, and what was kept for owners that were away. */
+    /** The owners' copies, and the hints for owners that were down. */
     private static final List<Space> SPACES = List.of(Space.LIVE, Space.HINT);
 
     private final List<SnapshotReader> readers = new ArrayList<>();
@@ -42,20 +43,20 @@ public final class SnapshotFolders implements AutoCloseable {
     }
 
     /**
-     * A part.
+     * One part of a snapshot.
      *
-     * @param name of the folder, for people
-     * @param buckets where the bucket settings lie in it
+     * @param name the directory's name, for messages
+     * @param buckets the cell in it that holds the bucket settings
      */
     public record Folder(String name, Files files, DurableCell buckets) {}
 
-    /** Takes the keys, in the order of partitions. */
+    /** Receives the keys, in partition order. */
     @FunctionalInterface
     public interface KeySink {
         void onKey(Key key, LiveView view) throws IOException;
     }
 
-    /** @throws IOException when one of them is no complete part of a snapshot; the message names it */
+    /** @throws IOException if a directory is not a complete snapshot part; the message names it */
     public static SnapshotFolders open(List<Folder> folders, Clock clock) throws IOException {
         SnapshotFolders all = new SnapshotFolders(clock);
         try {
@@ -64,7 +65,7 @@ public final class SnapshotFolders implements AutoCloseable {
                 try {
                     all.readers.add(SnapshotReader.open(folder.files, MapDbRuns::new));
                 } catch (IOException fault) {
-                    throw new IOException(folder.name + " is no part of a snapshot: " + fault.getMessage(), fault);
+                    throw new IOException(folder.name + " is not a snapshot part: " + fault.getMessage(), fault);
                 }
                 ClusterManifest.read(folder.files, "").ifPresent(manifests::add);
                 all.readBuckets(folder);
@@ -77,26 +78,27 @@ public final class SnapshotFolders implements AutoCloseable {
         }
     }
 
-    /** A read goes by them too. A snapshot of an earlier release has none. */
+    /** Loads the bucket settings, which affect reads. Snapshots from earlier releases have none. */
     private void readBuckets(Folder folder) {
         try {
             folder.buckets.read().ifPresent(buckets::add);
         } catch (IOException | IllegalArgumentException fault) {
             warnings.add("the bucket settings in " + folder.name
                     + " cannot be read: a key of a bucket with siblings: lww may"
-                    + " have older values beside the newest");
+                    + " have older values in addition to the newest");
         }
     }
 
     private void compare(List<ClusterManifest> manifests) throws IOException {
         if (readers.stream().map(SnapshotReader::partitions).distinct().count() > 1) {
-            throw new IOException("the folders are of clusters with different numbers of partitions");
+            throw new IOException("the directories are from clusters with different numbers of partitions");
         }
         if (manifests.stream().map(ClusterManifest::id).distinct().count() > 1) {
-            warnings.add("the folders are parts of different snapshots; what is newer in one of them counts");
+            warnings.add("the directories are parts of different snapshots; the newest versions among them are used");
         }
         if (manifests.size() < readers.size()) {
-            warnings.add("a folder does not say which snapshot it is a part of: see that there is one of each node");
+            warnings.add("a directory does not record which snapshot it belongs to; check that there is one part"
+ + " from each node");
         }
         Optional<ClusterManifest> one = manifests.stream().findFirst();
         if (one.isPresent()) {
@@ -105,22 +107,22 @@ public final class SnapshotFolders implements AutoCloseable {
             manifests.forEach(manifest -> missing.remove(manifest.node()));
             if (!missing.isEmpty()) {
                 warnings.add("the parts of " + String.join(", ", missing)
-                        + " are not among the folders: what only they have is missing");
+                        + " are not among the directories; data that only these nodes had is missing");
             }
         }
     }
 
-    /** What people should know, before anything is written. */
+    /** Returns the warnings to show before anything is written. */
     public List<String> warnings() {
         return warnings;
     }
 
-    /** Places that could not be read. */
+    /** Returns the number of unreadable locations. */
     public int damages() {
         return readers.stream().mapToInt(SnapshotReader::damages).sum();
     }
 
-    /** Gives all keys; how many there are. */
+    /** Passes all keys to the sink and returns their number. */
     public long read(KeySink to) throws IOException {
         long keys = 0;
         long now = clock.wallMillis();
@@ -168,7 +170,7 @@ public final class SnapshotFolders implements AutoCloseable {
         }
     }
 
-    /** {@code null} for one that cannot be read: another part may have it. */
+    /** Returns {@code null} for an unreadable record; another part may have a copy. */
     private @Nullable KeyRecord record(SnapshotReader.Records walk) {
         byte[] payload = walk.payload();
         try {

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** This node's parts of snapshots. On the control loop, which also gets the answers. */
+/** Creates and lists this node's snapshot parts. Calls and callbacks run on the control loop. */
 public final class Snapshots {
     private static final DateTimeFormatter NAME =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
@@ -33,10 +33,10 @@ public final class Snapshots {
     private final List<Companion> companions;
 
     /**
-     * What it stands on.
+     * The dependencies.
      *
-     * @param engine {@code null} before the store is open
-     * @param background blocks for the disk
+     * @param engine supplies {@code null} before the store is open
+     * @param background an executor that may block on the disk
      */
     public record Ports(
             Supplier<@Nullable Engine> engine,
@@ -47,32 +47,32 @@ public final class Snapshots {
             Clock clock) {}
 
     /**
-     * A part on this node's disk.
+     * A snapshot part on this node's disk.
      *
-     * @param path of its folder
-     * @param epoch of the ring in it; {@code null} when there is none in it
+     * @param path its directory
+     * @param epoch the epoch of its ring, or {@code null} if it contains none
      */
     public record Part(
             SnapshotSummary summary, String path, @Nullable Epoch epoch) {}
 
-    /** @param companions what goes into a snapshot beside the data, the ring first */
+    /** @param companions the files to include besides the data, the ring first */
     public Snapshots(Ports ports, Path dataDirectory, List<Companion> companions) {
         this.ports = ports;
         this.dataDirectory = dataDirectory;
         this.companions = List.copyOf(companions);
     }
 
-    /** Whether there is a store to take one of. */
+    /** Whether the store is open, so that a snapshot can be taken. */
     public boolean isReady() {
         return ports.engine().get() != null;
     }
 
-    /** A name for a snapshot taken now. */
+    /** Returns a default snapshot name, based on the current time. */
     public String name() {
         return "s-" + NAME.format(Instant.ofEpochMilli(ports.clock().wallMillis()));
     }
 
-    /** Begins this node's part; {@code null} when too many tasks run. */
+    /** Starts creating this node's part. Returns {@code null} if too many tasks are running. */
     public @Nullable Task take(String name) {
         Engine engine = ports.engine().get();
         Task task = ports.tasks().begin(new Task.Start("snapshot", name, Task.Start.GOES_ON));
@@ -101,7 +101,7 @@ public final class Snapshots {
         return dataDirectory.resolve(directory).toAbsolutePath().toString();
     }
 
-    /** All parts on this disk, by name. */
+    /** Lists all parts on this disk, ordered by name. */
     public void list(Consumer<List<Part>> onListed) {
         Engine engine = ports.engine().get();
         if (engine == null) {
@@ -116,7 +116,7 @@ public final class Snapshots {
         });
     }
 
-    /** Of the ring in it; the first release put none there. */
+    /** Returns the epoch of the part's ring. Snapshots from the first release contain no ring. */
     private @Nullable Epoch epoch(Engine engine, SnapshotSummary part) {
         try {
             Ring ring = part.complete() ? RingService.readRing(engine.companion(part.name(), companions.get(0))) : null;
@@ -127,10 +127,10 @@ public final class Snapshots {
     }
 
     /**
-     * Writes down which parts belong to a snapshot.
+     * Writes the manifest that lists a snapshot's parts.
      *
-     * @param id of the whole snapshot
-     * @param onEnd gets whether there is a complete part of it here
+     * @param id identifies the whole snapshot
+     * @param onEnd receives whether this node has a complete part of it
      */
     public void describe(String name, String id, List<ClusterManifest.Part> parts, Consumer<Boolean> onEnd) {
         Engine engine = ports.engine().get();

@@ -1,8 +1,10 @@
 /**
- * Snapshots of a node's disk, and what the parts of a cluster's snapshot hold together.
+ * Creates snapshots of a node's disk, and merges the parts of a cluster snapshot for export.
  *
- * <p>Invariant: a part that does not say that it is complete cannot be restored. Thread rule: {@code Snapshots} lives on the
- * control loop and works in the background; {@code SnapshotFolders} blocks, where no node runs.
+ * <p>Invariant: a part that is not marked complete cannot be restored.
+ *
+ * <p>Thread rule: {@code Snapshots} is confined to the control loop and does its I/O in the background.
+ * {@code SnapshotFolders} blocks and is used outside a running node.
  */
 @NullMarked
 package io.gramme.node.snapshot;

@@ -29,18 +29,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One page of a listing under way: partitions are walked in ring order, a few ahead of the one whose keys are taken, and
- * keys that headers cannot decide are read. It ends with a full page, at the ring's end, or when its share of time or work
- * is used up; then the page is short and says where to go on.
+ * Builds one page of a listing. It scans partitions in ring order, prefetching a few, and does a quorum read of each
+ * key whose headers are inconclusive. It ends when the page is full, the ring ends, or its time or work limit is
+ * reached; in the last case the page is short and includes the position to resume from. Confined to the shard's event
+ * loop.
  */
 public final class ListOperation {
-    /** Partitions asked at once. */
+    /** Partitions scanned concurrently. */
     private static final int AHEAD = 4;
-    /** Keys read at once. */
+    /** Keys read concurrently. */
     private static final int READS = 16;
-    /** Bytes of values in one page; those under way when it is reached still come. */
+    /** Soft limit on the value bytes in one page; reads already in flight may exceed it. */
     private static final long MAX_VALUE_BYTES = 8L << 20;
-    /** Rounds of partitions in one page. */
+    /** Maximum scan rounds for one page, over all partitions. */
     private static final int MAX_ROUNDS = 4_096;
 
     private final Shard shard;
@@ -85,7 +86,7 @@ public final class ListOperation {
         turn();
     }
 
-    /** Takes what is ready, asks for what is next; safe to enter from within itself. */
+    /** Consumes finished scans and starts the next ones. Safe to call reentrantly. */
     private void turn() {
         if (turning || over) {
             return;
@@ -195,7 +196,7 @@ public final class ListOperation {
         return Math.min(shard.settings.replicaMillis(), (deadlineNanos - shard.nowNanos()) / 1_000_000);
     }
 
-    /** Takes a round's keys, as many as the page has room for; keys of one hash stay together. */
+    /** Adds a round's keys until the page is full. Keys with the same hash are never split across pages. */
     private void take(PartitionListing head, Merged merged) {
         long last = 0;
         for (Candidate candidate : merged.candidates()) {
@@ -223,7 +224,7 @@ public final class ListOperation {
         }
     }
 
-    /** Where the walk stands; {@code null} at the ring's end. */
+    /** Returns the current scan position, or {@code null} at the end of the ring. */
     private @Nullable Long openedFrom() {
         PartitionListing head = open.peekFirst();
         if (head != null) {
@@ -269,7 +270,7 @@ public final class ListOperation {
         }
     }
 
-    /** The page holds values enough: it ends before the first key whose value was not asked for yet. */
+    /** Ends the page before the first key whose value was not yet requested, because of the byte limit. */
     private void cutAtUnread() {
         while (!unread.isEmpty()) {
             int at = unread.removeFirst();
@@ -305,7 +306,7 @@ public final class ListOperation {
         }
     }
 
-    /** A key whose existence could not be determined. */
+    /** Omits a key whose existence could not be determined. */
     private void lose(int at) {
         taken.set(at, null);
         holes++;
@@ -327,7 +328,7 @@ public final class ListOperation {
     }
 
     private RequestFailure unreadable() {
-        String detail = "no partition of this page has enough owners that answer";
+        String detail = "too few owners responded for every partition of this page";
         return new RequestFailure(
                 Reason.NOT_ENOUGH_REPLICAS, 0, 0, List.of(), Outcome.NONE, detail, null, null, 500, ring.epoch());
     }

@@ -5,11 +5,11 @@ import io.gramme.node.transport.AdminMessage.Scan;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The shards of this node as one of them sees them: what a listing needs of partitions that are another shard's. */
+/** Gives a listing access to partitions that belong to other shards of this node. */
 public interface OtherShards {
-    /** Reads on any key, called and answered on this shard's loop. */
+    /** Returns a coordinator for any key. Calls and callbacks run on this shard's event loop. */
     Coordinator coordinator();
 
-    /** Scans a partition of this node; {@code null} where it cannot be read. Answered on this shard's loop. */
+    /** Scans a local partition. The callback runs on this shard's loop, with {@code null} on failure. */
     void scan(Scan scan, Consumer<@Nullable ScanPage> onPage);
 }

@@ -14,11 +14,11 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Lists one partition, round by round: in each, R of its owners say what they hold from one place on, and what all of them
- * have looked at is merged. Pure; a round's answers come in any order, late ones change nothing.
+ * Lists one partition in rounds. In each round, R owners return their keys from a given position, and the range that
+ * all of them scanned is merged. Pure; responses may arrive in any order, and late ones are ignored.
  *
- * <p>Headers decide wherever they can: a key whose copies are all deletions is not there, one whose copies are the same
- * and live is. Where copies differ, or one may have expired, only a read of the key can tell ({@link Kind#CHECK}).
+ * <p>Headers are usually sufficient: a key is absent if all copies are tombstones, and present if all are identical and
+ * live. If the copies differ or one may have expired, the key must be read ({@link Kind#CHECK}).
  */
 final class PartitionListing {
     private static final Comparator<Key> RING_ORDER = Comparator.<Key, Long>comparing(Key::hash, Long::compareUnsigned)
@@ -32,30 +32,30 @@ final class PartitionListing {
     private long from;
     private int round;
 
-    /** What is known of a key. */
+    /** The status of a key according to its headers. */
     enum Kind {
-        /** It is there. */
+        /** The key exists. */
         SHOWN,
-        /** A read must tell. */
+        /** A read must determine whether the key exists. */
         CHECK
     }
 
-    /** A key that is, or may be, there. */
+    /** A key that exists or may exist. */
     record Candidate(Key key, Kind kind) {}
 
     /**
-     * What a round came to.
+     * The result of one round.
      *
      * @param candidates in ring order
-     * @param next where the next round begins; meaningless when complete
-     * @param complete the partition's end was reached
-     * @param hole keys were left out
+     * @param next the start of the next round; undefined if complete
+     * @param complete whether the end of the partition was reached
+     * @param hole whether keys were omitted
      */
     record Merged(List<Candidate> candidates, long next, boolean complete, boolean hole) {}
 
     /**
      * @param needed R, at least 1
-     * @param from first hash of interest
+     * @param from the first hash to list
      */
     PartitionListing(int partition, int[] owners, int needed, long from) {
         this.partition = partition;
@@ -68,7 +68,7 @@ final class PartitionListing {
         return partition;
     }
 
-    /** The nodes that each round asks. */
+    /** The nodes that each round queries. */
     int[] owners() {
         return owners.clone();
     }
@@ -77,7 +77,7 @@ final class PartitionListing {
         return from;
     }
 
-    /** The number of the round; answers name it. */
+    /** The current round number, which identifies stale responses. */
     int round() {
         return round;
     }
@@ -94,12 +94,12 @@ final class PartitionListing {
         }
     }
 
-    /** Enough owners have answered. */
+    /** Whether enough owners have responded. */
     boolean isReady() {
         return pages.size() >= needed;
     }
 
-    /** Too many have failed for that ever to be. */
+    /** Whether so many owners have failed that R cannot be reached. */
     boolean isUnreadable() {
         return !isReady() && owners.length - failed.size() < needed;
     }

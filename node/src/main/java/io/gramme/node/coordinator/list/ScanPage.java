@@ -9,13 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What one owner holds of a bucket in a stretch of a partition, in ring order: by unsigned hash. Everything from where the
- * scan began up to {@link #next} was looked at; keys of one hash are never parted.
+ * One owner's keys of a bucket in a range of a partition, in ring order (by unsigned hash). The page covers everything
+ * from the start of the scan up to {@link #next}; keys with the same hash are never split across pages.
  *
- * @param entries in ring order, deletions too
- * @param next first hash that was not looked at; meaningless when complete
- * @param complete the end of the partition was reached
- * @param hole more keys had one hash than a page takes: some were left out
+ * @param entries in ring order, including tombstones
+ * @param next the first hash that was not scanned; undefined if complete
+ * @param complete whether the end of the partition was reached
+ * @param hole whether keys were omitted because too many share one hash
  */
 public record ScanPage(List<Entry> entries, long next, boolean complete, boolean hole) {
     private static final int VERSION = 1;
@@ -28,11 +28,11 @@ public record ScanPage(List<Entry> entries, long next, boolean complete, boolean
     }
 
     /**
-     * A key.
+     * A scanned key.
      *
-     * @param versionHash by which replicas compare records
+     * @param versionHash the hash that replicas use to compare records
      * @param tombstone whether no version holds a value
-     * @param expiryMillis earliest expiry among its versions, 0 for none
+     * @param expiryMillis the earliest expiry among its versions, 0 for none
      */
     public record Entry(Key key, long versionHash, boolean tombstone, long expiryMillis) {}
 
@@ -52,15 +52,15 @@ public record ScanPage(List<Entry> entries, long next, boolean complete, boolean
     }
 
     /**
-     * @param bucket which does not travel with each key
-     * @throws MalformedRecordException for anything that {@link #encode} does not make
+     * @param bucket the bucket of all keys, which is not part of the encoding
+     * @throws MalformedRecordException if the body was not produced by {@link #encode}
      */
     public static ScanPage decode(byte[] body, byte[] bucket) throws MalformedRecordException {
         ByteSource source = new ByteSource(body, 0);
         int version = source.raw();
         int flags = source.raw();
         if (version != VERSION || flags > (COMPLETE | HOLE)) {
-            throw new MalformedRecordException("scan page of version " + version + ", flags " + flags);
+            throw new MalformedRecordException("unsupported scan page version " + version + ", flags " + flags);
         }
         long next = source.fixed64();
         List<Entry> entries = new ArrayList<>();

@@ -19,15 +19,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The owner's side of listings: walks a bounded stretch of one partition in one turn of the loop and tells which keys of a
- * bucket lie in it. Values are never read.
+ * The owner's side of a listing. Scans a bounded range of one partition in one event loop task and returns the bucket's
+ * keys in it. Values are never read.
  */
 public final class Scanner {
-    /** Keys looked at in one turn, of whatever bucket: some milliseconds of the loop. */
+    /** Keys of any bucket examined in one scan, which occupies the event loop for a few milliseconds. */
     static final int MAX_EXAMINED = 2_048;
-    /** Key bytes in one page. */
+    /** Maximum key bytes in one page. */
     static final int MAX_BYTES = 256 << 10;
-    /** Keys of one hash beyond the limit of a page. Nobody has that many by chance. */
+    /** Maximum keys with the same hash, which may exceed the page limit. Never reached by chance. */
     static final int MAX_SAME_HASH = 1_024;
 
     private final Shard shard;
@@ -68,7 +68,10 @@ public final class Scanner {
                 && ring.isOwner(partition, shard.ports.views().current().selfIndex());
     }
 
-    /** The stretch, or {@code null} where this node does not own it, cannot read it, or may lack keys of it: never taken for an empty one. */
+    /**
+     * Scans a range. Returns {@code null}, never an empty page, if this node does not own the partition, cannot read
+     * it, or may be missing keys.
+     */
     @Nullable
     public ScanPage scan(Scan scan) {
         ShardStore store = shard.store();
@@ -88,7 +91,7 @@ public final class Scanner {
         }
     }
 
-    /** A page in the making. */
+    /** Accumulates one page. */
     private static final class Stretch {
         private final Scan scan;
         private final List<ScanPage.Entry> entries = new ArrayList<>();
@@ -103,7 +106,7 @@ public final class Scanner {
             this.scan = scan;
         }
 
-        /** {@code false} when the page is full and this key begins the next one. */
+        /** Returns {@code false} if the page is full and this key starts the next one. */
         boolean take(Cursor cursor) {
             Key key = cursor.key();
             boolean another = examined == 0 || key.hash() != hash;
@@ -119,7 +122,7 @@ public final class Scanner {
             } else if (isWanted(key)) {
                 Header header = cursor.header();
                 boolean tombstone = (header.flags() & Header.TOMBSTONE) != 0;
-                // As one that has expired: a read must tell whether the bucket's settings show a value.
+                // Reported as expired, so that a read decides whether the bucket's settings expose a value.
                 boolean unclear = (header.flags() & Header.PARTLY_DELETED) != 0;
                 entries.add(
                         new ScanPage.Entry(key, header.versionHash(), tombstone, unclear ? 1 : header.expiryMillis()));

@@ -1,5 +1,6 @@
 /**
- * Listings of a bucket: what each owner's scan says of a partition, merged over R of them.
+ * Lists a bucket's keys by merging the scans of R owners of each partition. Thread rule: confined to the shard's event
+ * loop.
  */
 @NullMarked
 package io.gramme.node.coordinator.list;

@@ -1,10 +1,10 @@
 package io.gramme.node.coordinator.quorum;
 
 /**
- * What a request must reach: R and PR of a read, W and PW of a write.
+ * The quorum that a request must reach: R and PR for a read, W and PW for a write.
  *
- * @param count replies or acknowledgements, by distinct nodes and slots; 1 or more
- * @param owners how many of them from owners themselves
- * @param sloppy whether fallbacks may stand in
+ * @param count responses or acknowledgements from distinct nodes and slots; at least 1
+ * @param owners how many of them must come from owners
+ * @param sloppy whether fallbacks may replace unreachable owners
  */
 public record ConsistencyLevel(int count, int owners, boolean sloppy) {}

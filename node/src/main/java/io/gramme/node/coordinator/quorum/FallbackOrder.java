@@ -4,14 +4,15 @@ import io.gramme.ring.Ring;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The order of fallbacks of each partition, worked out once: it costs a logarithm a member, and all partitions need theirs
- * anew at about the same time. A ring of the same members leaves it as it is where it leaves the rows.
+ * Caches each partition's fallback order. Computing it costs one logarithm per member, and a ring change would
+ * otherwise recompute all partitions at about the same time. An entry survives a ring change that leaves the members
+ * and the partition's replica sets unchanged.
  */
 public final class FallbackOrder {
     private @Nullable Ring ring;
     private int[] @Nullable [] byPartition = new int[0][];
 
-    @SuppressWarnings("ReferenceEquality") // rings are shared snapshots; another object is looked at anew
+    @SuppressWarnings("ReferenceEquality") // rings are shared snapshots; a different instance is checked again
     public int[] of(Ring asked, int partition) {
         if (ring != asked) {
             byPartition = kept(ring, asked);

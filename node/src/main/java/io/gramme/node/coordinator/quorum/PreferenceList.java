@@ -5,20 +5,20 @@ import java.util.Arrays;
 import java.util.function.IntPredicate;
 
 /**
- * The replicas of a partition as a request's coordinator saw them when it began (Dynamo 2007 §4.3): owners, then fallbacks.
+ * A partition's owners and fallbacks, as the coordinator saw them at the start of a request (Dynamo 2007 §4.3).
  *
- * @param current owners that are read from and written to
- * @param target future owners, written to as well; empty when the partition does not move
- * @param self this node's index, negative without a seat
- * @param fallbacks nodes that may stand in, best first; never an owner of the current row
- * @param usable whether a node may be tried: reachable, or no attempt failed lately. Asked again at each decision
+ * @param current the owners, which serve reads and writes
+ * @param target the future owners, which also receive writes; empty if the partition is not moving
+ * @param self this node's index, negative if it has not joined the ring
+ * @param fallbacks the fallbacks in preference order; never a current owner
+ * @param usable whether a node is reachable or has had no recent failure; re-evaluated at each decision
  */
 public record PreferenceList(Row current, Row target, int self, int[] fallbacks, IntPredicate usable) {
     public boolean selfIsOwner() {
         return current.contains(self);
     }
 
-    /** Distinct owners of both rows, current ones first. */
+    /** Returns the distinct owners of both replica sets, current owners first. */
     public int[] owners() {
         int[] owners = new int[current.size() + target.size()];
         int size = 0;
@@ -33,7 +33,7 @@ public record PreferenceList(Row current, Row target, int self, int[] fallbacks,
         return Arrays.copyOf(owners, size);
     }
 
-    /** Whether this node itself, which is always there, or a usable other one. */
+    /** Whether the node may be tried. The local node always may. */
     public boolean isUsable(int node) {
         return node == self || usable.test(node);
     }

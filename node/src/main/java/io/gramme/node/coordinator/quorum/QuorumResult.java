@@ -5,12 +5,12 @@ import io.gramme.node.coordinator.RequestFailure.Reason;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a quorum ended.
+ * The result of a quorum.
  *
- * @param failure why it was missed, or {@code null} when it was reached
- * @param needed replies or acknowledgements asked for
- * @param got of those counted
- * @param outcome whether a write may have happened, meaningless without a failure
+ * @param failure the reason that the quorum was missed, or {@code null} if it was reached
+ * @param needed responses or acknowledgements required
+ * @param got responses or acknowledgements counted
+ * @param outcome whether a write may have taken effect; undefined on success
  */
 public record QuorumResult(@Nullable Reason failure, int needed, int got, Outcome outcome) {
     public static QuorumResult reached(int needed, int got) {

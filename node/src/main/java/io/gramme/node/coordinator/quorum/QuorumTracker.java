@@ -8,10 +8,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows one quorum of a partition's current row (Dynamo 2007 §4.5, §4.6): which nodes were asked, whose answers count and
- * for which owners, whether the consistency level is reached or still can be, and which fallback to ask next. Pure; one request owns it.
+ * Tracks one request's quorum on a partition's current replica set (Dynamo 2007 §4.5, §4.6). It records the contacted
+ * nodes and the owner slots that their responses fill, determines whether the consistency level is reached or still
+ * reachable, and picks the next fallback. Pure; owned by one request.
  *
- * @param <R> what the request knows of a node that it asked
+ * @param <R> the request's state for each contacted node
  */
 public final class QuorumTracker<R extends QuorumTracker.Replica> {
     private final ConsistencyLevel level;
@@ -21,24 +22,24 @@ public final class QuorumTracker<R extends QuorumTracker.Replica> {
     private int nextFallback;
     private int fallbacksLeft;
 
-    /** A node that was asked. */
+    /** A contacted node. */
     public interface Replica {
         int node();
 
-        /** Whether the request still waits for it, for whatever reason. */
+        /** Whether the request is still waiting for this node, for any reason. */
         boolean isPending();
 
-        /** Whether its answer may count, but does not yet. */
+        /** Whether its response does not count yet but still may. */
         boolean mayCount();
 
-        /** Adds its answer to a tally; while it may yet count, the best answer it can give. */
+        /** Adds its response to a tally, assuming the best possible response if it is still undecided. */
         void countIn(SlotTally tally);
 
-        /** Why its answer does not count, in two or three words; empty when it does or may. */
+        /** A short reason that its response does not count; empty if it counts or still may. */
         String failure();
     }
 
-    /** @param maxFallbacks most fallbacks that are asked */
+    /** @param maxFallbacks the maximum number of fallbacks to contact */
     public QuorumTracker(ConsistencyLevel level, PreferenceList preferences, int maxFallbacks) {
         this.level = level;
         this.preferences = preferences;
@@ -46,7 +47,7 @@ public final class QuorumTracker<R extends QuorumTracker.Replica> {
         this.fallbacksLeft = maxFallbacks;
     }
 
-    /** Why the level cannot be reached, before any node is asked; {@code null} when it may be. */
+    /** Checks up front whether the level is reachable; returns the failure, or {@code null} if it is. */
     public @Nullable QuorumResult refusal() {
         SlotTally best = new SlotTally(preferences.current(), 4);
         Row row = preferences.current();
@@ -64,12 +65,12 @@ public final class QuorumTracker<R extends QuorumTracker.Replica> {
                 : new QuorumResult(Reason.NOT_ENOUGH_REPLICAS, level.count(), best.count(), Outcome.NONE);
     }
 
-    /** A node is asked; each once. */
+    /** Registers a contacted node. Call once per node. */
     public void ask(R replica) {
         replicas.add(replica);
     }
 
-    /** The next fallback that may be asked, or a negative number when none is left or none may be. */
+    /** Returns the next fallback to contact, or a negative number if none is left or allowed. */
     public int takeFallback() {
         int[] fallbacks = preferences.fallbacks();
         while (level.sloppy() && fallbacksLeft > 0 && nextFallback < fallbacks.length) {
@@ -86,17 +87,17 @@ public final class QuorumTracker<R extends QuorumTracker.Replica> {
         return preferences.isUsable(fallback) && replica(fallback) == null;
     }
 
-    /** A node's answer counts from now on. */
+    /** Counts a node's response towards the quorum. */
     public void count(R replica) {
         replica.countIn(counted);
     }
 
-    /** Answers that count, by distinct nodes and distinct owner slots. */
+    /** The number of counted responses, from distinct nodes in distinct owner slots. */
     public int count() {
         return counted.count();
     }
 
-    /** Owners whose answers count. */
+    /** The number of owners whose responses count. */
     public int owners() {
         return counted.owners();
     }
@@ -105,21 +106,24 @@ public final class QuorumTracker<R extends QuorumTracker.Replica> {
         return counted.count() >= level.count() && counted.owners() >= level.owners();
     }
 
-    /** Whether the level is reached if every pending node answers, and every fallback that was not asked yet. */
+    /** Whether the level would be reached if all pending nodes and remaining fallbacks responded. */
     public boolean isReachable() {
         SlotTally best = best();
         return best.count() >= level.count() && best.owners() >= level.owners();
     }
 
-    /** What would count if every pending node and remaining fallback answered; its count is exact only below the level. */
+    /**
+     * Returns the best-case tally, in which all pending nodes and remaining fallbacks respond. Its count is exact only
+     * below the level.
+     */
     public SlotTally best() {
         return best(counted, level.count());
     }
 
     /**
-     * What a tally comes to if every pending node answers, and every fallback that was not asked yet.
+     * Extends a tally with the responses of all pending nodes and remaining fallbacks.
      *
-     * @param enough a count from which on it does not matter how much more it would be
+     * @param enough the count at which no more fallbacks need to be added
      */
     public SlotTally best(SlotTally tally, int enough) {
         SlotTally best = tally.copy();
@@ -143,14 +147,14 @@ public final class QuorumTracker<R extends QuorumTracker.Replica> {
         }
     }
 
-    /** A missed quorum: for want of owners where enough nodes answered, else for want of answers. */
+    /** Returns the failure: too few owners if enough nodes can respond, otherwise too few responses. */
     public QuorumResult missed(Outcome outcome) {
         return best().count() >= level.count()
                 ? new QuorumResult(Reason.PRIMARIES_UNAVAILABLE, level.owners(), counted.owners(), outcome)
                 : new QuorumResult(Reason.QUORUM_FAILED, level.count(), counted.count(), outcome);
     }
 
-    /** What is known of a node, or {@code null} when it was not asked. */
+    /** Returns a node's state, or {@code null} if it was not contacted. */
     public @Nullable R replica(int node) {
         for (int i = 0; i < replicas.size(); i++) {
             if (replicas.get(i).node() == node) {
@@ -160,12 +164,12 @@ public final class QuorumTracker<R extends QuorumTracker.Replica> {
         return null;
     }
 
-    /** All that were asked, in that order. */
+    /** All contacted nodes, in the order of contact. */
     public List<R> replicas() {
         return replicas;
     }
 
-    /** Whether the request waits for no node any more. */
+    /** Whether no node is pending. */
     public boolean isSettled() {
         for (R replica : replicas) {
             if (replica.isPending()) {

@@ -12,15 +12,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request must reach: named by the request, else by the bucket, else the node's default. A row shorter than N has a
- * majority of the row as its default; an R or W that was named and is above the row is refused, not cut.
+ * Resolves a request's consistency level from the request, then the bucket, then the node's defaults. For a replica set
+ * smaller than N, the default is a majority of the set. An explicit R or W that exceeds the replica set is rejected,
+ * not lowered.
  */
 public final class Quorums {
-    /** Either a level or why there is none. */
+    /** Either a consistency level or a failure. */
     public record Result(
             @Nullable ConsistencyLevel level, @Nullable RequestFailure failure) {}
 
-    /** What was named for one of R, W and its PR, PW: {@code null} for nothing. */
+    /** The explicit values of R and PR, or of W and PW; {@code null} if unset. */
     private record Named(
             String name, @Nullable Integer count, @Nullable Integer owners) {}
 
@@ -37,7 +38,7 @@ public final class Quorums {
         return resolve(named, new ConsistencyLevel(settings.w(), settings.pw(), sloppy(bucket, settings)), route);
     }
 
-    /** How many owners must answer for a partition of a listing; more than there are is for the caller to refuse. */
+    /** Returns the owners that must respond per partition of a listing. The caller rejects an excessive value. */
     public static int listing(
             @Nullable Integer r, BucketSettings bucket, CoordinatorSettings settings, int row, int replicas) {
         Integer named = first(r, bucket.r());
@@ -70,7 +71,7 @@ public final class Quorums {
         int most = Math.max(count == null ? 0 : count, owners == null ? 0 : owners);
         if (most > row) {
             String detail =
-                    "the partition has " + row + " owners, fewer than N=" + replicas + "; " + most + " were named";
+                    "the partition has " + row + " owners, fewer than N=" + replicas + "; " + most + " were requested";
             return refused(Reason.NOT_ENOUGH_REPLICAS, most, row, detail, route);
         }
         int byDefault = row < replicas ? row / 2 + 1 : Math.min(defaults.count(), row);

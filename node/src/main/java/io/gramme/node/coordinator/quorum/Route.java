@@ -5,7 +5,7 @@ import io.gramme.node.transport.RowVersion;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Ring;
 
-/** Where a key's replicas are by the newest ring version, as a request found it when it began. */
+/** The location of a key's replicas in the latest ring version known at the start of a request. */
 public record Route(ClusterView view, Ring ring, int partition, PreferenceList preferences) {
     public Epoch epoch() {
         return ring.epoch();

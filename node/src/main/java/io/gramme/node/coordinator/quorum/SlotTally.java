@@ -4,14 +4,14 @@ import io.gramme.ring.Row;
 import java.util.Arrays;
 
 /**
- * Counts what a row of owners has answered: by distinct nodes and by distinct owner slots at once.
+ * Counts a replica set's responses so that each node and each owner slot counts at most once.
  *
- * <p>An owner and the fallback that stands in for it are one slot; a node counts once however many slots it stands in for. The count
- * is therefore the greatest number of (node, slot) pairs in which no node and no slot appears twice: a maximum matching,
- * recomputed by augmenting paths at each answer. Rows are short, so it costs a few dozen steps. Counting greedily would
- * be cheaper and wrong: a stand-in for A and B that was counted for B must move to A when B itself answers.
+ * <p>An owner and its fallback share one slot, and a fallback counts once even if it covers several slots. The count is
+ * therefore a maximum matching of nodes to slots, recomputed with augmenting paths after each response. Replica sets
+ * are small, so this takes a few dozen steps. Greedy counting would be cheaper but wrong: a fallback for A and B that
+ * was counted for B must move to A when B responds.
  *
- * <p>Not safe for several threads; one for each row and request.
+ * <p>Not thread-safe; use one instance per replica set and request.
  */
 public final class SlotTally {
     private final Row row;
@@ -23,7 +23,7 @@ public final class SlotTally {
     private int owners;
     private boolean standIns;
 
-    /** @param answerers about so many different nodes will answer */
+    /** @param answerers the expected number of responding nodes */
     public SlotTally(Row row, int answerers) {
         this.row = row;
         this.nodes = new int[answerers];
@@ -32,7 +32,7 @@ public final class SlotTally {
         Arrays.fill(takenBy, -1);
     }
 
-    /** The same count, to go on with separately. */
+    /** Returns an independent copy. */
     public SlotTally copy() {
         SlotTally copy = new SlotTally(row, nodes.length + row.size());
         System.arraycopy(nodes, 0, copy.nodes, 0, known);
@@ -44,7 +44,7 @@ public final class SlotTally {
         return copy;
     }
 
-    /** An owner answered for its own slot; one that is not in the row counts for nothing. */
+    /** Counts an owner's response for its own slot. A node outside the replica set is ignored. */
     public void owner(int node) {
         int slot = row.slotOf(node);
         if (slot >= 0) {
@@ -57,7 +57,7 @@ public final class SlotTally {
         }
     }
 
-    /** A fallback answered on behalf of owners; owners outside the row count for nothing. */
+    /** Counts a fallback's response on behalf of owners. Owners outside the replica set are ignored. */
     public void standIn(int node, int[] forOwners) {
         standIns = true;
         int place = place(node);
@@ -70,12 +70,12 @@ public final class SlotTally {
         recount();
     }
 
-    /** Pairs of distinct nodes and distinct slots so far. */
+    /** The size of the matching of nodes to slots. */
     public int count() {
         return count;
     }
 
-    /** Owners that answered themselves. */
+    /** The number of owners that responded themselves. */
     public int owners() {
         return owners;
     }

@@ -1,6 +1,6 @@
 /**
- * What a request must reach and what it has reached: preference lists, consistency levels, and the count of answers by distinct nodes and
- * distinct owner slots. Pure.
+ * Quorum arithmetic: preference lists, consistency levels, and the counting of responses by distinct nodes and owner
+ * slots. Pure; instances are not thread-safe.
  */
 @NullMarked
 package io.gramme.node.coordinator.quorum;

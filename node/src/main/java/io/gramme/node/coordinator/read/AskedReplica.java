@@ -5,7 +5,7 @@ import io.gramme.node.coordinator.quorum.QuorumTracker;
 import io.gramme.node.coordinator.quorum.SlotTally;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@link ReadCore} knows of one node that it asked. */
+/** The state that a {@link ReadCore} keeps for one queried node. */
 final class AskedReplica implements QuorumTracker.Replica {
     private static final int[] OWNER = {};
 
@@ -13,17 +13,17 @@ final class AskedReplica implements QuorumTracker.Replica {
     final boolean owner;
     State state = State.PENDING;
     Written repair = Written.NO;
-    /** It was asked for the record whatever its size. */
+    /** Whether the full record was requested, regardless of its size. */
     boolean full;
-    /** Its answer has been counted. */
+    /** Whether its response has been counted. */
     boolean voted;
-    /** Owners that its hint is kept for, all of them before it has answered; empty for an owner. */
+    /** The owners that its hint is for (all owners until it responds); empty for an owner. */
     int[] keptFor;
-    /** What it holds, as far as known: what it sent, or what its digest equals. */
+    /** Its record, if known: either the one it sent or the one that matches its digest. */
     @Nullable
     KeyRecord record;
 
-    /** What it was sent to be merged, last. */
+    /** The last record sent to it for read repair. */
     @Nullable
     KeyRecord sent;
 
@@ -31,7 +31,7 @@ final class AskedReplica implements QuorumTracker.Replica {
     long hlc;
     private String failure = "";
 
-    /** Its last answer. */
+    /** The kind of its last response. */
     enum State {
         PENDING,
         RECORD,
@@ -40,7 +40,7 @@ final class AskedReplica implements QuorumTracker.Replica {
         FAILED
     }
 
-    /** Whether it was sent the merged record, and what came of it. */
+    /** The state of its read repair. */
     enum Written {
         NO,
         PENDING,
@@ -59,7 +59,7 @@ final class AskedReplica implements QuorumTracker.Replica {
         return new AskedReplica(node, true, full, OWNER);
     }
 
-    /** A fallback is always asked for the record itself. */
+    /** A fallback is always queried for the full record. */
     static AskedReplica fallback(int node, int[] owners) {
         return new AskedReplica(node, false, true, owners);
     }
@@ -93,20 +93,20 @@ final class AskedReplica implements QuorumTracker.Replica {
         return own != null && own.sameVersions(other);
     }
 
-    /** Sends it a record to be merged. */
+    /** Marks a repair as pending and returns the effect that sends it. */
     ReadEffect.Repair repairWith(KeyRecord merged) {
         repair = Written.PENDING;
         sent = merged;
         return new ReadEffect.Repair(node, merged);
     }
 
-    /** Whether it was sent something, but less than this. */
+    /** Whether it was sent a repair that is older than the given record. */
     boolean wasSentLessThan(KeyRecord merged) {
         KeyRecord last = sent;
         return last != null && !last.sameVersions(merged);
     }
 
-    /** It may be sent this, where what it was sent and took says less. */
+    /** Allows another repair if the completed one is older than the given record. */
     void forgetLessThan(KeyRecord merged) {
         if (repair == Written.YES && wasSentLessThan(merged)) {
             repair = Written.NO;

@@ -5,9 +5,9 @@ import io.gramme.node.coordinator.Achieved;
 import io.gramme.node.coordinator.RequestFailure;
 import org.jspecify.annotations.Nullable;
 
-/** What R replicas hold together, or why R was missed. */
+/** The merged record of R replicas, or the reason that R was not reached. */
 public sealed interface QuorumRead {
-    /** @param merged {@code null} when none of them holds anything */
+    /** @param merged {@code null} if no replica has a record */
     record Merged(@Nullable KeyRecord merged, Achieved achieved) implements QuorumRead {}
 
     record Missed(RequestFailure failure) implements QuorumRead {}

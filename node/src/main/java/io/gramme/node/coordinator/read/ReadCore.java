@@ -22,15 +22,15 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides a read: which nodes to ask, which answers are votes, when to answer, which owners to repair (Dynamo 2007 §4.5, §4.6). No
- * clock, no message, no storage.
+ * The decision core of a read (Dynamo 2007 §4.5, §4.6). It chooses the nodes to query, counts their votes, decides when
+ * to respond, and selects owners for read repair. It uses no clock, network or storage. Confined to one event loop.
  *
- * <p>An owner's record or absence is a vote. A fallback votes only with a hint, and for the owners it keeps it for; without
- * one it is no evidence of anything. A digest votes once it equals a record that was seen, else the record behind it is
- * fetched. An error is no vote. One loop owns it.
+ * <p>A vote is a response that counts towards R. An owner votes with a record or a not-found. A fallback votes only
+ * with a hint, and only for that hint's owners; its not-found proves nothing. A digest votes once it matches a known
+ * record; otherwise the full record is fetched. An error never votes.
  */
 public final class ReadCore {
-    /** At most so many fallbacks are asked for hints, for each owner of the row. */
+    /** The maximum number of fallbacks queried for hints, per owner in the replica set. */
     private static final int FALLBACKS_PER_OWNER = 2;
 
     private final ConsistencyLevel level;
@@ -45,11 +45,11 @@ public final class ReadCore {
     private boolean slow;
 
     /**
-     * What the answer must be, beyond R.
+     * Requirements on the result in addition to R.
      *
-     * @param consistent the merged record must be on R owners before the answer
-     * @param readAfter the merged record must cover this, {@code null} for no such condition
-     * @param digests whether digests can be compared; else every node is asked for the record
+     * @param consistent R owners must store the merged record before the coordinator responds
+     * @param readAfter a context that the merged record must cover, or {@code null}
+     * @param digests whether digests can be compared; if not, every node is queried for the full record
      */
     public record Options(boolean consistent, @Nullable CausalContext readAfter, boolean digests) {
         public static final Options PLAIN = new Options(false, null, true);
@@ -75,13 +75,13 @@ public final class ReadCore {
         this.written = new SlotTally(preferences.current(), 4);
     }
 
-    /** Why the read cannot reach its goal from the start; {@code null} when it may. */
+    /** Checks up front whether the read can succeed; returns the failure, or {@code null} if it can. */
     @Nullable
     QuorumResult refusal() {
         return votes.refusal();
     }
 
-    /** Asks every owner that can be; fallbacks in place of the others. */
+    /** Queries every usable owner, and a fallback in place of each other owner. */
     List<ReadEffect> start() {
         List<ReadEffect> effects = new ArrayList<>(4);
         Row row = preferences.current();
@@ -100,7 +100,7 @@ public final class ReadCore {
         return effects;
     }
 
-    /** @param keptFor owners that a fallback's hint is kept for, empty from an owner */
+    /** @param keptFor the owners that a fallback's hint is for; empty for an owner */
     List<ReadEffect> onRecord(int node, int[] keptFor, KeyRecord record) {
         AskedReplica replica = pending(node);
         if (replica == null) {
@@ -114,7 +114,7 @@ public final class ReadCore {
         return decide();
     }
 
-    /** As {@link #onRecord}, for a record that was not sent. */
+    /** Like {@link #onRecord}, for a node that sent only a digest. */
     List<ReadEffect> onDigest(int node, int[] keptFor, long hash, long hlc) {
         AskedReplica replica = pending(node);
         if (replica == null) {
@@ -127,7 +127,7 @@ public final class ReadCore {
         return decide();
     }
 
-    /** A node holds nothing of the key: a vote of an owner, nothing of a fallback. */
+    /** Handles a not-found, which is a vote from an owner but not from a fallback. */
     List<ReadEffect> onAbsent(int node) {
         AskedReplica replica = pending(node);
         if (replica == null) {
@@ -142,7 +142,7 @@ public final class ReadCore {
         return decide();
     }
 
-    /** A node gave no answer: unreachable, refused, timed out, or its copy cannot be read. No vote. */
+    /** Handles a node that is unreachable, refused, timed out or cannot read its copy. Not a vote. */
     List<ReadEffect> onError(int node, String reason) {
         AskedReplica replica = pending(node);
         if (replica == null) {
@@ -158,7 +158,7 @@ public final class ReadCore {
         return effects;
     }
 
-    /** What came of a {@link ReadEffect.Repair}. */
+    /** Handles the result of a {@link ReadEffect.Repair}. */
     List<ReadEffect> onRepaired(int node, boolean held) {
         AskedReplica replica = votes.replica(node);
         if (replica == null || replica.repair != Written.PENDING) {
@@ -166,7 +166,7 @@ public final class ReadCore {
         }
         KeyRecord wanted = phase == Phase.WRITING_BACK ? writtenBack : merged;
         if (held && wanted != null && replica.wasSentLessThan(wanted)) {
-            replica.repair = Written.NO; // another replica has shown more since
+            replica.repair = Written.NO; // another replica has since returned newer versions
         } else {
             replica.repair = held ? Written.YES : Written.FAILED;
             if (held && phase == Phase.WRITING_BACK) {
@@ -176,7 +176,7 @@ public final class ReadCore {
         return decide();
     }
 
-    /** Owners have not answered for longer than usual: fallbacks may hold hints for them. */
+    /** Handles slow owners by querying fallbacks, which may hold hints for them. */
     List<ReadEffect> onSlow() {
         List<ReadEffect> effects = new ArrayList<>(1);
         slow = true;
@@ -189,7 +189,7 @@ public final class ReadCore {
         return effects;
     }
 
-    /** The client's time is over. */
+    /** Handles the client's deadline. */
     List<ReadEffect> onDeadline() {
         List<ReadEffect> effects = new ArrayList<>(1);
         if (phase != Phase.ANSWERED) {
@@ -236,7 +236,7 @@ public final class ReadCore {
         return effects;
     }
 
-    /** A digest that equals what is merged, or a record that was seen, tells nothing new: it counts as that record. */
+    /** Counts each digest that matches the merged record or a received record as that record. */
     private void matchDigests() {
         KeyRecord known = merged;
         if (known == null || !anyInState(State.DIGEST)) {
@@ -291,12 +291,12 @@ public final class ReadCore {
             return;
         }
         if (!slow && anyInState(State.PENDING)) {
-            return; // It cannot be reached any more; the answer waits a little, to tell who voted and who failed.
+            return; // The quorum is unreachable, but wait briefly to report which nodes voted and failed.
         }
         fail(votes.missed(Outcome.NONE), effects);
     }
 
-    /** All have answered and it is not enough: fallbacks that were not asked yet may hold what is missing. */
+    /** Tries a remaining fallback, or fails, after all responses have arrived and are insufficient. */
     private void lastResort(List<ReadEffect> effects) {
         if (askFallback(effects)) {
             return;
@@ -308,7 +308,10 @@ public final class ReadCore {
         }
     }
 
-    /** Fetches the newest record behind a digest that nothing equals; one at a time, as the rest may then be equal to it. */
+    /**
+     * Fetches the record behind the newest unmatched digest. Only one is fetched at a time, because the other digests
+     * may then match it.
+     */
     private boolean fetchUnknown(List<ReadEffect> effects) {
         AskedReplica newest = null;
         for (AskedReplica replica : votes.replicas()) {
@@ -339,8 +342,8 @@ public final class ReadCore {
     }
 
     /**
-     * Puts the merged record on those owners that answered without it, and counts who has it. An answer that comes in
-     * meanwhile and knows more is waited for too: what is answered reflects all that is counted.
+     * Writes the merged record back to owners that responded without it, and counts the owners that have it. If a newer
+     * version arrives meanwhile, it is written back too, so the result reflects every counted response.
      */
     private void decideWrittenBack(List<ReadEffect> effects) {
         KeyRecord record = merged;
@@ -375,14 +378,14 @@ public final class ReadCore {
         }
     }
 
-    /** After the answer: once all have answered, stale owners are repaired. */
+    /** Repairs stale owners after the client has its response and all replicas have replied. */
     private void settle(List<ReadEffect> effects) {
         KeyRecord record = merged;
         if (record == null || anyInState(State.PENDING) || fetchUnknown(effects)) {
             return;
         }
         if (record.siblings().isEmpty()) {
-            return; // Only purged versions: the purge, not reads, removes them from owners that still hold them.
+            return; // Only purged versions remain; the purge, not read repair, removes them from owners.
         }
         for (AskedReplica replica : votes.replicas()) {
             replica.forgetLessThan(record);
@@ -409,7 +412,7 @@ public final class ReadCore {
         effects.add(new Answer(result, null));
     }
 
-    /** Whether no node's answer is awaited any more. */
+    /** Whether no response is pending. */
     boolean isSettled() {
         return votes.isSettled();
     }
@@ -418,12 +421,12 @@ public final class ReadCore {
         return phase == Phase.ANSWERED;
     }
 
-    /** All that were asked, in that order. */
+    /** All queried nodes, in the order of the queries. */
     List<AskedReplica> replicas() {
         return votes.replicas();
     }
 
-    /** What has been reached so far. */
+    /** Returns the counts achieved so far. */
     Achieved achieved(Epoch epoch) {
         int replies = 0;
         int owners = 0;

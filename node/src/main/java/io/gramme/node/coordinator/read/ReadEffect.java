@@ -4,14 +4,14 @@ import io.gramme.node.causality.KeyRecord;
 import io.gramme.node.coordinator.quorum.QuorumResult;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@link ReadCore} wants done, in the order of the list. */
+/** An action that a {@link ReadCore} requests. Effects are applied in list order. */
 sealed interface ReadEffect {
-    /** Ask an owner or fallback, this node itself included; {@code full}: for the record whatever its size. */
+    /** Query an owner or fallback, possibly this node. {@code full} requests the record regardless of size. */
     record Ask(int node, boolean full) implements ReadEffect {}
 
-    /** Send the merged record to an owner that is behind, and report what came of it. */
+    /** Send the merged record to a stale owner and report the result. */
     record Repair(int node, KeyRecord merged) implements ReadEffect {}
 
-    /** Answer the client with the merged record, {@code null} when no replica holds anything. */
+    /** Respond to the client with the merged record, which is {@code null} if no replica has one. */
     record Answer(QuorumResult result, @Nullable KeyRecord merged) implements ReadEffect {}
 }

@@ -34,12 +34,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One read under way: turns the effects of its {@link ReadCore} into messages and local lookups, and lives on after the
- * answer until every replica has answered and stale ones have been repaired.
+ * One read in flight. Turns the effects of its {@link ReadCore} into messages and local lookups. It outlives the
+ * client's response until every replica has replied and read repair has finished. Confined to the shard's event loop.
  */
 public final class ReadOperation implements RequestTimer.Timed {
     private static final int[] OWNER = {};
-    /** What a replica's answer needs to travel back before the request's own deadline. */
+    /** Time reserved for a replica's response to arrive before the request's deadline. */
     private static final int MARGIN_MILLIS = 20;
 
     private final Shard shard;
@@ -52,7 +52,7 @@ public final class ReadOperation implements RequestTimer.Timed {
     private final long deadlineNanos;
     private final Query query;
     private boolean slow;
-    /** Version hash of this node's own record where it is an owner, else 0. */
+    /** The version hash of the local record if this node is an owner, otherwise 0. */
     private long ownHash;
 
     private @Nullable KeyRecord own;
@@ -85,11 +85,11 @@ public final class ReadOperation implements RequestTimer.Timed {
         this.deadlineNanos = now + query.budgetMillis() * 1_000_000L;
     }
 
-    /** What is read, what the answer must be, and where the times are noted. */
+    /** The key, the requirements on the result, and the recorder of timings. */
     public record Query(Key key, ConsistencyLevel level, ReadCore.Options options, int budgetMillis, Phases phases) {}
 
-    /** The index knows that of the local copy. */
-    @SuppressWarnings("ReferenceEquality") // only that very record's
+    /** Returns a record's version hash, using the value from the index for the local copy. */
+    @SuppressWarnings("ReferenceEquality") // the cached hash belongs to that instance only
     private long hashOf(ShardStore store, KeyRecord record) {
         return record == own && ownHash != 0 ? ownHash : store.records().versionHash(record);
     }
@@ -119,7 +119,7 @@ public final class ReadOperation implements RequestTimer.Timed {
                 own = effect;
             }
         }
-        // Read the local copy first: replicas with the same version then answer with a digest.
+        // Read the local copy first, so that replicas with the same versions can respond with a digest.
         if (own != null) {
             apply(own);
         }
@@ -178,7 +178,7 @@ public final class ReadOperation implements RequestTimer.Timed {
         });
     }
 
-    /** A replica knows a newer ring: once it is here, the read starts again with it, unless it was answered before. */
+    /** Waits for the newer ring that a replica reported, then restarts the read unless it has completed. */
     private boolean awaitRing() {
         if (!awaitsRing && !core.isAnswered()) {
             awaitsRing = shard.awaitRing(route.epoch(), this::restart);
@@ -220,7 +220,7 @@ public final class ReadOperation implements RequestTimer.Timed {
         int self = route.preferences().self();
         ShardStore store = shard.store();
         if (store == null) {
-            apply(core.onError(self, "no seat"));
+            apply(core.onError(self, "not a ring member"));
             return;
         }
         Phases.Asked asked = asked(self);
@@ -274,7 +274,10 @@ public final class ReadOperation implements RequestTimer.Timed {
         }
     }
 
-    /** One read at a time repairs a key, and few keys at once: the rest is left to the next read or to anti-entropy. */
+    /**
+     * Limits read repair to one read per key and a few keys at a time. A skipped repair is left to the next read or to
+     * anti-entropy.
+     */
     private boolean admitRepair() {
         if (!mayRepair && !repairRefused) {
             mayRepair = shard.beginRepair(key);
@@ -303,7 +306,7 @@ public final class ReadOperation implements RequestTimer.Timed {
         apply(core.onRepaired(node, held));
     }
 
-    @SuppressWarnings("ReferenceEquality") // the same object is encoded once
+    @SuppressWarnings("ReferenceEquality") // encodes each instance only once
     private byte[] encoded(KeyRecord record) {
         byte[] bytes = encodedBytes;
         if (bytes == null || encoded != record) {

@@ -1,5 +1,6 @@
 /**
- * Quorum reads: a pure decision core, and the operation that turns its effects into messages and local lookups.
+ * Quorum reads: a pure decision core, and the operation that turns its effects into messages and local lookups. Thread
+ * rule: confined to the shard's event loop.
  */
 @NullMarked
 package io.gramme.node.coordinator.read;

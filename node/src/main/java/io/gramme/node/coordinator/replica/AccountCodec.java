@@ -14,7 +14,7 @@ import io.gramme.node.storage.Space;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A {@link KeyAccount} on the wire. Versioned by its first byte. */
+/** The wire format of a {@link KeyAccount}. The first byte is the format version. */
 public final class AccountCodec {
     private static final int VERSION = 2;
     private static final int MAX_TEXT = 1024;
@@ -60,12 +60,12 @@ public final class AccountCodec {
         }
     }
 
-    /** @throws MalformedRecordException for anything that {@link #encode} does not make */
+    /** @throws MalformedRecordException if the body was not produced by {@link #encode} */
     public static KeyAccount decode(byte[] body) throws MalformedRecordException {
         ByteSource source = new ByteSource(body, 0);
         int version = source.raw();
         if (version != VERSION) {
-            throw new MalformedRecordException("account of version " + version);
+            throw new MalformedRecordException("unsupported key state version " + version);
         }
         boolean purged = source.raw() == 1;
         KeyAccount.Vote vote = KeyAccount.Vote.ofCode(source.raw());

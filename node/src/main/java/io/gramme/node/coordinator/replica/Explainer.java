@@ -33,11 +33,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says what a shard keeps under a key, and asks all replicas of a key for that. Reads only; changes, repairs and votes
- * nothing. Lives on the shard's loop.
+ * Reports a shard's stored state for a key, and collects that state from all replicas. It is read-only and triggers no
+ * repair. Confined to the shard's event loop.
  */
 public final class Explainer {
-    /** Most nodes asked for one key; a row has at most 14 owners, the rest are fallbacks in their order. */
+    /** Maximum nodes queried for one key: up to 14 owners, then fallbacks in preference order. */
     static final int MAX_ASKED = 64;
 
     private final Shard shard;
@@ -137,7 +137,7 @@ public final class Explainer {
                 kept.keptFor);
     }
 
-    /** Asks every replica of a key; {@code null} comes back while no ring is known. */
+    /** Queries every replica of a key. The callback receives {@code null} if no ring is known yet. */
     public void explain(Key key, int budgetMillis, Consumer<@Nullable Explanation> onExplained) {
         Route route = shard.route(key);
         if (route == null) {
@@ -147,7 +147,7 @@ public final class Explainer {
         new Asking(route, key, onExplained).start(Math.min(budgetMillis, shard.settings.replicaMillis()));
     }
 
-    /** One question under way; every node answers or fails within the budget. */
+    /** One query in flight. Every node responds or fails within the time budget. */
     private final class Asking {
         private final Route route;
         private final Key key;
@@ -188,7 +188,7 @@ public final class Explainer {
             shard.ask(route, node, new Explain(route.partition(), key), budgetMillis, new Shard.OnAnswer() {
                 @Override
                 public void onReply(Reply reply) {
-                    answer(at, node, decoded(reply), "sent no account");
+                    answer(at, node, decoded(reply), "sent no key state");
                 }
 
                 @Override

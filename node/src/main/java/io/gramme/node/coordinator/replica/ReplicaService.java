@@ -40,16 +40,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replica's side: merges records into what this node owns or keeps for others, and says what it holds.
+ * The replica's side of reads and writes: merges incoming records into this node's owned copies or hints, and returns
+ * the stored ones. Confined to the shard's event loop.
  *
- * <p>Invariants: a write is acknowledged as durable after its fsync only; what cannot be read is never said to be absent; a
- * request by rows that have changed since is refused, one by rows of which this node does not know yet waits for a newer
- * ring.
+ * <p>Invariants: a write is acknowledged as durable only after its fsync. An unreadable record is never reported as
+ * absent. A request based on outdated replica sets is rejected; one based on replica sets that this node does not know
+ * yet waits for the newer ring.
  */
 public final class ReplicaService {
-    /** A record up to so many bytes is sent where a digest was asked for: it saves the second round trip. */
+    /** A record up to this size is sent in place of a digest, which saves a second round trip. */
     static final int FULL_BYTES = 4096;
-    /** Requests that wait for a newer ring. */
+    /** Maximum requests that wait for a newer ring. */
     private static final int MAX_PARKED = 1024;
 
     private static final int[] OWNER = {};
@@ -64,7 +65,7 @@ public final class ReplicaService {
         this.shard = shard;
     }
 
-    /** Takes the requests of this shard's partitions from now on. */
+    /** Starts handling requests for this shard's partitions. */
     public void listen() {
         shard.ports.transport().handle(ReplicaWrite.class, this::onWrite);
         shard.ports.transport().handle(ReplicaRead.class, this::onRead);
@@ -77,7 +78,7 @@ public final class ReplicaService {
         });
     }
 
-    /** @param span of what this node does, {@code null} where it traces nothing */
+    /** @param span the span for this node's work, or {@code null} if it is not traced */
     public void serve(Request request, @Nullable OpenSpan span, Responder responder) {
         if (request instanceof ReplicaWrite write) {
             onWrite(write, span == null ? responder : new TracedReplica(shard, span, nameOf(write), responder));
@@ -100,7 +101,7 @@ public final class ReplicaService {
         }
     }
 
-    /** The seat and ring to serve a request by, or nothing, when it was refused or waits. */
+    /** Returns whether the request can be served now. If not, it has been rejected or parked. */
     private boolean admit(int partition, RowVersion rows, Responder responder, Runnable again) {
         Ring ring = shard.ports.views().current().ring();
         if (shard.store() == null || ring == null) {
@@ -150,7 +151,7 @@ public final class ReplicaService {
 
     void onWrite(ReplicaWrite write, Responder responder) {
         ShardStore store = shard.store();
-        // A hint names its owners by their node indices in the sender's ring.
+        // A hint identifies its owners by their node indices in the sender's ring.
         RowVersion rows = write.isHint() ? write.rows().exact() : write.rows();
         if (!admit(write.partition(), rows, responder, () -> onWrite(write, responder)) || store == null) {
             return;
@@ -215,7 +216,7 @@ public final class ReplicaService {
         }
     }
 
-    /** Deletes, repair and late hints end in less to do; what only adds data stops at the watermark. */
+    /** Deletes, repairs and delivered hints reduce the backlog; writes that only add data stop at the watermark. */
     private static Storage.WriteKind roomFor(ReplicaWrite write, KeyRecord record) {
         boolean adds = write.kind() == WriteKind.FOREGROUND || write.kind() == WriteKind.TRANSFER;
         return adds && !record.holdsOnlyTombstones() ? Storage.WriteKind.ORDINARY : Storage.WriteKind.RELIEF;
@@ -248,7 +249,7 @@ public final class ReplicaService {
         reply(responder, isMine(read.partition(), false) ? votes(store, read) : hinted(store, read.key()));
     }
 
-    /** An owner whose copy does not count in reads answers without a vote. */
+    /** Serves a read as an owner. An untrusted copy is reported as unreadable, so that it does not count. */
     private Reply votes(ShardStore store, ReplicaRead read) {
         if (!shard.trust().canVote(read.partition())) {
             return new ReadUnreadable(false);
@@ -259,8 +260,8 @@ public final class ReplicaService {
     }
 
     /**
-     * The stored bytes travel as they are: nothing is decoded here. Where the coordinator holds the same versions already,
-     * the index entry is sufficient, and the record is not read.
+     * Returns the stored bytes without decoding them. If the coordinator already has the same versions, the index entry
+     * is sufficient and the record is not read.
      */
     private static Reply owned(ShardStore store, ReplicaRead read) {
         if (read.mode() == ReadMode.UNLESS_KNOWN

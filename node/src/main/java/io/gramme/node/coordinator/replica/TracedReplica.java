@@ -14,7 +14,7 @@ import io.gramme.ring.NodeId;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The way back of a traced request: what this replica did for it is over when it answers. */
+/** A responder that ends the replica's span of a traced request when the response is sent. */
 final class TracedReplica implements Responder {
     private final Shard shard;
     private final OpenSpan span;
@@ -22,7 +22,7 @@ final class TracedReplica implements Responder {
     private final Responder responder;
     private final long begunNanos;
 
-    /** @param name of what is done */
+    /** @param name the span name */
     TracedReplica(Shard shard, OpenSpan span, String name, Responder responder) {
         this.shard = shard;
         this.span = span;

@@ -1,5 +1,6 @@
 /**
- * The replica's side of requests: merges records into what this node owns or keeps for others, and says what it holds.
+ * The replica's side of requests: merges incoming records into owned copies or hints, and returns the stored ones.
+ * Thread rule: confined to the shard's event loop.
  */
 @NullMarked
 package io.gramme.node.coordinator.replica;

@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node's coordinator as one of its shards sees it: a key of another shard is served on that shard's loop, and the
- * result comes back to the loop that asked.
+ * Routes one shard's requests to the coordinator of the shard that owns the key. The request runs on that shard's event
+ * loop, and the result returns to the caller's loop.
  */
 public final class Coordinators implements Coordinator {
     private final int home;
@@ -32,9 +32,9 @@ public final class Coordinators implements Coordinator {
     private final Shards division;
 
     /**
-     * @param home the shard on whose loop this is called
-     * @param views that shard's views
-     * @param loops of all shards
+     * @param home the shard on whose event loop this instance is called
+     * @param views that shard's cluster views
+     * @param loops the event loops of all shards
      * @param shards their coordinators, in the same order
      */
     public Coordinators(int home, ClusterViews views, List<SerialExecutor> loops, List<ShardCoordinator> shards) {
@@ -45,7 +45,7 @@ public final class Coordinators implements Coordinator {
         this.division = new Shards(shards.size());
     }
 
-    /** Before a ring is known, every shard gives the same answer. */
+    /** Until a ring is known, the home shard is used, because every shard would return the same result. */
     private int shardOf(Key key) {
         Ring ring = views.current().ring();
         return ring == null ? home : division.of(ring.partition(key));

@@ -63,12 +63,13 @@ import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes of the keys of one shard. A read is coordinated where it arrives, for it makes no dot; a write by an
- * owner, or by a fallback when no owner is in reach; any other node passes it on once.
+ * Coordinates reads and writes for the keys of one shard. Any node coordinates a read, because a read creates no dot. A
+ * write is coordinated by an owner, or by a fallback if no owner is reachable; any other node forwards it once.
+ * Confined to the shard's event loop.
  */
 public final class ShardCoordinator implements Coordinator {
     private static final int STARTING_MILLIS = 500;
-    /** Listings at once on one shard; each asks many. */
+    /** Maximum concurrent listings per shard, because each one sends many requests. */
     private static final int MAX_LISTINGS = 8;
 
     private final Shard shard;
@@ -77,7 +78,7 @@ public final class ShardCoordinator implements Coordinator {
     private final Scanner scanner;
     private int listings;
 
-    /** Registers with the transport: requests of peers are answered from now on, "not ready" before {@link #open}. */
+    /** Registers with the transport. Peers receive "not ready" until {@link #open} is called. */
     public ShardCoordinator(CoordinatorPorts ports, CoordinatorSettings settings) {
         this.shard = new Shard(ports, settings);
         this.replicas = new ReplicaService(shard);
@@ -90,15 +91,15 @@ public final class ShardCoordinator implements Coordinator {
         ports.transport().handle(Traced.class, this::onTraced);
     }
 
-    /** This node has a seat and its store is open: it serves as a replica and coordinates from now on. */
+    /** Starts serving as a replica and coordinator, once this node is a ring member and its store is open. */
     public void open(ShardStore store) {
         shard.open(store);
     }
 
     /**
-     * Says where accounts of keys take the last repair of a partition from.
+     * Sets the source of each partition's last repair time, for {@link #explain}.
      *
-     * @param millisOfPartition wall clock, 0 for none in this process
+     * @param millisOfPartition wall-clock time, or 0 if there was no repair since the process started
      */
     public void lastRepair(IntToLongFunction millisOfPartition) {
         explainer.lastRepair(millisOfPartition);
@@ -127,13 +128,13 @@ public final class ShardCoordinator implements Coordinator {
                 onResult);
     }
 
-    /** A stretch of a partition of this shard; {@code null} where it is not owned or cannot be read. */
+    /** Scans a range of a partition of this shard; returns {@code null} if it is not owned or not readable. */
     @Nullable
     ScanPage scan(Scan scan) {
         return scanner.scan(scan);
     }
 
-    /** One page, with the help of this node's other shards. */
+    /** Lists one page, using this node's other shards for their partitions. */
     void list(ListRequest request, OtherShards neighbours, Consumer<ListResult> onResult) {
         Ring ring = shard.ports.views().current().ring();
         if (ring == null) {
@@ -155,12 +156,12 @@ public final class ShardCoordinator implements Coordinator {
         }
     }
 
-    /** Sets which partitions' copies count in reads; before it serves. */
+    /** Sets the policy for which partitions count in reads. Call before serving. */
     public void trust(ReadTrust trust) {
         shard.trust(trust);
     }
 
-    /** Requests under way, those included that live on after their answer. */
+    /** The number of requests in flight, including those that continue after responding. */
     public int underWay() {
         return shard.timer.size();
     }
@@ -252,7 +253,7 @@ public final class ShardCoordinator implements Coordinator {
         return sloppy != null ? sloppy : shard.settings.sloppy();
     }
 
-    /** Whoever traces nothing itself serves it all the same. */
+    /** Serves a traced request, even if tracing is disabled on this node. */
     private void onTraced(Traced traced, Responder responder) {
         OpenSpan span = shard.ports.tracer().goOn(traced.caller());
         if (traced.request() instanceof Forward forward) {
@@ -262,7 +263,7 @@ public final class ShardCoordinator implements Coordinator {
         }
     }
 
-    /** Another node's write, for this one to coordinate; it is not passed on again. */
+    /** Coordinates a write that another node forwarded. It is never forwarded again. */
     private void onForward(Forward forward, @Nullable OpenSpan span, Responder responder) {
         long now = shard.nowNanos();
         long left = (responder.deadlineNanos() - now) / 1_000_000;
@@ -300,7 +301,7 @@ public final class ShardCoordinator implements Coordinator {
         new WriteOperation(shard, store, route, request, finish).start();
     }
 
-    /** The node that took the write from its client knows no more than that this one was slow. */
+    /** Records a slow forwarded write here, because the forwarding node cannot see why it was slow. */
     private void remember(WriteRequest request, Route route, NodeId from) {
         long now = shard.nowNanos();
         if (shard.ports.recent().isSlow(now - request.phases().givenNanos(), now)) {
@@ -329,7 +330,7 @@ public final class ShardCoordinator implements Coordinator {
         return shard.mayIssueDots(route) && (route.preferences().selfIsOwner() || standsIn);
     }
 
-    /** Lets a request in: what to call with its result, or {@code null} when there is no room. */
+    /** Admits a request. Returns the callback for its result, or {@code null} if it is rejected. */
     private <R> @Nullable Consumer<R> admitted(Operation operation, Phases phases, Consumer<R> onResult) {
         if (!shard.ports.gate().enter(Kind.CLIENT)) {
             return null;
@@ -369,7 +370,7 @@ public final class ShardCoordinator implements Coordinator {
                 0,
                 List.of(),
                 Outcome.NONE,
-                draining ? "this node is drained or stopping" : "too many requests are under way on this node",
+                draining ? "this node is drained or stopping" : "too many requests are in flight on this node",
                 null,
                 null,
                 shard.ports.gate().retryAfterMillis(),
@@ -383,7 +384,7 @@ public final class ShardCoordinator implements Coordinator {
                 0,
                 List.of(),
                 Outcome.NONE,
-                "this node knows no ring yet",
+                "this node does not know the ring yet",
                 null,
                 null,
                 STARTING_MILLIS,

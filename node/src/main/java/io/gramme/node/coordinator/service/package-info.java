@@ -1,5 +1,6 @@
 /**
- * The coordinator as the rest of a node calls it: one for each shard, and the way to the shard that owns a key.
+ * The coordinator's entry points: one coordinator per shard, and routing to the shard that owns a key. Thread rule:
+ * each instance is confined to its shard's event loop.
  */
 @NullMarked
 package io.gramme.node.coordinator.service;

@@ -13,13 +13,13 @@ import io.gramme.node.transport.Transport;
 import java.util.function.LongSupplier;
 
 /**
- * What one shard's coordinator stands on. All of it belongs to the shard's loop.
+ * The dependencies of one shard's coordinator. All are confined to the shard's event loop.
  *
- * @param gate bounds what runs at once
- * @param peersMillis the peers' wall clock as this node knows it, negative when unknown: a node whose own clock is far
- *     ahead of it does not stamp
- * @param recent told of every request for a key of the shard
- * @param tracer goes on with traces that other nodes began
+ * @param gate limits concurrent requests
+ * @param peersMillis this node's estimate of its peers' wall clock, negative if unknown; a node whose own clock is far
+ *     ahead of it issues no timestamps
+ * @param recent is notified of every request for a key of the shard
+ * @param tracer continues traces that other nodes started
  */
 public record CoordinatorPorts(
         Clock clock,
@@ -33,7 +33,7 @@ public record CoordinatorPorts(
         LongSupplier peersMillis,
         RecentRequests recent,
         Tracer tracer) {
-    /** Of a shard that traces nothing. */
+    /** Creates ports without tracing. */
     public CoordinatorPorts(
             Clock clock,
             Timers timers,

@@ -14,18 +14,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Requests' failures as clients see them. */
+/** Builds the failures that are returned to clients. */
 public final class Failures {
-    /** A node without enough owners in reach may have them again after so long. */
+    /** The suggested retry delay when too few owners are reachable. */
     private static final int RETRY_MILLIS = 1_000;
 
     private Failures() {}
 
-    /** A missed quorum, with what came of each node that was asked. */
+    /** A missed quorum, with the failure of each contacted node. */
     public static RequestFailure missed(QuorumResult result, List<? extends QuorumTracker.Replica> asked, Route route) {
         List<FailedNode> failed = new ArrayList<>();
         for (QuorumTracker.Replica replica : asked) {
-            String reason = replica.isPending() ? "no answer yet" : replica.failure();
+            String reason = replica.isPending() ? "no response yet" : replica.failure();
             if (!reason.isEmpty()) {
                 failed.add(new FailedNode(route.view().name(replica.node()), reason));
             }
@@ -33,15 +33,15 @@ public final class Failures {
         return of(result, failed, route);
     }
 
-    /** A missed quorum; owners that cannot be tried at present are added to the failed nodes. */
+    /** A missed quorum. Currently unreachable owners are added to the failed nodes. */
     public static RequestFailure of(QuorumResult result, List<FailedNode> failed, Route route) {
         Reason reason = result.failure() == null ? Reason.QUORUM_FAILED : result.failure();
         String detail = switch (reason) {
             case NOT_ENOUGH_REPLICAS -> "only " + result.got() + " of " + result.needed() + " replicas can be reached";
-            case PRIMARIES_UNAVAILABLE -> "only " + result.got() + " of " + result.needed() + " owners answered";
-            case QUORUM_TIMEOUT -> "only " + result.got() + " of " + result.needed() + " replicas answered in time";
-            case STALE -> "no replica in reach has what the read was to come after";
-            default -> "only " + result.got() + " of " + result.needed() + " replicas answered";
+            case PRIMARIES_UNAVAILABLE -> "only " + result.got() + " of " + result.needed() + " owners responded";
+            case QUORUM_TIMEOUT -> "only " + result.got() + " of " + result.needed() + " replicas responded in time";
+            case STALE -> "no reachable replica has the versions that the read must include";
+            default -> "only " + result.got() + " of " + result.needed() + " replicas responded";
         };
         int retry = reason == Reason.QUORUM_TIMEOUT ? 0 : RETRY_MILLIS;
         return new RequestFailure(
@@ -57,10 +57,10 @@ public final class Failures {
                 route.epoch());
     }
 
-    /** No reachable node may coordinate the write: this node's clock is far ahead, and no other can be asked. */
+    /** This node's clock is too far ahead to coordinate the write, and no other coordinator is reachable. */
     public static RequestFailure clockAhead(List<FailedNode> failed, Route route) {
         String detail =
-                "this node's clock is far ahead of its peers', and no other node that may coordinate can be reached";
+                "this node's clock is far ahead of its peers' clocks, and no other coordinator can be reached";
         return new RequestFailure(
                 Reason.NOT_ENOUGH_REPLICAS,
                 1,
@@ -74,7 +74,7 @@ public final class Failures {
                 route.epoch());
     }
 
-    /** No node that may coordinate the write has room for it; nothing was done. */
+    /** No eligible coordinator has disk space for the write; nothing was applied. */
     public static RequestFailure diskFull(List<FailedNode> failed, Route route, boolean delete) {
         List<FailedNode> all = withUnreachable(failed, route);
         String each =
@@ -85,15 +85,15 @@ public final class Failures {
                 0,
                 all,
                 Outcome.NONE,
-                "no node that may take this write has room for it (" + each + "); "
-                        + (delete ? "reads go on" : "reads and deletes go on"),
+                "no node that can coordinate this write has enough disk space (" + each + "); "
+                        + (delete ? "reads still work" : "reads and deletes still work"),
                 null,
                 null,
                 RETRY_MILLIS,
                 route.epoch());
     }
 
-    /** Each node once, with its last failure; the owners first that cannot be tried at present. */
+    /** Lists each node once with its last failure, unreachable owners first. */
     private static List<FailedNode> withUnreachable(List<FailedNode> failed, Route route) {
         Map<String, FailedNode> byName = new LinkedHashMap<>();
         for (int owner : route.preferences().owners()) {
@@ -106,7 +106,7 @@ public final class Failures {
         return List.copyOf(byName.values());
     }
 
-    /** What metrics call a missed quorum. */
+    /** Returns the metric label for a missed quorum. */
     public static Miss missOf(QuorumResult result) {
         Reason reason = result.failure();
         if (reason == null) {
@@ -121,7 +121,7 @@ public final class Failures {
         };
     }
 
-    /** A refusal before anything was sent or applied. */
+    /** A rejection before anything was sent or applied. */
     public static RequestFailure refused(Reason reason, String detail, int retryAfterMillis, Route route) {
         return new RequestFailure(
                 reason, 0, 0, List.of(), Outcome.NONE, detail, null, null, retryAfterMillis, route.epoch());

@@ -10,7 +10,7 @@ import io.gramme.node.storage.Storage.Reservation;
 import io.gramme.ring.Key;
 import org.jspecify.annotations.Nullable;
 
-/** The copy of a fallback: a hint for the owners it stands in for. */
+/** A fallback's copy of a key: a hint for the unreachable owners. */
 final class HintCopy implements LocalCopy {
     private final Shard shard;
     private final HintStore hints;
@@ -47,7 +47,7 @@ final class HintCopy implements LocalCopy {
         return lookup instanceof HintStore.Missing ? Absent.ABSENT : new NoVote("cannot read its hint");
     }
 
-    /** The hints have a bound of their own, whatever is written. */
+    /** Hints have their own size limit, regardless of the kind of write. */
     @Override
     public Room reserve(Storage.WriteKind kind, int bytes) {
         HintStore.Room room = hints.reserve(bytes);

@@ -10,91 +10,91 @@ import io.gramme.ring.Key;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records that one shard keeps for owners that could not be reached: one merged record a key, with the owners it is kept
- * for. Implemented by {@code handoff}; called on the shard's loop, and so are the callbacks.
+ * Stores one shard's hints: one merged record per key, with the unreachable owners that it is for. Implemented by
+ * {@code handoff}. Calls and callbacks run on the shard's event loop.
  */
 public interface HintStore {
-    /** The longest list of owners one hint is kept for. */
+    /** The maximum number of owners of one hint. */
     int MAX_OWNERS = 64;
 
-    /** What is kept under a key. */
+    /** Looks up the hint for a key. */
     Lookup lookup(Key key);
 
     /**
-     * Merges a record into what is kept, and adds owners to the list. Never coordinates: no dot, no marker of this node.
+     * Merges a record into the key's hint and adds the given owners. It creates no dot and no actor marker.
      *
-     * @param onDurable called once for {@link Kept} without durability; never otherwise
+     * @param onDurable called once if the result is a {@link Kept} without durability; otherwise never
      */
     Outcome keep(Key key, KeyRecord incoming, Obligation obligation, OnDurable onDurable);
 
     /**
-     * Room for a record that this node coordinates on a hint.
+     * Reserves space for a write that this node coordinates as a fallback.
      *
-     * @param recordBytes upper bound of the encoded record
+     * @param recordBytes an upper bound on the size of the encoded record
      */
     Room reserve(int recordBytes);
 
-    /** Gives unused room back. */
+    /** Releases an unused reservation. */
     void release(Reservation room);
 
     /**
-     * Stores a record that was coordinated on the hint, with its marker, over what {@link #lookup} returned in the same
-     * turn; consumes the room.
+     * Stores a write coordinated as a fallback, with its actor marker, and consumes the reservation. It replaces the
+     * record that {@link #lookup} returned in the same event loop task.
      */
     void store(Reservation room, Key key, StoredRecord coordinated, Obligation obligation, OnDurable onDurable);
 
     /**
-     * The owners a hint is kept for.
+     * The owners to which a hint must be delivered.
      *
-     * @param partition of the key
-     * @param owners node indices, distinct, not empty
-     * @param needed W of the write, 0 when unknown: then a majority of the row
+     * @param partition the key's partition
+     * @param owners distinct node indices; not empty
+     * @param needed the write's W, or 0 if unknown, which means a majority of the replica set
      */
     record Obligation(int partition, int[] owners, int needed) {}
 
-    /** What is kept of a key, its absence, or the disk's failure to say. */
+    /** The result of a lookup: a hint, no hint, or a read error. */
     sealed interface Lookup {}
 
     /**
      * A hint.
      *
-     * @param stored the record; its marker is only ever of dots coordinated on this hint
-     * @param owners node indices that it is kept for, not empty
+     * @param stored the record; its actor marker covers only dots coordinated on this hint
+     * @param owners the node indices that the hint is for; not empty
      */
     record Held(StoredRecord stored, int[] owners) implements Lookup {}
 
-    /** No hint under this key. */
+    /** The key has no hint. */
     record Missing() implements Lookup {
         public static final Missing MISSING = new Missing();
     }
 
-    /** A hint that cannot be read; never taken for a missing one. */
+    /** The hint is unreadable. It must never be treated as missing. */
     record Broken(String reason) implements Lookup {}
 
-    /** What became of a record that is to be kept. */
+    /** The result of {@link #keep}. */
     sealed interface Outcome {}
 
     /**
-     * It is applied.
+     * The record was applied.
      *
-     * @param reached the durability, or {@code null}: the callback follows
+     * @param reached its durability, or {@code null} if the callback will report it
      */
     record Kept(@Nullable Durability reached) implements Outcome {}
 
-    /** Room set aside, or the reason why there is none. */
+    /** A reservation, or the reason that none was made. */
     sealed interface Room {}
 
-    /** Room was set aside; use it or release it. */
+    /** Space was reserved; the caller must use or release it. */
     record Reserved(Reservation reservation) implements Room {}
 
-    /** The hints' own bound is reached and none may be dropped: the partition has been marked due for repair. */
+    /** The hint limit is reached and no hint may be dropped. The partition was marked for repair. */
     record Full() implements Outcome, Room {
         public static final Full FULL = new Full();
     }
 
-    /** The store takes no write now. */
+    /** The store currently rejects writes. */
     record NoRoom(RefusalReason reason) implements Outcome, Room {}
 
-    /** What is kept under the key cannot be read, so nothing can be merged into it; nothing was changed. */
+    /** The existing hint is unreadable, so the record could not be merged. Nothing was changed. */
     record NotReadable(String reason) implements Outcome {}
 }

@@ -9,41 +9,41 @@ import io.gramme.node.storage.Storage.Reservation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node holds of one key: an owner's copy ({@link OwnedCopy}), or a hint for owners that it stands in for
- * ({@link HintCopy}). Made for one request; called on the shard's loop, and so are the callbacks.
+ * This node's copy of one key: an owner's record ({@link OwnedCopy}) or a fallback's hint ({@link HintCopy}). Created
+ * per request. Calls and callbacks run on the shard's event loop.
  */
 public interface LocalCopy {
-    /** Whether it takes records now. */
+    /** Whether the copy currently accepts records. */
     boolean isWritable();
 
-    /** The record to write on, empty where there is none; {@code null} where it cannot be read. */
+    /** Returns the record that a write builds on: empty if there is none, {@code null} if it is unreadable. */
     @Nullable
     StoredRecord lookup();
 
-    /** What this node answers to a read. */
+    /** Returns this node's response to a read. */
     Vote vote();
 
-    /** Room for a record that is coordinated here. */
+    /** Reserves space for a record that this node coordinates. */
     Room reserve(Storage.WriteKind kind, int bytes);
 
-    /** Gives unused room back. */
+    /** Releases an unused reservation. */
     void release(Reservation room);
 
     /**
-     * Stores what was coordinated on the {@link #lookup} of the same turn; consumes the room.
+     * Stores a write built on the {@link #lookup} of the same event loop task, and consumes the reservation.
      *
-     * @return the record as other replicas are sent it
+     * @return the encoded record to send to the other replicas
      */
     byte[] store(Reservation room, StoredRecord coordinated, OnDurable onDurable);
 
     /**
      * Merges a record into the copy.
      *
-     * @param onDurable called once for a {@link Received} without refusal and durability; never otherwise
+     * @param onDurable called once if the {@link Received} has neither a refusal nor a durability; otherwise never
      */
     Received receive(Storage.WriteKind kind, KeyRecord record, OnDurable onDurable);
 
-    /** Why a copy took nothing; nothing was changed. */
+    /** The reason that a copy rejected a record. Nothing was changed. */
     enum Refusal {
         DISK_FULL("disk full"),
         HINTS_FULL("hints full"),
@@ -67,19 +67,19 @@ public interface LocalCopy {
             };
         }
 
-        /** As a problem names it. */
+        /** The text used in problem responses. */
         public String text() {
             return text;
         }
     }
 
-    /** Room set aside, or why there is none: one of the two. */
+    /** Exactly one of a reservation and a refusal. */
     record Room(@Nullable Reservation reservation, @Nullable Refusal refusal) {}
 
     /**
-     * What became of a record that was merged.
+     * The result of merging a record.
      *
-     * @param reached how safe it is already, {@code null} when the callback will tell, or when it was refused
+     * @param reached its current durability; {@code null} if the callback will report it or the record was rejected
      */
     record Received(@Nullable Refusal refusal, @Nullable Durability reached) {
         static final Received CALLS_BACK = new Received(null, null);
@@ -93,22 +93,22 @@ public interface LocalCopy {
         }
     }
 
-    /** A node's answer to a read. */
+    /** A node's response to a read. */
     sealed interface Vote {}
 
     /**
-     * A record.
+     * The node has a record.
      *
-     * @param keptFor owners that a hint is kept for, empty from an owner
-     * @param versionHash by which an owner's stored copy is compared with others, 0 where there is none
+     * @param keptFor the owners that a hint is for; empty for an owner
+     * @param versionHash the hash used to compare an owner's stored copy with others, or 0 if there is none
      */
     record Holds(int[] keptFor, KeyRecord record, long versionHash) implements Vote {}
 
-    /** Nothing under the key. */
+    /** The node has no record of the key. */
     record Absent() implements Vote {
         static final Absent ABSENT = new Absent();
     }
 
-    /** No vote: the copy cannot be read, or may lack what it once held. */
+    /** The response does not count, because the copy is unreadable or may have lost data. */
     record NoVote(String reason) implements Vote {}
 }

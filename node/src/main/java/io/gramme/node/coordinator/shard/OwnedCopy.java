@@ -15,7 +15,7 @@ import io.gramme.node.storage.Storage.Reservation;
 import io.gramme.ring.Key;
 import org.jspecify.annotations.Nullable;
 
-/** The copy of an owner. */
+/** An owner's copy of a key. */
 final class OwnedCopy implements LocalCopy {
     private static final int[] OWNER = {};
 
@@ -45,7 +45,7 @@ final class OwnedCopy implements LocalCopy {
         if (!(lookup instanceof RecordStore.Missing)) {
             return null;
         }
-        // A key that was purged begins anew on what its ledger entry counts as: the new dot is above all that is gone.
+        // A write to a purged key builds on its ledger entry, so that the new dot is above all purged dots.
         KeyRecord purged = store.records().purged(key);
         return StoredRecord.unmarked(purged == null ? KeyRecord.empty(SiblingsMode.KEEP) : purged);
     }
@@ -66,7 +66,7 @@ final class OwnedCopy implements LocalCopy {
         if (!trust.canVoteNotFound(partition)) {
             return new NoVote("may miss keys until it is compared with other owners");
         }
-        // What was purged still counts as (V, no siblings), so that an older copy elsewhere is not taken for alive.
+        // A purged key reads as (V, no siblings), so that an older copy elsewhere is not treated as live.
         KeyRecord purged = store.records().purged(key);
         return purged == null ? Absent.ABSENT : new Holds(OWNER, purged, 0);
     }
@@ -91,12 +91,12 @@ final class OwnedCopy implements LocalCopy {
         return wireOf(entry);
     }
 
-    /** The very bytes that are stored, without the marker. */
+    /** Returns the stored bytes without the actor marker. */
     private static byte[] wireOf(Storage.Entry entry) {
         try {
             return RecordCodec.wireOf(entry.payload()).toByteArray();
         } catch (MalformedRecordException impossible) {
-            throw new Invariants.BrokenInvariant("a record just encoded does not decode: " + impossible.getMessage());
+            throw new Invariants.BrokenInvariant("cannot decode a record that was just encoded: " + impossible.getMessage());
         }
     }
 

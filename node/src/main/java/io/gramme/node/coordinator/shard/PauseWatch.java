@@ -4,13 +4,14 @@ import io.gramme.node.runtime.Clock;
 import io.gramme.node.runtime.Timers;
 
 /**
- * Notices that the shard's loop stood still: a process that was stopped, a long collection, a machine that slept. Requests
- * that waited meanwhile look new and are not, and what others have written since may not have come in yet.
+ * Detects pauses of the shard's event loop, such as a stopped process, a long garbage collection or a suspended
+ * machine. After a pause, queued requests look newer than they are, and writes that other nodes made meanwhile may not
+ * have arrived yet. Confined to the shard's event loop.
  */
 public final class PauseWatch {
-    /** Clocks that differ by less count as equal, so no order of writes is promised within this time anyway. */
+    /** Clocks that differ by less than this count as equal, so shorter pauses break no ordering guarantee. */
     static final long PAUSE_MILLIS = 1_000;
-    /** After a pause: what waited has been taken up by then. */
+    /** The time after a pause within which all queued requests have been picked up. */
     static final long WAKING_MILLIS = 2_000;
 
     private static final long BEAT_MILLIS = 500;
@@ -35,7 +36,7 @@ public final class PauseWatch {
         timers.schedule(BEAT_MILLIS, this::beat);
     }
 
-    /** A machine that slept may show it on its wall clock alone; one that was set ahead looks the same, and costs a read. */
+    /** A suspend may show only on the wall clock. A forward clock step looks the same, and costs an extra read. */
     private void look() {
         long now = clock.monotonicMillis();
         long wall = clock.ownWallMillis();
@@ -47,7 +48,7 @@ public final class PauseWatch {
         turnedWallMillis = wall;
     }
 
-    /** The number of the pause that this node wakes from, from 1; 0 when there was none lately. */
+    /** Returns the number (from 1) of the pause that just ended, or 0 if there was no recent pause. */
     public int latest() {
         look();
         return pauses > 0 && turnedMillis - awakeMillis < WAKING_MILLIS ? pauses : 0;

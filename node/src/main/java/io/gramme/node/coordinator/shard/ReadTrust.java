@@ -1,15 +1,17 @@
 package io.gramme.node.coordinator.shard;
 
-/** Whether this node's copy of a partition counts in a read: not before a restored or damaged disk was repaired. Asked on the
- * shard's loop, on each read. */
+/**
+ * Decides whether this node's copy of a partition counts towards R. A restored or damaged copy does not count until it
+ * is repaired. Called on the shard's event loop for each read.
+ */
 public interface ReadTrust {
-    /** Whether a record that it holds is a vote. */
+    /** Whether a stored record counts. */
     boolean canVote(int partition);
 
-    /** Whether its not-found is a vote: it lacks no key that it once held. */
+    /** Whether a not-found counts, which requires that the copy has lost no keys. */
     boolean canVoteNotFound(int partition);
 
-    /** Every answer counts. */
+    /** Counts every response. */
     ReadTrust FULL = new ReadTrust() {
         @Override
         public boolean canVote(int partition) {

@@ -2,9 +2,9 @@ package io.gramme.node.coordinator.shard;
 
 import java.util.Arrays;
 
-/** When a request to each node last failed to arrive; bounded by the node indices there are. */
+/** Records when a request to each node last failed to arrive. Bounded by the number of node indices. */
 final class RecentFailures {
-    /** A failure counts for so long. */
+    /** How long a failure counts as recent. */
     static final long MEMORY_NANOS = 1_000_000_000L;
 
     private static final long NEVER = Long.MIN_VALUE;
@@ -26,7 +26,7 @@ final class RecentFailures {
         }
     }
 
-    /** Whether the last attempt failed, within the last second. */
+    /** Whether the last attempt failed less than a second ago. */
     boolean failedLately(int node, long nowNanos) {
         return node < failedAt.length && failedAt[node] != NEVER && nowNanos - failedAt[node] < MEMORY_NANOS;
     }

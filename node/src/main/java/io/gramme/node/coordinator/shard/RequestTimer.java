@@ -6,12 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One timer for all requests of a shard: while any is under way, each is looked at every few milliseconds. A timer for
- * each would cost more than most requests do. Bounded by admission, and by the replica timeout for what runs on after the
- * answer.
+ * A single timer that checks all of a shard's in-flight requests every few milliseconds, because a timer per request
+ * would cost more than most requests do. Admission control bounds its size, and the replica timeout bounds requests
+ * that continue after responding. Confined to the shard's event loop.
  */
 public final class RequestTimer {
-    /** Deadlines are kept to this grain. */
+    /** The resolution of deadlines. */
     static final int TICK_MILLIS = 10;
 
     private final Clock clock;
@@ -19,9 +19,9 @@ public final class RequestTimer {
     private final List<Timed> all = new ArrayList<>();
     private boolean armed;
 
-    /** Something with a deadline. */
+    /** An operation with a deadline. */
     public interface Timed {
-        /** Looks at the time; {@code false} when it is over and need not be looked at again. */
+        /** Checks the deadlines. Returns {@code false} if the operation has finished and needs no more ticks. */
         boolean onTick(long nowNanos);
     }
 

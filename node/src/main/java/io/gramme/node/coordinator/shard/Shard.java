@@ -35,13 +35,13 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What the operations of one shard share. Lives on the shard's loop. */
+/** The state that all operations of one shard share. Confined to the shard's event loop. */
 public final class Shard {
-    /** Keys under read repair at once. */
+    /** Maximum keys under read repair at a time. */
     private static final int MAX_REPAIRS = 64;
-    /** Requests that wait for a newer ring. */
+    /** Maximum requests that wait for a newer ring. */
     private static final int MAX_AWAITING_RING = 1024;
-    /** What a refusal for a stale ring is called. */
+    /** The failure reason for a request that was rejected because its ring is stale. */
     public static final String NEWER_RING = "newer ring";
 
     public final CoordinatorPorts ports;
@@ -76,8 +76,8 @@ public final class Shard {
     }
 
     /**
-     * Runs a task, on a turn of its own, once a ring is known that is newer than the one a request went by; it may have come
-     * before the refusal that named it. {@code false} when too many wait for that already.
+     * Runs a task once a ring newer than the given epoch is known, never within this call. The ring may already have
+     * arrived before the rejection that reported it. Returns {@code false} if too many tasks are waiting.
      */
     public boolean awaitRing(Epoch newerThan, Runnable task) {
         if (ports.views().current().epoch().isAfter(newerThan)) {
@@ -92,7 +92,7 @@ public final class Shard {
         return store;
     }
 
-    /** This node has a seat, and its records are open. */
+    /** Called once this node is a ring member and its store is open. */
     public void open(ShardStore opened) {
         store = opened;
     }
@@ -110,14 +110,14 @@ public final class Shard {
         return ports.clock().monotonicNanos();
     }
 
-    /** What a reader sees of a record now, by the bucket's settings. */
+    /** Returns the versions that a reader sees now, according to the bucket's settings. */
     public LiveView view(KeyRecord record, BucketSettings bucket) {
         return record.liveAt(ports.clock().wallMillis(), siblingsOf(bucket, record));
     }
 
     /**
-     * What a bucket does with concurrent writes. A record that is flagged for the last writer shows a setting that has
-     * not reached this node yet: it cannot be unset again.
+     * Returns how a bucket handles concurrent writes. If the bucket has no setting here, an LWW flag on the record
+     * means that the setting has not reached this node yet, because it cannot be unset.
      */
     public static SiblingsMode siblingsOf(BucketSettings bucket, KeyRecord record) {
         BucketSettings.Siblings set = bucket.siblings();
@@ -127,7 +127,7 @@ public final class Shard {
         return lastWins ? SiblingsMode.LWW : SiblingsMode.KEEP;
     }
 
-    /** Where a key lives now, or {@code null} while no ring is known. */
+    /** Returns the key's current route, or {@code null} if no ring is known yet. */
     @Nullable
     public Route route(Key key) {
         ClusterView view = ports.views().current();
@@ -147,22 +147,22 @@ public final class Shard {
     }
 
     /**
-     * Whether a node may be tried: reachable as membership sees it, or not tried in vain within the last second. So no
-     * request is refused because of the failure detector alone.
+     * Whether a node may be tried: membership considers it reachable, or no attempt failed within the last second. The
+     * failure detector alone therefore never causes a request to be rejected.
      */
     boolean isUsable(int node) {
         return ports.views().current().peer(node).reachable() || !failures.failedLately(node, nowNanos());
     }
 
-    /** Whether this node may issue dots: nothing bars it, and its clock is not far ahead of its peers'. */
+    /** Whether this node may issue dots: writes are not blocked, and its clock is not far ahead of its peers. */
     public boolean mayIssueDots(Route route) {
         return route.view().mayCoordinate() && mayStamp();
     }
 
     /**
-     * This node's copy of a key: an owner's, else a hint for all its owners.
+     * Returns this node's copy of a key: the owned copy, or otherwise a hint for all owners.
      *
-     * @param needed W of a write, 0 for a read
+     * @param needed W for a write, 0 for a read
      */
     public LocalCopy localCopy(ShardStore open, Route route, Key key, int needed) {
         return route.preferences().selfIsOwner()
@@ -183,8 +183,8 @@ public final class Shard {
     }
 
     /**
-     * Whether this node stands in for owners. A leaving member accepts no new hints: it is removed from the ring as soon as
-     * it has none.
+     * Whether this node may act as a fallback. A leaving member accepts no new hints, because it is removed from the
+     * ring as soon as it has none.
      */
     public boolean mayStandIn() {
         ClusterView view = ports.views().current();
@@ -193,26 +193,26 @@ public final class Shard {
         return self != null && self.seated();
     }
 
-    /** Whether its clock allows it. */
+    /** Whether this node may issue timestamps, because its clock is not far ahead of its peers. */
     public boolean mayStamp() {
         return HybridClock.mayStamp(
                 ports.clock().ownWallMillis(), ports.peersMillis().getAsLong());
     }
 
-    /** Requests of this shard that a node has not answered yet: its load as far as it can be seen from here. */
+    /** Returns this shard's in-flight requests to a node, as a local estimate of its load. */
     public int outstanding(int node) {
         return node < outstanding.length ? outstanding[node] : 0;
     }
 
-    /** Receives how a request to a member ended: a {@link Reply}, or in two or three words why there is none. */
+    /** Receives the result of a request to a member: a {@link Reply} or a short failure reason. */
     public interface OnAnswer {
         void onReply(Reply reply);
 
-        /** @param ambiguous whether the member may have done what was asked all the same */
+        /** @param ambiguous whether the member may have executed the request despite the failure */
         void onFailure(String reason, boolean ambiguous);
     }
 
-    /** A request that takes its trace along, where there is one and all members understand that. */
+    /** Attaches the trace context to a request, if it is traced and all members support tracing. */
     public static Request traced(Route route, Phases.Asked asked, Request request) {
         OpenSpan span = asked.span();
         return span == null || route.ring().level().number() < TraceMessage.LEVEL
@@ -220,12 +220,12 @@ public final class Shard {
                 : new Traced(span.context(), request);
     }
 
-    /** Asks a member of the ring. */
+    /** Sends a request to a member of the route's ring. */
     public void ask(Route route, int node, Request request, long budgetMillis, OnAnswer onAnswer) {
         ask(route.ring(), node, request, budgetMillis, onAnswer);
     }
 
-    /** Asks a member of a ring. */
+    /** Sends a request to a member of the given ring. */
     public void ask(Ring ring, int node, Request request, long budgetMillis, OnAnswer onAnswer) {
         Member member = ring.member(node);
         if (member == null) {
@@ -290,14 +290,14 @@ public final class Shard {
         } else if (failure instanceof Failure.TimedOut) {
             return "timed out";
         } else if (failure instanceof Failure.Overloaded) {
-            return "too many requests wait for it";
+            return "too many requests queued for this node";
         } else if (failure instanceof Failure.Refused refused && refused.refusal() instanceof Refusal.NotServed why) {
             return why.reason().text();
         }
         return NEWER_RING;
     }
 
-    /** Lets one read repair a key at a time, and a bounded number of keys. */
+    /** Admits a read repair: one per key, for a bounded number of keys. */
     public boolean beginRepair(Key key) {
         return repairing.size() < MAX_REPAIRS && repairing.add(key);
     }

@@ -9,10 +9,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a shard of a node with a seat in the ring has: its records, its hints, and the right to make dots.
+ * The resources of a ring member's shard: its records, its hints, and the actor numbers for new dots.
  *
- * @param epochs refilled by the node's lease; while it is exhausted, writes that need a new actor are refused
- * @param misses notes writes that their target row missed
+ * @param epochs actor numbers, refilled from the node's counter range; while they are exhausted, writes that need a new
+ *     actor are rejected
+ * @param misses records writes that missed the target replica set
  */
 public record ShardStore(
         RecordStore records, HintStore hints, EpochRange epochs, TargetMisses misses, Coordination coordination) {
@@ -20,7 +21,7 @@ public record ShardStore(
         this(records, hints, epochs, misses, new Coordination(records.identity(), epochs));
     }
 
-    /** Within a callback of the store: the fsync that it is told of becomes a step of a traced request. */
+    /** Adds the reported fsync to a traced request as a span. Call only within a storage callback. */
     public void traceFsync(@Nullable OpenSpan span) {
         Storage.Fsync fsync = span == null ? null : records.storage().fsync();
         if (span != null && fsync != null) {

@@ -1,6 +1,6 @@
 /**
- * What the operations of one shard share: its records and hints, its way to peers, its timer. Thread rule: the shard's
- * loop.
+ * The state that a shard's operations share: its records, hints, access to peers and request timer. Thread rule:
+ * confined to the shard's event loop.
  */
 @NullMarked
 package io.gramme.node.coordinator.shard;

@@ -9,10 +9,10 @@ import io.gramme.ring.Key;
 import java.util.function.Consumer;
 
 /**
- * A client's write with what each step of it needs.
+ * A client's write, together with the state that all its steps need.
  *
- * @param bucket the bucket's settings when it began
- * @param startNanos when it began
+ * @param bucket the bucket's settings at the start of the write
+ * @param startNanos the start time
  */
 record ClientWrite(
         Shard shard,
@@ -30,7 +30,7 @@ record ClientWrite(
         return request.key();
     }
 
-    /** When replicas have been silent for longer than usual. */
+    /** The time after which replicas that have not responded count as slow. */
     long slowNanos() {
         return startNanos + shard.settings.slowMillis() * 1_000_000L;
     }
@@ -39,7 +39,7 @@ record ClientWrite(
         return startNanos + request.budgetMillis() * 1_000_000L;
     }
 
-    /** Of the client's time; may be negative. */
+    /** The client's remaining time; may be negative. */
     long leftMillis() {
         return (deadlineNanos() - shard.nowNanos()) / 1_000_000;
     }

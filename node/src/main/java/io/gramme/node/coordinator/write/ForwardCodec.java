@@ -17,7 +17,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write on its way to the node that coordinates it. Versioned by its first byte; the budget travels with the message.
+ * The wire format of a forwarded write. The first byte is the format version; the budget travels with the message.
  *
  * <pre>
  * request = 1 | bucket | key | flags | [context] | id(16) | w+1 | pw+1 | n tags* | request id | content
@@ -66,14 +66,14 @@ public final class ForwardCodec {
     }
 
     /**
-     * @param phases where the times of the write are noted on this node
-     * @throws MalformedRecordException for anything that {@link #encode} does not make
+     * @param phases records the write's timings on this node
+     * @throws MalformedRecordException if the body was not produced by {@link #encode}
      */
     public static WriteRequest decode(byte[] body, int budgetMillis, Phases phases) throws MalformedRecordException {
         ByteSource source = new ByteSource(body, 0);
         int version = source.raw();
         if (version != VERSION) {
-            throw new MalformedRecordException("forwarded write of version " + version + ", known: " + VERSION);
+            throw new MalformedRecordException("unsupported forwarded write version " + version + ", expected " + VERSION);
         }
         Key key = key(source);
         int flags = source.raw();

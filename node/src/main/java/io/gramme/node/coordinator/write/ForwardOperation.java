@@ -28,15 +28,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write that came to a node which cannot coordinate it, on its way to one that can: the least loaded owner that is alive,
- * else one that is suspected, else the first fallback in reach, this node itself if it is that. A node that did nothing of
- * it is followed by the next; one that may have done it too, since the write carries an id and is made once however often
- * it arrives. No node has the whole budget for itself while another could be asked: after its share the next one is
- * asked beside it, and the first good answer counts.
+ * Forwards a write that this node cannot coordinate. The candidates are the live owners by ascending load, then
+ * suspected owners, then reachable fallbacks, which may include this node. Confined to the shard's event loop.
+ *
+ * <p>If a candidate fails, the next one is tried. This is safe even after an ambiguous failure, because the request id
+ * makes the write idempotent. A slow candidate gets only a share of the time budget; then the next one is tried in
+ * parallel, and the first success wins.
  */
 public final class ForwardOperation {
     private static final int MARGIN_MILLIS = 20;
-    /** Parts of the remaining budget that a node has for itself: an alive one a half, any other a quarter. */
+    /** Divisors of the remaining budget: a live node gets half of it, any other node a quarter. */
     private static final int ALIVE_SHARE = 2;
 
     private static final int DOUBTED_SHARE = 4;
@@ -53,7 +54,7 @@ public final class ForwardOperation {
     private int next;
     private int pending;
     private boolean doubtful;
-    /** A node has no room for it. */
+    /** Whether a candidate reported a full disk. */
     private boolean full;
 
     private boolean done;
@@ -87,8 +88,8 @@ public final class ForwardOperation {
     }
 
     /**
-     * What is to become of a write that this node coordinates as an owner: where it has no room, nothing was done, and who
-     * has some does it.
+     * Wraps the callback of a write that this node coordinates as an owner. If the local disk is full and nothing was
+     * applied, the write is forwarded to another node.
      */
     public static Consumer<WriteResult> elsewhereIfFull(
             Shard shard, Route route, WriteRequest request, boolean sloppy, Consumer<WriteResult> onResult) {
@@ -138,7 +139,7 @@ public final class ForwardOperation {
         tryNext();
     }
 
-    /** Waiting for the dead, one after the other, would leave no time for who can do it. */
+    /** Unreachable nodes are tried last, because waiting for each would leave no time for the others. */
     private boolean isInReach(int node) {
         return node == route.preferences().self() || route.view().peer(node).reachable();
     }
@@ -188,7 +189,7 @@ public final class ForwardOperation {
         }
     }
 
-    /** One node that was asked; the next one follows once, when it fails or its share is over. */
+    /** One attempt. It starts the next attempt exactly once, when it fails or its share of time ends. */
     private final class Asked implements Shard.OnAnswer {
         private final int node;
         private final Phases.Asked asked;
@@ -289,7 +290,7 @@ public final class ForwardOperation {
                 .start();
     }
 
-    /** A node that did nothing for a reason of its own: another one may. */
+    /** Whether the node applied nothing for a local reason, so that another node may succeed. */
     private static boolean mayPassOn(RequestFailure failure) {
         return failure.outcome() == Outcome.NONE
                 && switch (failure.reason()) {
@@ -298,7 +299,7 @@ public final class ForwardOperation {
                 };
     }
 
-    /** What one node made of the write is the truth unless an earlier one may have made something of it too. */
+    /** Returns a node's result, unless it reports no effect and an earlier attempt may have had one. */
     private void finish(WriteResult result) {
         if (done) {
             return;

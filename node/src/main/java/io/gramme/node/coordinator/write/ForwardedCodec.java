@@ -22,7 +22,7 @@ import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The result of a forwarded write on its way back. Versioned by its first byte. */
+/** The wire format of a forwarded write's result. The first byte is the format version. */
 public final class ForwardedCodec {
     private static final int VERSION = 1;
     private static final int WRITTEN = 0;
@@ -94,13 +94,13 @@ public final class ForwardedCodec {
         sink.varint(epoch.packed());
     }
 
-    /** @throws MalformedRecordException for anything that {@link #encode} does not make */
+    /** @throws MalformedRecordException if the body was not produced by {@link #encode} */
     static WriteResult decode(byte[] body) throws MalformedRecordException {
         ByteSource source = new ByteSource(body, 0);
         int version = source.raw();
         int kind = source.raw();
         if (version != VERSION || kind > FAILED) {
-            throw new MalformedRecordException("result of version " + version + " and kind " + kind);
+            throw new MalformedRecordException("unsupported forwarded result: version " + version + ", kind " + kind);
         }
         WriteResult result = kind == FAILED ? readFailure(source) : readWritten(kind == WRITTEN_WITH_BODY, source);
         source.end();
@@ -121,7 +121,7 @@ public final class ForwardedCodec {
         return new WriteResult.Written(dot, context, etag, view, achieved);
     }
 
-    /** What a reader is shown of a sibling: the request that made it and its other names stay at home. */
+    /** Decodes the client-visible part of each sibling. Request tags and aliases are not transmitted. */
     private static List<Sibling> readSiblings(ByteSource source) throws MalformedRecordException {
         List<Sibling> siblings = new ArrayList<>();
         for (int left = source.count(SMALLEST_SIBLING); left > 0; left--) {
@@ -149,7 +149,7 @@ public final class ForwardedCodec {
                 reason, needed, got, failed, outcome, detail, context, emptyAsNull(etag), retry, epoch(source));
     }
 
-    /** Constants travel by the words of the API, written as here: QUORUM_FAILED for quorum-failed. */
+    /** Converts an API name to its wire form, for example quorum-failed to QUORUM_FAILED. */
     private static String onWire(String text) {
         return text.toUpperCase(Locale.ROOT).replace('-', '_');
     }
@@ -162,7 +162,7 @@ public final class ForwardedCodec {
                 return each;
             }
         }
-        throw new MalformedRecordException("no constant is called '" + name + "'");
+        throw new MalformedRecordException("unknown constant '" + name + "'");
     }
 
     private static @Nullable String emptyAsNull(String text) {

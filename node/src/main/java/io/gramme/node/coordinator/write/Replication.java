@@ -38,36 +38,37 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings one version to the replicas: stores it here, sends it to the others, and answers the client as its
- * {@link WriteCore} decides. Lives on after the answer until every replica has answered, so that each owner that missed the
- * write gets a hint. Where a replica knows a newer ring, the same record goes to the owners by that one.
+ * Replicates one version: stores it locally, sends it to the other replicas, and responds to the client when its
+ * {@link WriteCore} has decided. It outlives the response until every replica has replied, so that each owner that
+ * missed the write gets a hint. If a replica reports a newer ring, the same record is sent to that ring's owners.
+ * Confined to the shard's event loop.
  */
 final class Replication implements RequestTimer.Timed {
     private static final int[] OWNER = {};
-    /** What a replica's answer needs to travel back before the client's deadline. */
+    /** Time reserved for a replica's response to arrive before the client's deadline. */
     private static final int MARGIN_MILLIS = 20;
 
     private final ClientWrite write;
     private final Shard shard;
     private final ConsistencyLevel level;
     private final Version version;
-    /** Replicas that know a newer ring, while that is waited for. */
+    /** Replicas that reported a newer ring, while this node waits for that ring. */
     private final Set<Integer> refusing = new TreeSet<>();
 
     private Round round;
     private byte[] wire = {};
     private @Nullable Durability stored;
-    /** The local copy took nothing. */
+    /** Whether the local copy rejected the record. */
     private boolean refused;
 
     private boolean awaitsRing;
     private boolean slow;
     private boolean over;
 
-    /** The owners by one ring, what this node's own copy is by it, and the decisions so far. */
+    /** The state for one ring version: the route, this node's copy, and the decision core. */
     record Round(Route route, LocalCopy copy, WriteCore core) {}
 
-    /** What is replicated, and the context that the client is answered with. */
+    /** The record to replicate, and the context to return to the client. */
     private record Version(KeyRecord record, Dot dot, CausalContext context) {}
 
     private Replication(ClientWrite write, ConsistencyLevel level, Round round, Version version) {
@@ -78,7 +79,7 @@ final class Replication implements RequestTimer.Timed {
         this.version = version;
     }
 
-    /** A new version: stored here before it is sent. */
+    /** Replicates a new version. It is stored locally before it is sent. */
     static void ofNew(ClientWrite write, ConsistencyLevel level, Round round, VersionAssigner.New fresh) {
         StoredRecord stored =
                 write.store().records().trimmed(write.key(), fresh.write().stored());
@@ -90,7 +91,7 @@ final class Replication implements RequestTimer.Timed {
         replication.send();
     }
 
-    /** A retry: no new dot, the record is sent again and W counted anew. */
+    /** Replicates a retry: no new dot is issued, the record is resent, and W is counted again. */
     static void ofKnown(ClientWrite write, ConsistencyLevel level, Round round, WriteOutcome.Known known) {
         KeyRecord record = known.record();
         write.shard().ports.metrics().retried(record.sibling(known.dot()) != null);
@@ -129,8 +130,8 @@ final class Replication implements RequestTimer.Timed {
         }
     }
 
-    /** The local copy counts in the role it was stored in: a newer ring may have given this node another since. */
-    @SuppressWarnings("ReferenceEquality") // a copy is itself
+    /** Counts the local copy only in the role in which it was stored; a newer ring may have changed that role. */
+    @SuppressWarnings("ReferenceEquality") // copies are compared by identity
     private Storage.OnDurable onStored(LocalCopy copy, Phases.Asked asked) {
         return durability -> {
             write.store().traceFsync(asked.span());
@@ -141,7 +142,7 @@ final class Replication implements RequestTimer.Timed {
         };
     }
 
-    /** The local copy: from its append to the end of its fsync. */
+    /** Starts timing the local write, from its append to the end of its fsync. */
     private Phases.Asked askedOwn() {
         PreferenceList preferences = round.route.preferences();
         return asked(preferences.selfIsOwner() ? Deed.WRITE : Deed.WRITE_HINT, preferences.self());
@@ -216,7 +217,7 @@ final class Replication implements RequestTimer.Timed {
                 });
     }
 
-    @SuppressWarnings("ReferenceEquality") // a round is itself
+    @SuppressWarnings("ReferenceEquality") // rounds are compared by identity
     private boolean isCurrent(Round one) {
         return round == one;
     }
@@ -234,7 +235,10 @@ final class Replication implements RequestTimer.Timed {
         return core.onFailed(node, ack.status().text(), false);
     }
 
-    /** A replica's share of the time; what is sent when the client's time is nearly over serves the hints. */
+    /**
+     * Returns the replica timeout. A write sent near the client's deadline gets the full timeout, for the sake of
+     * hints.
+     */
     private long replicaMillis() {
         long left = write.leftMillis() - MARGIN_MILLIS;
         return left <= 0 ? shard.settings.replicaMillis() : Math.min(left, shard.settings.replicaMillis());
@@ -253,7 +257,7 @@ final class Replication implements RequestTimer.Timed {
         });
     }
 
-    /** Beside the local copy; it counts for nothing, so its end is not awaited. */
+    /** Stores a hint next to the local copy. It does not count towards W, so its fsync is not awaited. */
     private void keepHint(int[] owners) {
         if (round.copy.isWritable()) {
             HintStore.Obligation obligation = new HintStore.Obligation(round.route.partition(), owners, level.count());
@@ -262,7 +266,7 @@ final class Replication implements RequestTimer.Timed {
         }
     }
 
-    /** A replica knows a newer ring: once it is here, the same record goes to the owners by it. */
+    /** Waits for the newer ring that a replica reported, then sends the record to that ring's owners. */
     private boolean awaitRing(int node) {
         if (!awaitsRing && !round.core.isAnswered()) {
             awaitsRing = shard.awaitRing(round.route.epoch(), this::reroute);
@@ -334,7 +338,10 @@ final class Replication implements RequestTimer.Timed {
         return !over;
     }
 
-    /** After the answer the newer ring is not waited for: owners that a refusing replica stands for get a hint. */
+    /**
+     * Stores a hint for the slots of the refusing replicas, because a completed write no longer waits for the newer
+     * ring.
+     */
     private void keepForRefusing() {
         int[] owners = round.core.replicas().stream()
                 .filter(replica -> refusing.contains(replica.node()) && !replica.isAcked())

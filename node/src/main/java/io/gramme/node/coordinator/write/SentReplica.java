@@ -3,15 +3,15 @@ package io.gramme.node.coordinator.write;
 import io.gramme.node.coordinator.quorum.QuorumTracker;
 import io.gramme.node.coordinator.quorum.SlotTally;
 
-/** What a {@link WriteCore} knows of one node that was sent the record, or of the coordinator itself. */
+/** The state that a {@link WriteCore} keeps for one recipient of the record, or for the coordinator. */
 final class SentReplica implements QuorumTracker.Replica {
     private static final int[] OWNER = {};
 
     private final int node;
-    /** Owners it stands in for; empty for an owner. */
+    /** The owners that this fallback covers; empty for an owner. */
     final int[] keptFor;
 
-    /** Whether it was sent the record again with the mark "target missed", and what came of it. */
+    /** The state of resending the record with the "target missed" mark. */
     State mark = State.NONE;
 
     private State state = State.PENDING;
@@ -44,7 +44,7 @@ final class SentReplica implements QuorumTracker.Replica {
         durable = onDisk;
     }
 
-    /** @param mayHold whether it may hold the record all the same */
+    /** @param mayHold whether the node may have stored the record despite the failure */
     void failed(String reason, boolean mayHold) {
         state = State.FAILED;
         failure = reason;
@@ -72,7 +72,7 @@ final class SentReplica implements QuorumTracker.Replica {
         return state == State.FAILED;
     }
 
-    /** Whether it failed and may hold the record all the same. */
+    /** Whether it failed ambiguously and may have stored the record. */
     boolean isDoubtful() {
         return state == State.FAILED && ambiguous;
     }

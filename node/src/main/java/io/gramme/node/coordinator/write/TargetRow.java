@@ -9,9 +9,9 @@ import io.gramme.node.coordinator.write.WriteEffect.SendMarked;
 import java.util.List;
 
 /**
- * The second quorum of a write to a partition that moves: W of the future owners must hold the record too, PW of them
- * themselves. Where they cannot, the current owners are sent it again with the mark "target missed", and W of those suffice:
- * the partition then switches only after another comparison. Pure; one write owns it.
+ * Tracks the second quorum of a write to a moving partition: W and PW must also be reached in the target replica set.
+ * If they cannot be, the record is resent to the current owners with the "target missed" mark, and W of those are
+ * sufficient. The partition then switches only after another comparison. Pure; owned by one write.
  */
 final class TargetRow {
     private final QuorumTracker<SentReplica> sent;
@@ -31,7 +31,7 @@ final class TargetRow {
         this.markedNeeded = level.count();
     }
 
-    /** A node of either row, or a stand-in, holds the record. */
+    /** Handles an acknowledgement from a current owner, a new owner or a fallback. */
     void onAck(SentReplica replica, List<WriteEffect> effects) {
         replica.countIn(acked);
         if (marking) {
@@ -39,7 +39,7 @@ final class TargetRow {
         }
     }
 
-    /** What came of a record that was sent again with the mark; {@code false} when it was not. */
+    /** Handles the result of a marked resend. Returns {@code false} if none was pending. */
     boolean onMarked(SentReplica replica, boolean held) {
         if (replica.mark != State.PENDING) {
             return false;
@@ -51,7 +51,7 @@ final class TargetRow {
         return true;
     }
 
-    /** Whether enough future owners hold the record, or enough current owners know that they do not. */
+    /** Whether enough target owners hold the record, or enough current owners have recorded the miss. */
     boolean isReached() {
         return suffices(acked) || isMarked();
     }
@@ -65,14 +65,14 @@ final class TargetRow {
     }
 
     /**
-     * How many owners a read will find the record on once the partition has switched, of those that it can be read from now.
-     * A stand-in's hint may reach a future owner only after the switch.
+     * Lowers the count of owners that hold the record to the number that will hold it after the switch. A fallback does
+     * not count, because its hint may reach a new owner only after the switch.
      */
     int ownersAfterSwitch(int ownersNow) {
         return isMarked() ? ownersNow : Math.min(ownersNow, acked.owners());
     }
 
-    /** Once W future owners cannot be reached any more, every current owner that holds the record is sent it with the mark. */
+    /** Once the target quorum is unreachable, sends the mark to every current owner that holds the record. */
     void markWhereMissed(List<WriteEffect> effects) {
         if (!marking && !suffices(sent.best(acked, ackedNeeded))) {
             marking = true;
@@ -91,17 +91,17 @@ final class TargetRow {
         }
     }
 
-    /** Whether not even the marks can reach W. */
+    /** Whether even the marked writes cannot reach W. */
     boolean isOutOfReach() {
         return marking && bestMarked().count() < markedNeeded;
     }
 
-    /** Current owners that hold the record with the mark. */
+    /** The number of current owners that acknowledged the mark. */
     int marked() {
         return marked.count();
     }
 
-    /** What the marks would count if every pending owner answered. */
+    /** Returns the tally of marks if every pending owner responded. */
     SlotTally bestMarked() {
         SlotTally best = marked.copy();
         for (SentReplica replica : sent.replicas()) {

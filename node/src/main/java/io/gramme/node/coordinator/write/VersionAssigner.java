@@ -29,11 +29,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a write its new version: judges it by the coordinator's copy, sets room aside, issues the dot. All of it happens in
- * one turn of the loop, from the lookup of the copy to its store, so nothing of the same key comes between.
+ * Creates a write's new version: checks the preconditions against the coordinator's copy, reserves space and issues the
+ * dot. Everything from the lookup to the store runs in one event loop task, so no other operation on the key can
+ * interleave.
  */
 final class VersionAssigner {
-    /** A write may retire every sibling it replaces: 8 at most are remembered. */
+    /** Space for the siblings that a write replaces and retires, of which at most 8 are remembered. */
     private static final int RETIRED_BYTES = 64 * (KeyRecord.MAX_RETIRED + 1) + 64;
 
     private static final int BUSY_MILLIS = 100;
@@ -44,7 +45,7 @@ final class VersionAssigner {
     private final WriteRequest request;
     private final BucketSettings bucket;
     private final LocalCopy copy;
-    /** Made of the whole value, so once. */
+    /** Cached, because it hashes the whole value. */
     private @Nullable RequestTag tag;
 
     VersionAssigner(ClientWrite write, Route route, LocalCopy copy) {
@@ -56,19 +57,19 @@ final class VersionAssigner {
         this.copy = copy;
     }
 
-    /** What became of the write. */
+    /** The result of {@link #assign}. */
     sealed interface Assigned {}
 
-    /** A new record, with room to store it. */
+    /** A new record, with the space reserved for it. */
     record New(Reservation room, WriteOutcome.Accepted write) implements Assigned {}
 
-    /** A retry of a write that the record knows. */
+    /** A retry of a write that the record already contains. */
     record Repeated(WriteOutcome.Known write) implements Assigned {}
 
-    /** Nothing was issued. */
+    /** The write was rejected, and no dot was issued. */
     record Refused(RequestFailure failure) implements Assigned {}
 
-    /** Whether a record knows this write from an earlier try. */
+    /** Whether the record contains this write from an earlier attempt. */
     boolean knows(StoredRecord base) {
         Write write =
                 write(base.record(), CausalContext.EMPTY, shard.ports.clock().wallMillis());
@@ -76,17 +77,17 @@ final class VersionAssigner {
     }
 
     /**
-     * Makes the new version on top of a record.
+     * Creates the new version on top of a record.
      *
-     * @param base newest applied record of this node with what a quorum showed, if it was asked
-     * @param shown context of what that quorum showed, {@code null} if none was asked
+     * @param base this node's latest applied record, merged with the result of the quorum read if there was one
+     * @param shown the context from that quorum read, or {@code null} if there was none
      */
     Assigned assign(StoredRecord base, @Nullable CausalContext shown) {
         long wall = shard.ports.clock().wallMillis();
         KeyRecord local = base.record();
         CausalContext context = request.context() != null ? request.context() : shown;
         Write write = write(local, context == null ? CausalContext.EMPTY : context, wall);
-        // What a quorum showed at the retry was not shown to the client, and is not what the first try was made on.
+        // Check retries with the client's own context: the retry's quorum read may differ from the first attempt's.
         CausalContext own = request.context();
         CausalContext given = own == null ? CausalContext.EMPTY : own;
         WriteOutcome.Known retry = Coordination.retryOf(local, write(local, given, wall));
@@ -97,16 +98,16 @@ final class VersionAssigner {
         RequestFailure unwanted = WriteConditions.judge(request, view, route);
         boolean overwrites = context == null && !view.isNotFound();
         if (unwanted == null && overwrites && Boolean.TRUE.equals(bucket.requireContext())) {
-            unwanted = refused(Reason.CONTEXT_REQUIRED, "the bucket wants the context of what is overwritten", 0);
+            unwanted = refused(Reason.CONTEXT_REQUIRED, "this bucket requires the current context to overwrite a key", 0);
         }
         if (unwanted != null) {
             return new Refused(unwanted);
         }
         if (!shard.mayStamp()) {
-            return new Refused(refused(Reason.OVERLOADED, "this node's clock is far ahead of its peers'", BUSY_MILLIS));
+            return new Refused(refused(Reason.OVERLOADED, "this node's clock is far ahead of its peers' clocks", BUSY_MILLIS));
         }
         if (store.epochs().isExhausted()) {
-            return new Refused(refused(Reason.OVERLOADED, "waiting for the lease of epoch numbers", BUSY_MILLIS));
+            return new Refused(refused(Reason.OVERLOADED, "waiting for a new counter range to be reserved", BUSY_MILLIS));
         }
         long bytes = RecordCodec.sizeBound(local)
                 + RecordCodec.sizeBound(write.content())
@@ -116,7 +117,7 @@ final class VersionAssigner {
         LocalCopy.Room room = copy.reserve(kind, (int) Math.min(bytes, Integer.MAX_VALUE));
         Reservation reservation = room.reservation();
         return reservation == null
-                ? new Refused(noRoom(Invariants.present(room.refusal(), "neither room nor refusal")))
+                ? new Refused(noRoom(Invariants.present(room.refusal(), "neither reservation nor refusal")))
                 : issue(reservation, base, write, wall);
     }
 
@@ -167,10 +168,10 @@ final class VersionAssigner {
         return switch (refusal) {
             case DISK_FULL ->
                 refused(Reason.DISK_FULL, store.records().storage().room(), 0);
-            case HINTS_FULL -> refused(Reason.DISK_FULL, "no room for hints", BUSY_MILLIS);
-            case OVERLOADED -> refused(Reason.OVERLOADED, "too many writes wait for the disk", BUSY_MILLIS);
-            case TOO_LARGE -> refused(Reason.VALUE_TOO_LARGE, "the record would be larger than any may be", 0);
-            case STOPPED, UNREADABLE -> refused(Reason.DRAINING, "the node stops", 0);
+            case HINTS_FULL -> refused(Reason.DISK_FULL, "no space left for hints", BUSY_MILLIS);
+            case OVERLOADED -> refused(Reason.OVERLOADED, "too many writes are waiting for the disk", BUSY_MILLIS);
+            case TOO_LARGE -> refused(Reason.VALUE_TOO_LARGE, "the record would exceed the maximum record size", 0);
+            case STOPPED, UNREADABLE -> refused(Reason.DRAINING, "the node is stopping", 0);
         };
     }
 

@@ -13,41 +13,42 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Preconditions of a write. Judged by what a quorum showed and once more by the coordinator's own copy; two
- * coordinators may still judge at once, so a condition is best effort, and the siblings tell.
+ * Evaluates a write's preconditions against a quorum read and again against the coordinator's own copy. Conditions are
+ * best effort: two coordinators may evaluate them concurrently, which results in siblings.
  */
 final class WriteConditions {
     private WriteConditions() {}
 
-    /** Refuses a delete that does not say of what, with neither a context nor force; {@code null} for any other write. */
+    /** Rejects a delete that has neither a context nor force. Returns {@code null} for any other write. */
     static @Nullable RequestFailure lackOfContext(WriteRequest request, Route route) {
         boolean blind = request.content().tombstone() && request.context() == null;
         if (!blind || request.options().force()) {
             return null;
         }
-        String detail = "a delete needs the Gramme-Context of what it deletes; force=true deletes what a read shows";
+        String detail = "a delete needs the Gramme-Context from a read of the key; use force=true to delete the"
+ + " current versions";
         return Failures.refused(Reason.CONTEXT_REQUIRED, detail, 0, route);
     }
 
-    /** Whether a quorum must be read before the write. */
+    /** Whether the write needs a quorum read first. */
     static boolean needRead(WriteRequest request) {
         WriteRequest.Options options = request.options();
         boolean blindDelete = request.content().tombstone() && request.context() == null && options.force();
         return !options.ifMatch().isEmpty() || options.ifNoneMatchAny() || options.rejectSiblings() || blindDelete;
     }
 
-    /** Why the write is refused on what there is to see; {@code null} when it is not. */
+    /** Returns the failure if a precondition does not hold for the view, otherwise {@code null}. */
     static @Nullable RequestFailure judge(WriteRequest request, LiveView view, Route route) {
         WriteRequest.Options options = request.options();
         if (options.ifNoneMatchAny() && !view.isNotFound()) {
             return failed(Reason.PRECONDITION_FAILED, "the key exists", view, route);
         }
         if (!options.ifMatch().isEmpty() && !matches(options.ifMatch(), view)) {
-            return failed(Reason.PRECONDITION_FAILED, "the key has another ETag", view, route);
+            return failed(Reason.PRECONDITION_FAILED, "the key has a different ETag", view, route);
         }
         if (options.rejectSiblings() && leavesSiblings(request, view)) {
             return failed(
-                    Reason.CONFLICT, "the write would be a sibling of what its context does not cover", view, route);
+                    Reason.CONFLICT, "the write would create a sibling, because its context does not cover all current versions", view, route);
         }
         return null;
     }

@@ -19,15 +19,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides a write: which nodes are sent the record, which fallbacks stand in, when W is reached and when it cannot be any more
- * (Dynamo 2007 §4.5, §4.6). No clock, no message, no storage: acknowledgements and failures go in, effects come out.
+ * The decision core of a write (Dynamo 2007 §4.5, §4.6). It chooses the owners and fallbacks that receive the record,
+ * and decides when W is reached or has become unreachable. It uses no clock, network or storage: acknowledgements and
+ * failures go in, effects come out.
  *
- * <p>W counts acknowledgements of distinct nodes for distinct owner slots, in the current row and in the target row. Every
- * owner that did not acknowledge gets a hint, before the answer or after it: with a fallback while one is left, else beside
- * the coordinator's copy. Where the target row cannot reach W, the current row is asked again to hold the record with the
- * mark "target missed", and W of those suffice.
+ * <p>W counts acknowledgements from distinct nodes in distinct owner slots, in both the current and the target replica
+ * set. Every owner that does not acknowledge gets a hint, before or after the client's response. A fallback stores the
+ * hint if one is available; otherwise the coordinator does. If the target replica set cannot reach W, the record is
+ * resent to the current owners with the "target missed" mark, and W of those are sufficient.
  *
- * <p>One loop owns it.
+ * <p>Confined to one event loop.
  */
 final class WriteCore {
     private final ConsistencyLevel level;
@@ -45,21 +46,21 @@ final class WriteCore {
     }
 
     /**
-     * Why the write cannot reach its level from the start, before a dot is made or anything is sent; {@code null} when it
-     * may.
+     * Checks whether the level is reachable before a dot is issued or anything is sent. Returns the failure, or
+     * {@code null} if it is reachable.
      */
     @Nullable
     QuorumResult refusal() {
         return sent.refusal();
     }
 
-    /** The coordinator has stored the record: the nodes it is sent to. The coordinator's own acknowledgement follows as any other. */
+    /** Sends the record that the coordinator has stored. Its own acknowledgement arrives like any other. */
     List<WriteEffect> start() {
         List<WriteEffect> effects = new ArrayList<>(4);
         int[] owners = preferences.owners();
         int[] absent = absentOf(owners);
         if (!preferences.selfIsOwner()) {
-            // Kept for all owners, also for those that may yet answer: one that does not has its stand-in already.
+            // The hint covers all owners, even those that may still respond, so one that fails already has a fallback.
             sent.ask(SentReplica.standIn(preferences.self(), owners));
         }
         for (int owner : owners) {
@@ -77,7 +78,10 @@ final class WriteCore {
         return effects;
     }
 
-    /** Owners that are not sent the record; this node too where it owns the target row alone and keeps a hint instead. */
+    /**
+     * Returns the owners that are not sent the record. This includes this node if it is only in the target replica set,
+     * because it then stores a hint.
+     */
     private int[] absentOf(int[] owners) {
         int[] absent = new int[owners.length];
         int size = 0;
@@ -89,7 +93,7 @@ final class WriteCore {
         return Arrays.copyOf(absent, size);
     }
 
-    /** A node holds the record; a second acknowledgement of the same node changes nothing. */
+    /** Handles an acknowledgement. A duplicate from the same node is ignored. */
     List<WriteEffect> onAck(int node, boolean durable) {
         List<WriteEffect> effects = new ArrayList<>(1);
         SentReplica replica = sent.replica(node);
@@ -105,10 +109,10 @@ final class WriteCore {
     }
 
     /**
-     * A node did not store the record, or may not have.
+     * Handles a node that did not store the record, or may not have.
      *
-     * @param reason two or three words
-     * @param ambiguous whether it may hold the record all the same
+     * @param reason a short description
+     * @param ambiguous whether the node may have stored the record despite the failure
      */
     List<WriteEffect> onFailed(int node, String reason, boolean ambiguous) {
         List<WriteEffect> effects = new ArrayList<>(2);
@@ -121,14 +125,14 @@ final class WriteCore {
         return effects;
     }
 
-    /** A replica took neither the record nor the mark, whichever it was sent last. */
+    /** Handles a replica's rejection of the record or the mark, whichever was sent last. */
     List<WriteEffect> onRefused(int node, String reason) {
         List<WriteEffect> effects = onFailed(node, reason, false);
         effects.addAll(onMarked(node, false));
         return effects;
     }
 
-    /** Owners have not answered for longer than usual: fallbacks may serve what is missing to W; late owners still count. */
+    /** Handles slow owners by sending the record to fallbacks. Late owners still count towards W. */
     List<WriteEffect> onSlow() {
         List<WriteEffect> effects = new ArrayList<>(2);
         slow = true;
@@ -144,7 +148,7 @@ final class WriteCore {
         return effects;
     }
 
-    /** The client's time is over. Replicas that answer later still count for hints. */
+    /** Handles the client's deadline. Later responses still determine which owners need hints. */
     List<WriteEffect> onDeadline() {
         List<WriteEffect> effects = new ArrayList<>(1);
         if (!answered) {
@@ -153,7 +157,7 @@ final class WriteCore {
         return effects;
     }
 
-    /** What came of a record that was sent again with the mark. */
+    /** Handles the result of a marked resend. */
     List<WriteEffect> onMarked(int node, boolean held) {
         List<WriteEffect> effects = new ArrayList<>(1);
         SentReplica replica = sent.replica(node);
@@ -163,7 +167,7 @@ final class WriteCore {
         return effects;
     }
 
-    /** Each absent owner gets a stand-in of its own while one is left; the coordinator keeps hints for the rest. */
+    /** Assigns each absent owner its own fallback while any remain; the coordinator stores hints for the rest. */
     private void standInFor(int[] owners, boolean atAnyCost, List<WriteEffect> effects) {
         List<Integer> left = new ArrayList<>(0);
         for (int owner : owners) {
@@ -228,14 +232,14 @@ final class WriteCore {
     }
 
     /**
-     * A level that is out of reach is reported as missed once every node has answered, or has been slow to: the answer then
-     * says which nodes hold the record and which failed.
+     * Delays the failure of an unreachable quorum until every node has responded or is slow, so that the response can
+     * list which nodes stored the record and which failed.
      */
     private boolean isTimeToFail() {
         return slow || isSettled();
     }
 
-    /** Nodes that may hold the record without having said so count as if they did: then the outcome is unknown. */
+    /** The outcome is unknown if the nodes that failed ambiguously could have completed the quorum. */
     private Outcome outcome(SlotTally best) {
         boolean doubtful = false;
         for (SentReplica replica : sent.replicas()) {
@@ -253,7 +257,7 @@ final class WriteCore {
         effects.add(new Answer(result));
     }
 
-    /** Whether no node's answer is awaited any more. */
+    /** Whether no response is pending. */
     boolean isSettled() {
         return sent.isSettled();
     }
@@ -262,12 +266,15 @@ final class WriteCore {
         return answered;
     }
 
-    /** All that were sent the record, the coordinator included, in the order asked. */
+    /** All recipients of the record, including the coordinator, in the order of sending. */
     List<SentReplica> replicas() {
         return sent.replicas();
     }
 
-    /** What has been reached so far; an owner counts as one where it, or who follows it, is read from after a switch too. */
+    /**
+     * Returns the counts achieved so far. The owner count includes only copies that reads will still find after a
+     * switch.
+     */
     Achieved achieved(Epoch epoch) {
         int replies = 0;
         int durable = 0;

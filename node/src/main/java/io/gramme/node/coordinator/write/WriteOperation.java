@@ -28,8 +28,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One write that this node coordinates, as an owner or, when none is in reach, as a fallback on its hint (Dynamo 2007
- * §4.5): reads what it has to, makes the new version on the local copy, and hands it to its {@link Replication}.
+ * One write that this node coordinates, as an owner or, if no owner is reachable, as a fallback (Dynamo 2007 §4.5). It
+ * performs any required read, creates the new version on the local copy, and passes it to a {@link Replication}.
+ * Confined to the shard's event loop.
  */
 public final class WriteOperation {
     private static final int AGAIN_MILLIS = 100;
@@ -38,16 +39,16 @@ public final class WriteOperation {
     private final Shard shard;
     private final Route route;
     private State state = State.NEW;
-    /** The pause of this node after which a quorum was asked, 0 for none. */
+    /** The number of the pause after which the quorum read started, 0 for none. */
     private int heardAfter;
 
     private enum State {
         NEW,
-        /** A quorum, for a condition or for what this node has missed. */
+        /** Reading a quorum, for a precondition or for writes that this node missed during a pause. */
         READING,
-        /** Another owner's copy, since the local one cannot be read. */
+        /** Reading another owner's copy, because the local one is unreadable. */
         RECOVERING,
-        /** Refused, or in the hands of its replication. */
+        /** Rejected, or handed over to replication. */
         OVER
     }
 
@@ -80,8 +81,9 @@ public final class WriteOperation {
     }
 
     /**
-     * Whether this may be the late try of a write that was done elsewhere, since this node stood still a moment ago. Where
-     * the last writer wins, its new stamp would put it above what others have written after that. Replicas know its id.
+     * Whether this may be a delayed attempt of a write that succeeded elsewhere while this node was paused. In an LWW
+     * bucket, its fresh timestamp would override newer writes. A quorum read detects this, because the replicas know
+     * the request id.
      */
     private boolean mayBeLate() {
         if (write.request().id() == null || write.bucket().siblings() != BucketSettings.Siblings.LWW) {
@@ -91,7 +93,7 @@ public final class WriteOperation {
         return pause != 0 && pause != heardAfter;
     }
 
-    /** A precondition is judged by what R replicas hold, and a write that may be late is looked for there. */
+    /** Reads R replicas, to evaluate a precondition or to detect a delayed attempt. */
     private void readQuorum(ConsistencyLevel level) {
         become(State.READING);
         heardAfter = shard.pauses.latest();
@@ -127,22 +129,22 @@ public final class WriteOperation {
     }
 
     /**
-     * The turn that makes and stores the new version.
+     * Creates and stores the new version in one event loop task.
      *
-     * @param shown what a quorum or another owner showed, to be merged into the local copy first
-     * @param context what the client counts as shown when it gave no context itself
+     * @param shown the record from a quorum or another owner, which is merged into the local copy first
+     * @param context the context to use if the client sent none
      */
     private void coordinate(ConsistencyLevel level, @Nullable KeyRecord shown, @Nullable CausalContext context) {
         if (mayBeLate()) {
-            // It stood still again, after it had asked.
+            // The node paused again after the quorum read.
             refuse(Failures.refused(
-                    Reason.OVERLOADED, "this node stood still and may have missed newer writes", AGAIN_MILLIS, route));
+                    Reason.OVERLOADED, "this node was paused and may have missed newer writes", AGAIN_MILLIS, route));
             return;
         }
         LocalCopy copy = shard.localCopy(write.store(), route, write.key(), level.count());
         if (!copy.isWritable()) {
             refuse(Failures.refused(
-                    Reason.QUORUM_FAILED, "this node holds the partition no more, or not yet", 0, route));
+                    Reason.QUORUM_FAILED, "this node does not currently hold the partition", 0, route));
             return;
         }
         WriteCore core = new WriteCore(level, route.preferences());
@@ -172,7 +174,7 @@ public final class WriteOperation {
         }
     }
 
-    /** An earlier try may have stored the write here already: then this one, which did nothing, cannot say that it is nowhere. */
+    /** Reports an unknown outcome if an earlier attempt may already have stored the write on this node. */
     private static QuorumResult truth(QuorumResult impossible, @Nullable StoredRecord base, VersionAssigner versions) {
         return base == null || versions.knows(base)
                 ? new QuorumResult(impossible.failure(), impossible.needed(), impossible.got(), Outcome.UNKNOWN)
@@ -191,7 +193,7 @@ public final class WriteOperation {
         return StoredRecord.unmarked(shown == null ? KeyRecord.empty(SiblingsMode.KEEP) : shown);
     }
 
-    /** The local copy cannot be read: a write on nothing would forget it, so another owner's copy comes first. */
+    /** Fetches another owner's copy first, because writing over an unreadable local copy would lose its versions. */
     private void recover(ConsistencyLevel level, @Nullable KeyRecord shown, @Nullable CausalContext context) {
         become(State.RECOVERING);
         read(new ConsistencyLevel(1, 1, false), outcome -> {
@@ -204,7 +206,7 @@ public final class WriteOperation {
             } else {
                 refuse(Failures.refused(
                         Reason.QUORUM_FAILED,
-                        "the local copy cannot be read and no other owner's is in reach",
+                        "the local copy cannot be read, and no other owner is reachable",
                         0,
                         route));
             }

@@ -1,6 +1,6 @@
 /**
- * Quorum writes: a pure decision core, the operation around it, and writes on their way to a node that can coordinate
- * them.
+ * Quorum writes: a pure decision core, the operation that drives it, and the forwarding of writes to a coordinator.
+ * Thread rule: confined to the shard's event loop.
  */
 @NullMarked
 package io.gramme.node.coordinator.write;
