@@ -21,7 +21,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- What an application adds whose JSON has dates in it. -->
+      <!-- Applications need this module if their JSON values contain java.time types. -->
       <groupId>com.fasterxml.jackson.datatype</groupId>
       <artifactId>jackson-datatype-jsr310</artifactId>
       <scope>test</scope>
@@ -35,7 +35,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <!-- Loading the flight recorder holds the client's loops up, for seconds where nodes take the processor. -->
+            <!-- Loading the flight recorder stalls event loops, for seconds if the nodes saturate the CPU. -->
             <io.netty.jfr.enabled>false</io.netty.jfr.enabled>
           </systemPropertyVariables>
         </configuration>

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>gramme-example-spring-boot</artifactId>
   <name>Gramme example for Spring Boot</name>
-  <description>A shop whose prices, baskets and orders are in Gramme.</description>
+  <description>A Spring Boot shop that stores prices, baskets and orders in Gramme.</description>
 
   <dependencyManagement>
     <dependencies>
@@ -20,7 +20,7 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- Before Boot's versions: the nodes that the test starts need theirs. -->
+      <!-- Listed before Boot's BOM, because the nodes that the test starts need these versions. -->
       <dependency>
         <groupId>io.vertx</groupId>
         <artifactId>vertx-stack-depchain</artifactId>
@@ -75,7 +75,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <!-- Spring MVC and the cache abstraction go by the names of parameters. -->
+          <!-- Spring MVC and the cache abstraction rely on parameter names. -->
           <parameters>true</parameters>
         </configuration>
       </plugin>

@@ -8,26 +8,26 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What a customer wants to buy, as lines that were added and the names of lines that were removed. Immutable.
+ * An immutable shopping cart, represented as the added lines and the names of the removed lines.
  *
- * <p>Merging unites both, so it does not matter in which order, how often and how grouped carts are merged. Adding wins: a
- * remove takes away the lines it saw, and a line that somebody else adds meanwhile stays, even one of the same article.
- * Dynamo's cart merged the articles themselves, and deleted ones could come back (§6.2); here they do not, at the price of
- * keeping the names of removed lines until the cart is emptied as a whole by buying it.
+ * <p>The cart is an observed-remove set: merging takes the union of both parts, so it is commutative, associative and
+ * idempotent. A removal affects only the lines that it has seen, so a concurrently added line survives, even for the
+ * same article. Dynamo's cart merged the articles themselves, which could resurrect deleted ones (§6.2). This cart
+ * avoids that by keeping the names of removed lines until the whole cart is emptied at checkout.
  *
- * @param added by the name of the line, unique for each adding
- * @param removed names of lines that are gone
+ * @param added the lines by name; each addition uses a unique name
+ * @param removed the names of the removed lines
  */
 public record Cart(Map<String, Line> added, Set<String> removed) {
     /**
-     * One line.
+     * A quantity of one article.
      *
-     * @param quantity above zero
+     * @param quantity at least 1
      */
     public record Line(String article, int quantity) {
         public Line {
             if (quantity < 1) {
-                throw new IllegalArgumentException("a line of " + quantity + " x " + article);
+                throw new IllegalArgumentException("quantity must be at least 1, but was " + quantity + " for " + article + quantity + " x " + article);
             }
         }
     }
@@ -41,14 +41,14 @@ public record Cart(Map<String, Line> added, Set<String> removed) {
         return new Cart(Map.of(), Set.of());
     }
 
-    /** Adding the same line again changes nothing: a retry is harmless. */
+    /** Adds a line. Adding the same line again has no effect, so retries are safe. */
     public Cart add(String name, Line line) {
         Map<String, Line> more = new TreeMap<>(added);
         more.put(name, line);
         return new Cart(more, removed);
     }
 
-    /** Removes all lines of an article that this cart shows. */
+    /** Removes all lines of the article that this cart contains. */
     public Cart remove(String article) {
         Set<String> gone = new TreeSet<>(removed);
         Map<String, Line> left = new TreeMap<>(added);
@@ -61,7 +61,7 @@ public record Cart(Map<String, Line> added, Set<String> removed) {
         return new Cart(left, gone);
     }
 
-    /** All lines of both that neither has seen removed. */
+    /** Returns the lines of both carts, except those that either cart has removed. */
     public Cart merge(Cart other) {
         Set<String> gone = new TreeSet<>(removed);
         gone.addAll(other.removed);
@@ -71,7 +71,7 @@ public record Cart(Map<String, Line> added, Set<String> removed) {
         return new Cart(lines, gone);
     }
 
-    /** Articles and how many of each, sorted. */
+    /** Returns the total quantity of each article, sorted by article. */
     @JsonIgnore
     public Map<String, Integer> articles() {
         Map<String, Integer> articles = new TreeMap<>();

@@ -3,7 +3,7 @@ package io.gramme.examples.cart;
 import io.gramme.client.GrammeClient;
 import java.util.UUID;
 
-/** A cart on the command line: {@code add alice book 2}, {@code remove alice book}, {@code show alice}. */
+/** A command-line client for carts: {@code add alice book 2}, {@code remove alice book}, {@code show alice}. */
 public final class CartMain {
     private static final String NODE = System.getProperty("gramme.endpoint", "http://127.0.0.1:7070");
 

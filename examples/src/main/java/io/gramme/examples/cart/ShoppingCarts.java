@@ -10,9 +10,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Carts in a cluster, one for each customer. Each change reads the cart, merges what concurrent writers left side by side,
- * changes it and writes it with the context of what was read; so nothing that another one wrote is lost, whoever wins the
- * race. Thread-safe.
+ * Stores one cart per customer in a cluster. Each change reads the cart, merges its siblings, modifies it and writes it
+ * with the context of the read, so no concurrent change is lost. Thread-safe.
  */
 public final class ShoppingCarts {
     private static final int TRIES = 5;
@@ -20,7 +19,7 @@ public final class ShoppingCarts {
     private final Bucket<String, Cart> carts;
     private final Supplier<String> newLineNames;
 
-    /** @param newLineNames gives a new unique name at each call */
+    /** @param newLineNames returns a unique name on each call */
     public ShoppingCarts(GrammeClient client, Supplier<String> newLineNames) {
         this.carts = client.bucket("carts", Codec.utf8(), Codec.json(Cart.class))
                 .withResolver(Resolver.merging(Cart::merge));
@@ -28,10 +27,10 @@ public final class ShoppingCarts {
     }
 
     /**
-     * Puts articles into a cart.
+     * Adds a quantity of an article to the customer's cart.
      *
-     * @return the name of the new line; on return it is in the cart for good, until somebody removes it
-     * @throws GrammeException when the cluster does not take it after some tries; the line may be in the cart or not
+     * @return the name of the new line, which stays in the cart until it is removed
+     * @throws GrammeException if the write still fails after several attempts; the line may or may not be in the cart
      */
     public String add(String customer, String article, int quantity) {
         String name = newLineNames.get();
@@ -40,17 +39,19 @@ public final class ShoppingCarts {
         return name;
     }
 
-    /** Takes all of an article that is in the cart out of it; what is added meanwhile stays. */
+    /** Removes an article from the cart. Lines that are added concurrently remain. */
     public void remove(String customer, String article) {
         change(customer, cart -> cart.remove(article));
     }
 
-    /** The cart as it is, merged; empty for a new customer. */
+    /** Returns the merged cart, or an empty cart for a new customer. */
     public Cart show(String customer) {
         return carts.get(customer).map(Versioned::value).orElseGet(Cart::empty);
     }
 
-    /** The client repeats within a request's deadline; after that the same change, made again, is still the same change. */
+    /**
+     * The client retries only until the request's deadline. Retrying beyond it is safe because changes are idempotent.
+     */
     private void change(String customer, UnaryOperator<Cart> change) {
         for (int tries = 1; ; tries++) {
             try {

@@ -22,7 +22,7 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** One method for each snippet of the SDK's page; a snippet there is text from here. */
+/** The source of the snippets in the Java SDK guide. Each snippet is a verbatim excerpt of one method. */
 public final class SdkTour {
     private final GrammeClient gramme;
     private final Bucket<String, String> notes;
@@ -32,7 +32,7 @@ public final class SdkTour {
         this.notes = notes(gramme);
     }
 
-    /** A client of a cluster of three machines. */
+    /** Creates a client for a three-machine cluster. */
     public static GrammeClient connect(String token) {
         GrammeClient gramme = GrammeClient.builder()
                 .endpoint("https://10.0.0.1:7070")
@@ -44,7 +44,7 @@ public final class SdkTour {
         return gramme;
     }
 
-    /** All that a program needs; what it read. */
+    /** A complete example: connects, writes a value and returns the value that it reads back. */
     public static String whole(String address) {
         String read;
         try (GrammeClient gramme = GrammeClient.builder().endpoint(address).build()) {
@@ -55,7 +55,7 @@ public final class SdkTour {
         return read;
     }
 
-    /** A client whose settings lie in a file, with those of the environment in place of them. */
+    /** Creates a client from a properties file. Environment variables override the file. */
     public static GrammeClient saved(Path folder) {
         GrammeClient gramme = GrammeClient.builder()
                 .load(folder.resolve("gramme.properties"))
@@ -69,21 +69,21 @@ public final class SdkTour {
         return notes;
     }
 
-    /** A write, a read, and a write in place of what was read. */
+    /** Writes a value, reads it, and replaces it using the context of the read. */
     public void readAndWrite() {
         notes.put("alice", "milk", Context.none());
         Versioned<String> read = notes.get("alice").orElseThrow();
         notes.put("alice", read.value() + ", bread", read.context());
     }
 
-    /** A change that merges what concurrent writers left. */
+    /** Updates a cart, merging any siblings first. */
     public void update(String lineName) {
         Bucket<String, Cart> carts =
                 gramme.bucket("cart", Codec.utf8(), Codec.json(Cart.class)).withResolver(Resolver.merging(Cart::merge));
         carts.update("alice", Cart::empty, cart -> cart.add(lineName, new Cart.Line("book", 1)));
     }
 
-    /** A value that goes by itself; whether it has a time for that. */
+    /** Writes a value with a TTL and returns whether the stored value has an expiry time. */
     public boolean login(String user) {
         notes.put(
                 "session-" + user,
@@ -94,7 +94,7 @@ public final class SdkTour {
         return end != null;
     }
 
-    /** Reads at once, without a thread that waits for them. */
+    /** Reads two keys concurrently without blocking a thread. */
     public CompletableFuture<Integer> lengths() {
         AsyncBucket<String, String> async = notes.async();
         CompletableFuture<Integer> both = async.getAll("alice")
@@ -103,13 +103,13 @@ public final class SdkTour {
         return both;
     }
 
-    /** Every key of a bucket, while they are found. */
+    /** Passes each key with the prefix "a" to the consumer as it is listed. */
     public CompletableFuture<Void> keys(Consumer<String> show) {
         CompletableFuture<Void> all = notes.async().forEachKey(KeyQuery.all().withPrefix("a"), show);
         return all;
     }
 
-    /** Reads that see the writes before them. */
+    /** Uses a session to read its own write. */
     public String inSession() {
         Bucket<String, String> mine = notes.in(gramme.session());
         mine.put("bob", "eggs", Context.none());
@@ -117,7 +117,7 @@ public final class SdkTour {
         return eggs;
     }
 
-    /** Two operations in one exchange; copies on disk of the written one. */
+    /** Sends two operations in one batch and returns the number of durable copies of the write. */
     public int batch() {
         Batch batch = gramme.batch();
         CompletableFuture<Siblings<String>> alice = batch.get(notes, "alice");
@@ -126,13 +126,13 @@ public final class SdkTour {
         return alice.join().isEmpty() ? 0 : carol.join().durable();
     }
 
-    /** Follows a key until the watch is closed. */
+    /** Watches a key until the watch is closed. */
     public Watch watch(Consumer<Siblings<String>> show) {
         Watch watch = notes.watch("alice", now -> show.accept(now));
         return watch;
     }
 
-    /** Writes once, though the first try may fail without anybody knowing what it did. */
+    /** Uses a request id so that the write is applied once, even if the first attempt's outcome is unknown. */
     public void order(String number, String text) {
         WriteOptions once = WriteOptions.defaults().withRequestId("order-" + number);
         try {

@@ -1,4 +1,4 @@
-/** The snippets of {@code docs/how-to/use-the-java-sdk.md}, where the build compiles them and a test runs them. */
+/** The snippets of {@code docs/how-to/use-the-java-sdk.md}, kept here so that the build compiles and tests them. */
 @NullMarked
 package io.gramme.examples.sdk;
 

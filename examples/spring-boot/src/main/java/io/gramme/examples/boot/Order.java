@@ -3,8 +3,8 @@ package io.gramme.examples.boot;
 import java.util.Map;
 
 /**
- * What somebody has ordered.
+ * A customer's order.
  *
- * @param items how many of each
+ * @param items the quantity of each item
  */
 public record Order(String customer, Map<String, Integer> items) {}

@@ -5,7 +5,7 @@ import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.stereotype.Service;
 
-/** Asks a slow system of somebody else's, once for each item in ten minutes, whichever process needs it. */
+/** Simulates a slow external price service. All instances share its results, which are cached for ten minutes. */
 @Service
 public class Prices {
     private final AtomicInteger asked = new AtomicInteger();

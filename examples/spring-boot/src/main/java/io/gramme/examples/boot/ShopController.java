@@ -40,7 +40,7 @@ class ShopController {
         prices.forget();
     }
 
-    /** An attribute for each item: two requests at the same time change two of them. */
+    /** Stores each item in its own session attribute, so concurrent requests for different items do not conflict. */
     @PutMapping("/basket/{item}/{number}")
     void put(@PathVariable String item, @PathVariable int number, HttpSession session) {
         session.setAttribute(ITEM + item, number);

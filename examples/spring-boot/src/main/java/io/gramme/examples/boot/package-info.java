@@ -1,2 +1,5 @@
-/** A Spring Boot application: prices are cached, baskets are in the session, orders are in a bucket. */
+/**
+ * A Spring Boot shop that keeps prices in a cache, baskets in the HTTP session and orders in a bucket. Its beans are
+ * thread-safe.
+ */
 package io.gramme.examples.boot;
