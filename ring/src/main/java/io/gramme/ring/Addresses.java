@@ -3,12 +3,12 @@ package io.gramme.ring;
 import java.util.stream.Stream;
 
 /**
- * Where a node listens, each as {@code host:port}, at most 261 bytes. They may be out of date: gossip carries the
- * newest, the ring those of the node's last change.
+ * A node's listening addresses, each as {@code host:port} of at most 261 bytes. The ring records them as of the node's
+ * last change, so they may be stale; gossip carries the current ones.
  *
- * @param data clients' HTTP
- * @param admin administration and metrics
- * @param peer other nodes, TCP and UDP
+ * @param data the HTTP address for clients
+ * @param admin the address for administration and metrics
+ * @param peer the TCP and UDP address for other nodes
  */
 public record Addresses(String data, String admin, String peer) {
     public static final int MAX_LENGTH = 261;

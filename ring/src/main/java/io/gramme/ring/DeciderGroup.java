@@ -9,9 +9,10 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The members that decide the next epoch: epoch e names those of e+1, so no group ever changes its own members.
+ * The voters that agree on the next ring version. Epoch e names the voters for epoch e+1, so a group's membership is
+ * fixed while it decides.
  *
- * @param nodes node indices, ascending, distinct, 1..5 of them
+ * @param nodes 1 to 5 distinct node indices, in ascending order
  */
 public record DeciderGroup(List<Integer> nodes) {
     public static final int MAX_SIZE = 5;
@@ -19,13 +20,13 @@ public record DeciderGroup(List<Integer> nodes) {
     public DeciderGroup {
         nodes = List.copyOf(new TreeSet<>(nodes));
         if (nodes.isEmpty() || nodes.size() > MAX_SIZE) {
-            throw new IllegalArgumentException("a decider group of " + nodes.size() + ", allowed 1.." + MAX_SIZE);
+            throw new IllegalArgumentException("a voter group of " + nodes.size() + ", allowed 1.." + MAX_SIZE);
         }
     }
 
     /**
-     * How many decide in a ring of so many seated members: 1 up to two, 3 up to six, 5 from seven. Not two, since a majority
-     * of two is two: less available than one, and no safer.
+     * The number of voters for a number of active members: 1 for up to two, 3 for up to six, and 5 for seven or more. A
+     * group of two is never used: its majority is two, so it is less available than one voter and no safer.
      */
     public static int sizeFor(int seated) {
         if (seated < 3) {
@@ -38,23 +39,23 @@ public record DeciderGroup(List<Integer> nodes) {
         return nodes.contains(node);
     }
 
-    /** How many of the group must agree. */
+    /** The number of voters that must agree. */
     public int majority() {
         return nodes.size() / 2 + 1;
     }
 
-    /** Whether a majority of the group is left when these nodes are gone. */
+    /** Whether a majority of the group remains without the given nodes. */
     public boolean outlives(Collection<Integer> gone) {
         return nodes.stream().filter(node -> !gone.contains(node)).count() >= majority();
     }
 
     /**
-     * The group for the epoch that holds {@code members}. Deciders that are seated and not dead stay; free places go to
-     * live seated members, first from zones the group does not yet have, then by lowest index; only when live members
-     * run out does a dead one keep or get a place.
+     * Chooses the voters for a ring version with the given members. Previous voters that are active and alive stay.
+     * Vacancies go to live active members, preferring zones that the group lacks and then the lowest index. A dead
+     * member is chosen only if there are too few live ones.
      *
-     * @param previous the group before; empty when founding
-     * @param dead nodes that may not be relied on now: dead, or restored and not yet named again
+     * @param previous the previous voters; empty at bootstrap
+     * @param dead the nodes that cannot be relied on: dead, or restored and not yet named by a later ring version
      */
     public static DeciderGroup choose(Members members, List<Integer> previous, Set<Integer> dead) {
         List<Member> seated = members.seated();
@@ -69,7 +70,7 @@ public record DeciderGroup(List<Integer> nodes) {
         return new DeciderGroup(chosen.stream().map(Member::index).toList());
     }
 
-    /** Adds candidates up to {@code size}: those of new zones first, each time the lowest index. */
+    /** Adds candidates up to {@code size}, preferring new zones and then the lowest index. */
     private static void fill(List<Member> chosen, List<Member> candidates, int size) {
         List<Member> left = new ArrayList<>(candidates);
         left.removeAll(chosen);

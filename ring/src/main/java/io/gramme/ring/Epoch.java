@@ -1,15 +1,15 @@
 package io.gramme.ring;
 
 /**
- * The version number of a ring. Totally ordered: a higher term wins over any number of a lower one.
+ * The identifier of a ring version. Epochs are totally ordered, and a higher term outranks any number.
  *
- * @param term raised only by {@code cluster recover}, 1..32767; 0 belongs to {@link #NONE} alone
- * @param number counts the decided rings, 1..2^48-1; it never goes back, not even with a new term
+ * @param term 1..32767, raised only by a recovery or a restore; 0 is reserved for {@link #NONE}
+ * @param number 1..2^48-1; counts the ring versions and is not reset by a new term
  */
 public record Epoch(int term, long number) implements Comparable<Epoch> {
     public static final int MAX_TERM = (1 << 15) - 1;
     public static final long MAX_NUMBER = (1L << 48) - 1;
-    /** Before any ring: lower than every ring's epoch. */
+    /** The epoch before the first ring, which is lower than every other. */
     public static final Epoch NONE = new Epoch(0, 0);
     /** The epoch of a cluster's first ring. */
     public static final Epoch FIRST = new Epoch(1, 1);
@@ -21,7 +21,7 @@ public record Epoch(int term, long number) implements Comparable<Epoch> {
         }
     }
 
-    /** The epoch a change makes. */
+    /** The epoch of the next ring version in the same term. */
     public Epoch next() {
         return new Epoch(term, number + 1);
     }
@@ -31,12 +31,12 @@ public record Epoch(int term, long number) implements Comparable<Epoch> {
         return new Epoch(term + 1, number + 1);
     }
 
-    /** Both parts in one number whose order is the order of epochs; for requests and compact tables. */
+    /** Packs both parts into one number with the same ordering, for requests and compact tables. */
     public long packed() {
         return ((long) term << 48) | number;
     }
 
-    /** The inverse of {@link #packed}. Throws {@link IllegalArgumentException} for a number that is no epoch. */
+    /** The inverse of {@link #packed}. Throws {@link IllegalArgumentException} if the number is not a valid epoch. */
     public static Epoch unpack(long packed) {
         return new Epoch((int) (packed >>> 48), packed & MAX_NUMBER);
     }
@@ -45,7 +45,7 @@ public record Epoch(int term, long number) implements Comparable<Epoch> {
         return packed() > other.packed();
     }
 
-    /** Reads {@code term.number}. Throws {@link IllegalArgumentException} when it is not that. */
+    /** Parses {@code term.number}. Throws {@link IllegalArgumentException} if the text is invalid. */
     public static Epoch parse(String text) {
         int dot = text.indexOf('.');
         if (dot < 0) {

@@ -7,19 +7,19 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Who stands in for the absent owners of a partition (Dynamo 2007 §4.6): the seated non-owners in weighted rendezvous
- * order, those of zones the owners do not have first. Each partition has its own order, so the load of a dead node
- * spreads over all the others by weight; a node that comes or goes changes nobody else's rank.
+ * Orders the fallbacks of a partition (Dynamo 2007 §4.6): the active non-owners in weighted rendezvous order, starting
+ * with the zones that have no owner. Each partition has its own order, so a dead node's load spreads over all other
+ * nodes by weight. Adding or removing a node does not change the relative order of the others.
  *
- * <p>Nodes of the target row come last: they get every write anyway. Members that are leaving or lost, and nodes without
- * a seat, are no fallbacks.
+ * <p>Nodes of the target replica set come last, because they receive every write anyway. Leaving and lost members, and
+ * nodes that have not joined the ring, are never fallbacks.
  */
 final class Fallbacks {
     private record Candidate(int node, int tier, double distance) {}
 
     private Fallbacks() {}
 
-    /** Node indices, best first. Costs a logarithm a member: keep the result, do not ask per request. */
+    /** The node indices in order of preference. Computes a logarithm per member, so cache the result. */
     static int[] of(Ring ring, int partition) {
         Row current = ring.current(partition);
         Set<String> ownerZones = new HashSet<>();
@@ -47,8 +47,9 @@ final class Fallbacks {
     }
 
     /**
-     * Weighted rendezvous: -ln(u) / weight with u uniform in (0, 1) is an exponential variable, and the least of several
-     * such falls on each with a chance in proportion to its weight. StrictMath, so that every JVM agrees on the order.
+     * The weighted rendezvous score. With u uniform in (0, 1), -ln(u) / weight is exponentially distributed, so each
+     * node has the lowest score with a probability proportional to its weight. StrictMath ensures that every JVM
+     * computes the same order.
      */
     private static double distance(int partition, Member member) {
         long mixed = Mix.of(member.id().high(), member.id().low(), partition);

@@ -1,20 +1,20 @@
 package io.gramme.ring;
 
 /**
- * What all members of a cluster have agreed to speak with each other and to write to their disks. Part of the ring, so
- * that it rises by one decided step; it never falls. Below a level nodes use the older forms, which lets releases be mixed
- * and taken back; from it on, releases that do not speak it cannot take part.
+ * The set of message and disk formats that all members of a cluster use. The level is part of the ring, so it rises in
+ * a single agreed step, and it never falls. Until it rises, nodes use the older formats, which allows mixed releases
+ * and rollback. Afterwards, releases that do not support the level cannot participate.
  *
- * @param number 1 or more; what came with each is told by {@code docs/how-to/upgrade.md}
- * @param release one that speaks it, for messages of those that do not: up to 64 printable ASCII characters, empty at
- *     level 1
+ * @param number 1 or more; {@code docs/how-to/upgrade.md} lists the changes of each level
+ * @param release a release that supports the level, for the error messages of older releases; up to 64 printable ASCII
+ *     characters, and empty at level 1
  */
 public record FeatureLevel(int number, String release) {
-    /** What the first release speaks, which says nothing of levels. */
+    /** The level of the first release, which predates feature levels. */
     public static final FeatureLevel FIRST = new FeatureLevel(1, "");
-    /** The highest level that this build speaks. */
+    /** The highest level that this build supports. */
     public static final int NEWEST = 3;
-    /** That, with the first release that spoke it; later ones with the same level name this one too. */
+    /** The highest supported level, with the first release that supported it. */
     public static final FeatureLevel SPOKEN = new FeatureLevel(NEWEST, "0.3.0");
 
     static final int MAX = 64;
@@ -26,11 +26,11 @@ public record FeatureLevel(int number, String release) {
         }
         boolean printable = release.chars().allMatch(each -> each >= ' ' && each <= '~');
         if (!printable || release.length() > MAX_RELEASE || (release.isEmpty() != (number == 1))) {
-            throw new IllegalArgumentException("release '" + release + "' of feature level " + number);
+            throw new IllegalArgumentException("invalid release '" + release + "' for feature level " + number);
         }
     }
 
-    /** The level that members announce by these bits: bit 0 is level 2, bit 1 level 3, and none is left out. */
+    /** Decodes the level that a member announces. Bit 0 is level 2, bit 1 is level 3, and a gap ends the count. */
     public static int ofFeatures(long features) {
         return Math.min(MAX, 1 + Long.numberOfTrailingZeros(~features));
     }
@@ -40,15 +40,15 @@ public record FeatureLevel(int number, String release) {
         return (1L << (number - 1)) - 1;
     }
 
-    /** The lower one of this and a number; {@code release} speaks that too. */
+    /** This level, capped at the given number. The same {@code release} also supports the lower level. */
     public FeatureLevel atMost(int other) {
         return other >= number ? this : other <= 1 ? FIRST : new FeatureLevel(other, release);
     }
 
-    /** Why a release that speaks no more than {@code spoken} has no place in a cluster of this level, and which one has. */
+    /** The error for a release that supports only level {@code spoken}; it names a release that can join. */
     public String refusal(int spoken) {
-        return "the cluster is at feature level " + number + " and this release speaks " + spoken
-                + " at most: start release " + release + " or a newer one";
+        return "the cluster is at feature level " + number + ", but this release supports at most level " + spoken
+                + "; start release " + release + " or a newer one";
     }
 
     @Override

@@ -13,10 +13,10 @@ final class HexPair {
         return hex.toHexDigits(high) + hex.toHexDigits(low);
     }
 
-    /** The digits from {@code from} (0 or 16) as a number. Throws {@link IllegalArgumentException} when it is no identity. */
+    /** Parses the 16 digits at {@code from} (0 or 16). Throws {@link IllegalArgumentException} for an invalid id. */
     static long parseHalf(String text, int from) {
         if (text.length() != DIGITS) {
-            throw new IllegalArgumentException("identity of " + text.length() + " characters, wanted " + DIGITS);
+            throw new IllegalArgumentException("identity of " + text.length() + " characters, expected " + DIGITS);
         }
         return HexFormat.fromHexDigitsToLong(text, from, from + DIGITS / 2);
     }

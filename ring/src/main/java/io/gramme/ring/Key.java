@@ -4,14 +4,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * A key inside a bucket, both as bytes, with the frozen 64-bit hash that places it on the ring.
+ * A bucket and a key, both as bytes, with the 64-bit hash that places them on the ring. The hash function never
+ * changes.
  *
- * <p>Immutable; the arrays are shared, not copied: nobody may write to them.
+ * <p>Immutable. The arrays are shared, not copied, so callers must not modify them.
  */
 public final class Key {
-    /** Longest bucket name, in bytes. Its length travels in one byte. */
+    /** The maximum length of a bucket name, in bytes. The length is encoded in one byte. */
     public static final int MAX_BUCKET_BYTES = 128;
-    /** Longest key, in bytes. */
+    /** The maximum length of a key, in bytes. */
     public static final int MAX_KEY_BYTES = 1024;
 
     private final byte[] bucket;
@@ -34,17 +35,17 @@ public final class Key {
         return new Key(bucket, name);
     }
 
-    /** A key of UTF-8 text, for tests and tools. */
+    /** Creates a key from UTF-8 text, for tests and tools. */
     public static Key of(String bucket, String name) {
         return new Key(bucket.getBytes(StandardCharsets.UTF_8), name.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The bucket's bytes, 1..128. */
+    /** The bucket name, 1 to 128 bytes. */
     public byte[] bucket() {
         return bucket;
     }
 
-    /** The key's bytes inside its bucket, 1..1024. */
+    /** The key within its bucket, 1 to 1024 bytes. */
     public byte[] name() {
         return name;
     }
@@ -67,7 +68,7 @@ public final class Key {
         return Long.hashCode(hash);
     }
 
-    /** Bucket and key as text, for messages; not reversible when either is not UTF-8. */
+    /** The bucket and key as text, for messages. Not reversible unless both are valid UTF-8. */
     @Override
     public String toString() {
         return new String(bucket, StandardCharsets.UTF_8) + "/" + new String(name, StandardCharsets.UTF_8);

@@ -4,8 +4,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * The frozen placement hash: the first 64 bits of MurmurHash3 x64-128 with seed 0 (Austin Appleby, public domain) over
- * one byte of bucket length, the bucket and the key. It may never change: every partition on every disk depends on it.
+ * The placement hash: the first 64 bits of MurmurHash3 x64-128 with seed 0 (Austin Appleby, public domain) over a
+ * one-byte bucket length, the bucket and the key. It must never change, because it determines the partition of all
+ * stored data.
  */
 public final class KeyHash {
     private static final long C1 = 0x87c37b91114253d5L;
@@ -28,7 +29,7 @@ public final class KeyHash {
         int blocks = length >>> 4;
         long h1 = 0;
         long h2 = 0;
-        // Not a VarHandle, which costs a new process more than all else that it hashes with.
+        // Avoids a VarHandle, whose initialization costs a new process more than all its hashing.
         ByteBuffer longs = ByteBuffer.wrap(data).order(ByteOrder.LITTLE_ENDIAN);
         for (int block = 0; block < blocks; block++) {
             h1 ^= mixFirst(longs.getLong(block << 4));

@@ -1,19 +1,19 @@
 package io.gramme.ring;
 
 /**
- * A node in the ring.
+ * A ring member.
  *
- * @param index the node's number inside the cluster, 0..4095; never given to another node
- * @param id its identity
+ * @param index the node index, 0..4095; never reused for another node
+ * @param id the node's identity
  * @param name unique in the ring, at most 64 characters
- * @param zone failure domain, at most 64 characters
- * @param weight its share of the partitions relative to the others, 1..65535
- * @param addresses where it listens
- * @param state whether it may own partitions
+ * @param zone the failure domain, at most 64 characters
+ * @param weight the node's share of the partitions relative to the other members, 1..65535
+ * @param addresses the node's listening addresses
+ * @param state whether the node may own partitions
  */
 public record Member(
         int index, NodeId id, String name, String zone, int weight, Addresses addresses, MemberState state) {
-    /** Node indices are below this: they are 12 bits of an actor. */
+    /** The exclusive upper bound of node indices, which occupy 12 bits of an actor. */
     public static final int MAX_INDICES = 4096;
 
     public static final int MAX_NAME = 64;

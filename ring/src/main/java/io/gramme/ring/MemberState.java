@@ -1,11 +1,11 @@
 package io.gramme.ring;
 
-/** What the ring holds of a member. Whether it answers is not here: that is the failure detector's business. */
+/** A member's state in the ring. Liveness is tracked separately, by the failure detector. */
 public enum MemberState {
-    /** May own partitions. */
+    /** Active: the member may own partitions. */
     SEATED,
-    /** A committed plan took its seat; it serves its current rows until they are switched. */
+    /** Removed by a committed plan. The member serves its current partitions until they switch. */
     LEAVING,
-    /** Given up by {@code cluster recover}; keeps its rows until a plan moves them, and is refused if it returns. */
+    /** Abandoned by {@code cluster recover}. Listed as an owner until the next plan, but rejected if it returns. */
     LOST
 }

@@ -11,12 +11,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of a ring, in the order of their indices, and the ids of those that have left.
+ * The members of a ring in index order, and the ids of the nodes that have left.
  *
- * <p>At most 4 096 entries in all, as indices are never given twice.
+ * <p>There are at most 4096 entries in total, because indices are never reused.
  */
 public final class Members {
-    /** A node that left the ring for good; it is refused when it comes back under this id. */
+    /** A node that has left the ring permanently. It is rejected if it returns with the same id. */
     public record Departed(int index, NodeId id) {}
 
     private final List<Member> all;
@@ -25,7 +25,7 @@ public final class Members {
     private final @Nullable Member[] byIndex;
 
     /**
-     * Throws {@link IllegalArgumentException} when an index, id or name occurs twice or an index is not below
+     * Throws {@link IllegalArgumentException} if an index, id or name occurs twice, or if an index is not below
      * {@code nextIndex}.
      */
     public Members(List<Member> all, List<Departed> departed, int nextIndex) {
@@ -62,7 +62,7 @@ public final class Members {
             throw new IllegalArgumentException(identity + " occurs twice among the members");
         }
         if (identity instanceof Integer index && (index < 0 || index >= nextIndex)) {
-            throw new IllegalArgumentException("node index " + index + " is not below the next, " + nextIndex);
+            throw new IllegalArgumentException("node index " + index + " is not below the next free index, " + nextIndex);
         }
     }
 
@@ -71,17 +71,17 @@ public final class Members {
         return all;
     }
 
-    /** The members that may own partitions, by ascending index. */
+    /** The active members, which may own partitions, by ascending index. */
     public List<Member> seated() {
         return all.stream().filter(Member::seated).toList();
     }
 
-    /** Those that left, by ascending index. */
+    /** The nodes that have left, by ascending index. */
     public List<Departed> departed() {
         return departed;
     }
 
-    /** The index the next newcomer gets; 4 096 when none is left. */
+    /** The index for the next joining node, or 4096 if none is left. */
     public int nextIndex() {
         return nextIndex;
     }
@@ -99,12 +99,12 @@ public final class Members {
         return all.stream().filter(member -> member.name().equals(name)).findFirst();
     }
 
-    /** Whether this id once had a seat and lost it to a plan. */
+    /** Whether the node with this id was a member and has left the ring. */
     public boolean hasDeparted(NodeId id) {
         return departed.stream().anyMatch(gone -> gone.id().equals(id));
     }
 
-    /** These members with some replaced (by index) and some added; the next index grows past all of them. */
+    /** A copy with the given members added or replaced (by index). The next index advances past all of them. */
     public Members with(List<Member> changed) {
         TreeMap<Integer, Member> merged = new TreeMap<>();
         all.forEach(member -> merged.put(member.index(), member));
@@ -113,7 +113,7 @@ public final class Members {
         return new Members(List.copyOf(merged.values()), departed, next);
     }
 
-    /** These members without some, whose ids are kept as departed. */
+    /** A copy without the given members, whose ids are recorded as departed. */
     public Members depart(Set<Integer> indices) {
         List<Departed> gone = new ArrayList<>(departed);
         all.stream()

@@ -2,7 +2,7 @@ package io.gramme.ring;
 
 import java.nio.ByteBuffer;
 
-/** Scatters a few numbers into one, the same on every machine. For spreading choices, not for keys. */
+/** Deterministically hashes a few numbers into one. Used to randomize choices, not to place keys. */
 public final class Mix {
     private Mix() {}
 

@@ -1,16 +1,16 @@
 package io.gramme.ring;
 
 /**
- * A node's identity: 128 bits drawn once, when its data directory is made. Text form: 32 lower-case hexadecimal digits.
- * Ordered as an unsigned number, which is also the order of the texts.
+ * A node's identity: 128 random bits chosen when its data directory is created, written as 32 lower-case hexadecimal
+ * digits. Ids are ordered as unsigned numbers, which matches the order of their text forms.
  */
 public record NodeId(long high, long low) implements Comparable<NodeId> {
-    /** Reads the text form. Throws {@link IllegalArgumentException} when it is not one. */
+    /** Parses the text form. Throws {@link IllegalArgumentException} if it is invalid. */
     public static NodeId parse(String text) {
         return new NodeId(HexPair.parseHalf(text, 0), HexPair.parseHalf(text, HexPair.DIGITS / 2));
     }
 
-    /** The first four digits, as they appear in the name of a node that waits for a seat ({@code n1~ab12}). */
+    /** The first four digits, used in the provisional name of a node that has not joined ({@code n1~ab12}). */
     public String prefix() {
         return toString().substring(0, 4);
     }

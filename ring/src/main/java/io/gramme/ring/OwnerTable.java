@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.function.IntFunction;
 
 /**
- * A row for every partition. Tables of neighbouring epochs share the rows that did not change, so a version of the ring
- * costs about Q references on the heap.
+ * The replica set of every partition. Tables of consecutive epochs share unchanged replica sets, so each ring version
+ * needs about Q references on the heap.
  */
 public final class OwnerTable {
     private final Row[] rows;
@@ -15,14 +15,14 @@ public final class OwnerTable {
         this.rows = rows;
     }
 
-    /** A table of {@code partitions} rows. */
+    /** Builds a table for the given number of partitions. */
     public static OwnerTable of(int partitions, IntFunction<Row> rowOf) {
         Row[] rows = new Row[partitions];
         Arrays.setAll(rows, rowOf);
         return new OwnerTable(rows);
     }
 
-    /** A table whose every row is empty. */
+    /** A table in which every replica set is empty. */
     public static OwnerTable empty(int partitions) {
         return of(partitions, partition -> Row.EMPTY);
     }
@@ -36,14 +36,14 @@ public final class OwnerTable {
         return rows[partition];
     }
 
-    /** This table with some rows replaced, by partition. */
+    /** A copy with the replica sets of some partitions replaced. */
     public OwnerTable with(Map<Integer, Row> changed) {
         Row[] copy = rows.clone();
         changed.forEach((partition, row) -> copy[partition] = row);
         return new OwnerTable(copy);
     }
 
-    /** In how many rows each node stands, indexed by node index below {@code indices}. */
+    /** The number of partitions that each node owns, as an array of length {@code indices}. */
     public int[] loads(int indices) {
         int[] loads = new int[indices];
         for (Row row : rows) {

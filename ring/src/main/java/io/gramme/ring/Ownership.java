@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Who owns what, and who shall: for each partition its current row, at most one target row, and the newest epoch that
- * changed either. A replica refuses requests stamped before that epoch.
+ * The ownership of every partition: its current replica set, an optional target replica set, and the last epoch that
+ * changed either. A replica rejects requests that carry an earlier epoch.
  */
 public final class Ownership {
-    /** What an epoch makes of one partition; an empty target means none. */
+    /** The replica sets of one partition. An empty target means that the partition is not moving. */
     public record Rows(Row current, Row target) {}
 
     private final OwnerTable current;
@@ -28,7 +28,7 @@ public final class Ownership {
         this.pending = count;
     }
 
-    /** Tables as they came from elsewhere; {@code changedAt} holds packed epochs. The array is copied. */
+    /** Wraps existing tables. {@code changedAt} holds packed epochs and is copied. */
     public static Ownership of(OwnerTable current, OwnerTable targets, long[] changedAt) {
         if (current.partitions() != targets.partitions() || current.partitions() != changedAt.length) {
             throw new IllegalArgumentException("tables of " + current.partitions() + ", " + targets.partitions()
@@ -37,7 +37,7 @@ public final class Ownership {
         return new Ownership(current, targets, changedAt.clone());
     }
 
-    /** The tables of a first ring: current rows and no target. */
+    /** The ownership of a first ring, which has no target replica sets. */
     public static Ownership founding(OwnerTable current, Epoch epoch) {
         long[] changed = new long[current.partitions()];
         Arrays.fill(changed, epoch.packed());
@@ -48,28 +48,28 @@ public final class Ownership {
         return current;
     }
 
-    /** The target rows; an empty row where there is none. */
+    /** The target replica sets, which are empty for partitions that are not moving. */
     public OwnerTable targets() {
         return targets;
     }
 
-    /** The newest epoch that changed a row of the partition, packed. Allocates nothing. */
+    /** The last epoch that changed the partition's replica sets, packed. Allocates nothing. */
     public long changedAt(int partition) {
         return changedAt[partition];
     }
 
-    /** How many partitions have a target row. */
+    /** The number of partitions that have a target replica set. */
     public int pending() {
         return pending;
     }
 
-    /** The target row where there is one, else the current row: what the ring is on its way to. Allocates nothing. */
+    /** The partition's target replica set if it has one, or else its current one. Allocates nothing. */
     public Row intended(int partition) {
         Row target = targets.row(partition);
         return target.isEmpty() ? current.row(partition) : target;
     }
 
-    /** These tables with some partitions changed by an epoch; partitions whose rows stay equal are left untouched. */
+    /** A copy with the changes applied at the given epoch. Unchanged partitions keep their previous epoch. */
     public Ownership with(Map<Integer, Rows> changes, Epoch epoch) {
         Map<Integer, Row> newCurrent = new TreeMap<>();
         Map<Integer, Row> newTargets = new TreeMap<>();

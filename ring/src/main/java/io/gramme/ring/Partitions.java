@@ -1,27 +1,27 @@
 package io.gramme.ring;
 
 /**
- * The cut of the hash space into Q equal partitions, and of each partition into anti-entropy leaves.
+ * Divides the hash space into Q equal partitions, and each partition into Merkle tree leaves.
  *
- * <p>The partition is the top log2(Q) bits of a hash, the leaf the bits after them: no bit serves twice. A leaf is
- * {@code branch * fanout + child}.
+ * <p>The top log2(Q) bits of a hash select the partition and the following bits select the leaf, so no bit is used
+ * twice. A leaf's number is {@code branch * fanout + child}.
  *
- * @param count Q, a power of two, 1..4096; fixed at founding
+ * @param count Q, a power of two from 1 to 4096; fixed at bootstrap
  */
 public record Partitions(int count) {
     public static final int MAX = 4096;
-    /** Above this many partitions a tree has 32x32 leaves instead of 64x64. */
+    /** Above this number of partitions, a Merkle tree has 32x32 leaves instead of 64x64. */
     private static final int LARGE_TREES_UP_TO = 1024;
 
     public Partitions {
         if (count < 1 || count > MAX || Integer.bitCount(count) != 1) {
-            throw new IllegalArgumentException("partitions " + count + ", wanted a power of two in 1.." + MAX);
+            throw new IllegalArgumentException("partitions " + count + ", expected a power of two in 1.." + MAX);
         }
     }
 
     /** The partition of a hash, 0..count-1. */
     public int of(long hash) {
-        // A shift by 64 is a shift by 0 in Java, so one partition needs two steps.
+        // Java treats a shift by 64 as a shift by 0, so shift in two steps to handle Q = 1.
         return (int) ((hash >>> 1) >>> (63 - bits()));
     }
 
@@ -29,7 +29,7 @@ public record Partitions(int count) {
         return of(key.hash());
     }
 
-    /** The anti-entropy leaf of a hash inside its partition, 0..leaves()-1. */
+    /** The Merkle tree leaf of a hash within its partition, 0..leaves()-1. */
     public int leaf(long hash) {
         return (int) ((hash << bits()) >>> (64 - leafBits()));
     }
@@ -39,12 +39,12 @@ public record Partitions(int count) {
         return bits() == 0 ? 0 : (long) partition << (64 - bits());
     }
 
-    /** Leaves in a partition's tree: 4096, or 1024 above 1024 partitions. */
+    /** The number of leaves per Merkle tree: 4096, or 1024 above 1024 partitions. */
     public int leaves() {
         return 1 << leafBits();
     }
 
-    /** Branches in a tree, and leaves below each branch: 64, or 32 above 1024 partitions. */
+    /** The number of branches per Merkle tree and of leaves per branch: 64, or 32 above 1024 partitions. */
     public int fanout() {
         return 1 << (leafBits() / 2);
     }
@@ -54,7 +54,7 @@ public record Partitions(int count) {
         return Integer.numberOfTrailingZeros(count);
     }
 
-    /** Bits of a hash that name its leaf: 12, or 10 above 1024 partitions. */
+    /** The number of hash bits that select the leaf: 12, or 10 above 1024 partitions. */
     public int leafBits() {
         return count > LARGE_TREES_UP_TO ? 10 : 12;
     }

@@ -3,23 +3,23 @@ package io.gramme.ring;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One version of the ring: everything a node needs to know to place a key, in one immutable value.
+ * One immutable ring version, with everything that a node needs to place a key.
  *
- * @param shape what founding fixed
- * @param epoch this version's number
- * @param members who is in the ring
- * @param ownership current and target rows
- * @param group who decides the next epoch
- * @param level what all members speak
+ * @param shape the parameters fixed at bootstrap
+ * @param epoch the identifier of this version
+ * @param members the ring members
+ * @param ownership the current and target replica sets
+ * @param group the voters for the next ring version
+ * @param level the feature level that all members use
  */
 public record Ring(
         RingShape shape, Epoch epoch, Members members, Ownership ownership, DeciderGroup group, FeatureLevel level) {
 
-    /** Throws {@link IllegalArgumentException} when the parts do not fit together: then it is no ring. */
+    /** Throws {@link IllegalArgumentException} if the parts are inconsistent. */
     public Ring {
         if (ownership.current().partitions() != shape.partitions().count()) {
             throw new IllegalArgumentException(
-                    "tables of " + ownership.current().partitions() + " rows in a ring of "
+                    "tables of " + ownership.current().partitions() + " replica sets in a ring of "
                             + shape.partitions().count() + " partitions");
         }
         if (epoch.equals(Epoch.NONE)) {
@@ -27,7 +27,7 @@ public record Ring(
         }
         for (int node : group.nodes()) {
             if (members.at(node) == null) {
-                throw new IllegalArgumentException("decider " + node + " is no member");
+                throw new IllegalArgumentException("voter " + node + " is not a member");
             }
         }
         for (int p = 0; p < shape.partitions().count(); p++) {
@@ -50,7 +50,7 @@ public record Ring(
         for (int slot = 0; slot < row.size(); slot++) {
             if (members.at(row.owner(slot)) == null) {
                 throw new IllegalArgumentException(
-                        "partition " + partition + " is owned by " + row.owner(slot) + ", which is no member");
+                        "partition " + partition + " is owned by " + row.owner(slot) + ", which is not a member");
             }
         }
     }
@@ -75,22 +75,22 @@ public record Ring(
         return ownership.current().row(partition);
     }
 
-    /** The owners to be of a partition, or an empty row. Allocates nothing. */
+    /** The target replica set of a partition; empty if it is not moving. Allocates nothing. */
     public Row target(int partition) {
         return ownership.targets().row(partition);
     }
 
-    /** Whether a node is in the partition's current row. Allocates nothing. */
+    /** Whether a node is in the partition's current replica set. Allocates nothing. */
     public boolean isOwner(int partition, int node) {
         return current(partition).contains(node);
     }
 
-    /** Whether a node is in the partition's current or target row. Allocates nothing. */
+    /** Whether a node is in the partition's current or target replica set. Allocates nothing. */
     public boolean isOwnerOrTarget(int partition, int node) {
         return isOwner(partition, node) || target(partition).contains(node);
     }
 
-    /** The newest epoch that changed the partition's rows, packed; requests stamped before it are stale. */
+    /** The last epoch that changed the partition's replica sets, packed. Requests with an earlier one are stale. */
     public long changedAt(int partition) {
         return ownership.changedAt(partition);
     }
@@ -100,7 +100,7 @@ public record Ring(
         return members.at(node);
     }
 
-    /** The nodes that stand in for absent owners of a partition, best first; see {@link Fallbacks}. */
+    /** The partition's fallbacks, in order of preference; see {@link Fallbacks}. */
     public int[] fallbacks(int partition) {
         return Fallbacks.of(this, partition);
     }

@@ -1,23 +1,23 @@
 package io.gramme.ring;
 
 /**
- * What founding fixes for a cluster's whole life.
+ * The parameters that are fixed at bootstrap for the life of a cluster.
  *
  * @param cluster the cluster's identity
- * @param hash the name of the placement hash; only {@link #HASH} is known
- * @param partitions Q and the cut of the hash space
- * @param replicas N, 1..7: the owners of a row when there are enough nodes
- * @param zones how many distinct zones a row shall have, 1..N, while there are that many; N unless said otherwise
+ * @param hash the name of the placement hash; only {@link #HASH} is supported
+ * @param partitions the division of the hash space into Q partitions
+ * @param replicas N, 1..7: the size of a replica set if there are enough nodes
+ * @param zones 1..N: the number of distinct zones per replica set if there are enough zones; N by default
  */
 public record RingShape(ClusterId cluster, String hash, Partitions partitions, int replicas, int zones) {
-    /** The hash of {@link KeyHash}. */
+    /** The name of the hash function in {@link KeyHash}. */
     public static final String HASH = "murmur3-x64-128-high";
 
     public static final int MAX_REPLICAS = 7;
 
     public RingShape {
         if (!hash.equals(HASH)) {
-            throw new IllegalArgumentException("hash '" + hash + "', known is only " + HASH);
+            throw new IllegalArgumentException("hash '" + hash + "' is not supported, expected " + HASH);
         }
         if (replicas < 1 || replicas > MAX_REPLICAS) {
             throw new IllegalArgumentException("N = " + replicas + ", allowed 1.." + MAX_REPLICAS);
@@ -27,7 +27,7 @@ public record RingShape(ClusterId cluster, String hash, Partitions partitions, i
         }
     }
 
-    /** A shape with the known hash and as many zones as replicas. */
+    /** A shape with the standard hash and as many zones as replicas. */
     public static RingShape of(ClusterId cluster, int partitions, int replicas) {
         return new RingShape(cluster, HASH, new Partitions(partitions), replicas, replicas);
     }

@@ -3,11 +3,11 @@ package io.gramme.ring;
 import java.util.Arrays;
 
 /**
- * The owners of one partition, by slot. The slot of a staying owner does not change when others come or go, so that
- * "the first live owner in row order" is stable.
+ * The owners of one partition, ordered by owner slot. An owner keeps its slot when other owners change, so the first
+ * live owner in slot order is stable.
  */
 public final class Row {
-    /** No owners: as a target it means that there is none. */
+    /** The empty replica set. As a target, it means that the partition is not moving. */
     public static final Row EMPTY = new Row(new int[0]);
 
     private final int[] nodes;
@@ -16,7 +16,7 @@ public final class Row {
         this.nodes = nodes;
     }
 
-    /** A row of distinct node indices. Throws {@link IllegalArgumentException} when one occurs twice or is out of range. */
+    /** Creates a replica set. Throws {@link IllegalArgumentException} if an index is repeated or out of range. */
     public static Row of(int... nodes) {
         if (nodes.length == 0) {
             return EMPTY;
@@ -24,11 +24,11 @@ public final class Row {
         int[] copy = nodes.clone();
         for (int i = 0; i < copy.length; i++) {
             if (copy[i] < 0 || copy[i] >= Member.MAX_INDICES) {
-                throw new IllegalArgumentException("node index " + copy[i] + " in row " + Arrays.toString(copy));
+                throw new IllegalArgumentException("node index " + copy[i] + " is out of range in replica set " + Arrays.toString(copy));
             }
             for (int j = 0; j < i; j++) {
                 if (copy[i] == copy[j]) {
-                    throw new IllegalArgumentException("node " + copy[i] + " twice in row " + Arrays.toString(copy));
+                    throw new IllegalArgumentException("node " + copy[i] + " occurs twice in replica set " + Arrays.toString(copy));
                 }
             }
         }
@@ -63,7 +63,7 @@ public final class Row {
         return -1;
     }
 
-    /** Whether both rows hold the same nodes, in whatever order. */
+    /** Whether both replica sets contain the same nodes, in any order. */
     public boolean sameOwners(Row other) {
         if (nodes.length != other.nodes.length) {
             return false;
@@ -76,7 +76,7 @@ public final class Row {
         return true;
     }
 
-    /** The node indices by slot; a fresh array. */
+    /** A new array of the node indices, in slot order. */
     public int[] toArray() {
         return nodes.clone();
     }

@@ -4,19 +4,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The names of nodes that came under a name already taken. Such a node is admitted as {@code n1~} and the first four
- * digits of its id; once the holder of {@code n1} gives up its seat, the two swap: the newcomer is {@code n1}, the old
- * one {@code n1~} and its own four digits until it has left.
+ * Resolves name collisions. A node whose name {@code n1} is taken is admitted as {@code n1~} followed by the first four
+ * digits of its id. Once the holder of {@code n1} is no longer active, the two swap: the new node becomes {@code n1},
+ * and the old one uses {@code n1~} with its own four digits until it has left.
  */
 public final class SeatNames {
     private SeatNames() {}
 
-    /** The name under which a node waits for a seat when {@code base} is taken. */
+    /** The provisional name of a node whose name {@code base} is taken. */
     public static String waiting(String base, NodeId id) {
         return base + "~" + id.prefix();
     }
 
-    /** The members with every seated one under its own name, where that is free or held by one without a seat. */
+    /** Gives each active member its base name, if that name is free or held by a member that is not active. */
     public static Members settle(Members members) {
         Members settled = members;
         for (Member member : members.seated()) {

@@ -1,6 +1,6 @@
 package io.gramme.ring;
 
-/** What names, zones and addresses may look like: printable ASCII without a space, so that every tool can show them. */
+/** Validates names, zones and addresses: printable ASCII without spaces, so that any tool can display them. */
 final class Texts {
     private Texts() {}
 
@@ -10,7 +10,7 @@ final class Texts {
             throw new IllegalArgumentException(what + " of " + text.length() + " characters, allowed 1.." + max);
         }
         if (!text.chars().allMatch(c -> c > ' ' && c < 0x7f)) {
-            throw new IllegalArgumentException(what + " '" + text + "' holds a character that is not printable ASCII");
+            throw new IllegalArgumentException(what + " '" + text + "' contains a space or a character that is not printable ASCII");
         }
     }
 }

@@ -1,15 +1,15 @@
 /**
- * The consistent-hash ring: which nodes own which partition, in which epoch, and who decides the next epoch.
+ * The consistent-hash ring: the owners of each partition in each ring version, and the voters for the next version.
  *
- * <p>{@link io.gramme.ring.Ring} is the value everything turns on; {@link io.gramme.ring.Key} says where a key lies.
- * Planning lives in {@code ring.plan}, the steps from one epoch to the next in {@code ring.change}, the wire form in
- * {@code ring.codec}. Pure: the JDK only.
+ * <p>{@link io.gramme.ring.Ring} is the central value, and {@link io.gramme.ring.Key} provides the hash that places a
+ * key. Planning is in {@code ring.plan}, the transitions between versions are in {@code ring.change}, and the wire
+ * format is in {@code ring.codec}. The module depends only on the JDK.
  *
- * <p>Invariants: the owners of a row are distinct; a row is never longer than N; a node index is never given twice; only
- * a decided epoch changes a row. Replicas come from an explicit table, never from walking round the ring (Dynamo 2007
- * §6.2, strategy 3): what sits beside a partition says nothing about where it is kept.
+ * <p>Invariants: a replica set has at most N owners, all distinct; a node index is never reused; a replica set changes
+ * only in a newly decided ring version. Replica sets come from an explicit table, not from walking the ring (Dynamo
+ * 2007 §6.2, strategy 3), so a partition's placement is independent of its neighbours.
  *
- * <p>Threads: every type is an immutable value and may be shared freely.
+ * <p>Every type is an immutable value that threads may share.
  */
 @NullMarked
 package io.gramme.ring;

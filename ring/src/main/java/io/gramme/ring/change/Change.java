@@ -3,7 +3,7 @@ package io.gramme.ring.change;
 import io.gramme.ring.Refusal;
 import io.gramme.ring.Ring;
 
-/** What a step gave: the ring to propose, or the reason why there is none. */
+/** The result of a ring change: the ring to propose, or a refusal. */
 public sealed interface Change {
     record Changed(Ring next) implements Change {}
 

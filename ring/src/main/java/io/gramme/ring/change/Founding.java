@@ -16,33 +16,33 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
-/** The first ring of a cluster. */
+/** Builds the first ring of a cluster. */
 public final class Founding {
     private Founding() {}
 
     /**
-     * Epoch 1.1, which seats exactly these founders, numbered in the order of their ids, so that every founder proposes
-     * the same ring whatever the order in which it met the others.
+     * Builds epoch 1.1 with exactly the given initial members. They are numbered in id order, so that each proposes the
+     * same ring regardless of the order in which it discovered the others.
      */
     public static Change found(RingShape shape, List<Newcomer> founders) {
         return found(shape, founders, FeatureLevel.FIRST);
     }
 
-    /** @param level what all founders speak */
+    /** @param level the feature level that all initial members support */
     public static Change found(RingShape shape, List<Newcomer> founders, FeatureLevel level) {
         if (founders.isEmpty()) {
-            return RingChanges.refused(Reason.NO_NODES, "a ring needs at least one founder");
+            return RingChanges.refused(Reason.NO_NODES, "a ring needs at least one initial member");
         }
         if (founders.size() > Member.MAX_INDICES) {
             return RingChanges.refused(
-                    Reason.NO_INDEX_LEFT, founders.size() + " founders, at most " + Member.MAX_INDICES);
+                    Reason.NO_INDEX_LEFT, founders.size() + " initial members, at most " + Member.MAX_INDICES);
         }
         long names = founders.stream().map(Newcomer::name).distinct().count();
         long ids = founders.stream().map(Newcomer::id).distinct().count();
         if (names < founders.size() || ids < founders.size()) {
             return RingChanges.refused(
                     Reason.ALREADY_KNOWN,
-                    founders.size() + " founders have " + ids + " ids and " + names + " names; both must be distinct");
+                    founders.size() + " initial members have " + ids + " ids and " + names + " names; both must be distinct");
         }
         List<Member> seated = new ArrayList<>();
         for (Newcomer founder :

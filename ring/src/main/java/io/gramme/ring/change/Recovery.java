@@ -15,40 +15,42 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The ring after {@code cluster recover --lost}: a new term, decided by nobody, because those who could are gone. Should
- * the lost live after all, both sides may have made epochs; the higher term wins, and node indices given under it start
- * at the next multiple of 256, out of reach of indices the other side gives.
+ * Builds rings that start a new term.
  *
- * <p>And the ring of a cluster that came back from older disks: its deciders do not know any more what they promised, so
- * they decide nothing in the old term. That one is decided, by the members.
+ * <p>After {@code cluster recover --lost}, the ring is installed without a vote, because a majority of the voters is
+ * lost. If the lost nodes are in fact alive, both sides may create ring versions. The higher term wins, and its node
+ * indices start at the next multiple of 256 to avoid those that the other side assigns.
+ *
+ * <p>After a whole cluster is restored from older disks, the voters have forgotten their promises and cannot vote in
+ * the old term. In that case, the members agree on the new ring.
  */
 public final class Recovery {
     private static final int INDEX_STEP = 256;
-    /** Less than the above: it happens more often, and few nodes can have come between a backup and the loss of all. */
+    /** Smaller than INDEX_STEP: restores are more frequent, and few nodes can have joined after the backup. */
     private static final int RETURN_STEP = 64;
 
     private Recovery() {}
 
-    /** The same where nobody's disk was restored. */
+    /** Recovers a ring in which no member has a restored disk. */
     public static Change recover(Ring ring, Set<Integer> lost, Set<Integer> dead) {
         return recover(ring, lost, Set.of(), dead);
     }
 
     /**
-     * Gives up the lost members and names a new group of the others. Rows stay as they are: the next plan moves what the
-     * lost ones own.
+     * Marks members as lost and chooses new voters among the others. Replica sets do not change; the next plan moves
+     * the lost members' partitions.
      *
-     * @param lost the members that will not come back
-     * @param silent members that are there and decide nothing: their disks were restored. Without these and the lost the
-     *     group must have no majority
-     * @param dead further nodes that may not be relied on now
+     * @param lost the members that will not return
+     * @param silent the members that are alive but cannot vote because their disks were restored. Recovery is refused
+     *     if a majority of the voters is neither lost nor in this set
+     * @param dead other nodes that cannot be relied on at the moment
      */
     public static Change recover(Ring ring, Set<Integer> lost, Set<Integer> silent, Set<Integer> dead) {
         List<Member> changed = new ArrayList<>();
         for (int node : new TreeSet<>(lost)) {
             Member member = ring.member(node);
             if (member == null) {
-                return RingChanges.refused(Reason.UNKNOWN_MEMBER, "node " + node + " is no member");
+                return RingChanges.refused(Reason.UNKNOWN_MEMBER, "node " + node + " is not a member");
             }
             changed.add(member.withState(MemberState.LOST));
         }
@@ -57,8 +59,8 @@ public final class Recovery {
         if (ring.group().outlives(without)) {
             return RingChanges.refused(
                     Reason.GROUP_HAS_MAJORITY,
-                    "of the deciders " + ring.group().nodes() + " a majority of "
-                            + ring.group().majority() + " is not lost: plan leave or replace instead");
+                    "the voters " + ring.group().nodes() + " still have a majority of "
+                            + ring.group().majority() + "; use plan leave or plan replace instead");
         }
         int next = (ring.members().nextIndex() / INDEX_STEP + 1) * INDEX_STEP;
         if (next >= Member.MAX_INDICES || ring.epoch().term() >= Epoch.MAX_TERM) {
@@ -67,7 +69,7 @@ public final class Recovery {
         }
         Members members = ring.members().with(changed).withNextIndex(next);
         if (members.seated().isEmpty()) {
-            return RingChanges.refused(Reason.NO_NODES, "no member would be left with a seat");
+            return RingChanges.refused(Reason.NO_NODES, "no active member would remain");
         }
         DeciderGroup group = DeciderGroup.choose(members, ring.group().nodes(), dead);
         return new Change.Changed(
@@ -75,10 +77,10 @@ public final class Recovery {
     }
 
     /**
-     * The same ring in a new term, with a group of those who are there.
+     * Moves a restored ring to a new term, with voters chosen among the members that have returned.
      *
-     * @param now where members listen now, by node index; the others are left where they were
-     * @param dead members that have not come back
+     * @param now the members' current addresses, by node index; other members keep their recorded addresses
+     * @param dead the members that have not returned
      */
     public static Change returned(Ring ring, Map<Integer, Addresses> now, Set<Integer> dead) {
         if (ring.epoch().term() >= Epoch.MAX_TERM) {

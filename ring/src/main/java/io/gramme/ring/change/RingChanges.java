@@ -21,22 +21,22 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The steps inside a cluster's life under one term. {@code dead} are the nodes that may not be relied on now: dead, or
- * restored and not yet named by an epoch decided since; the decider group of the next ring avoids them.
+ * The ring changes within one term. Each method takes {@code dead}, the nodes that cannot be relied on: dead, or
+ * restored and not yet named by a later ring version. The next ring avoids them as voters.
  */
 public final class RingChanges {
     private RingChanges() {}
 
     /**
-     * Sets the target rows a plan wants; a target that has not become current is replaced. A plan made for an older ring
-     * is rebased when only switches, retirements and changes of address came between ({@link Plan#fits}).
+     * Sets a plan's target replica sets, replacing any pending targets. A plan for an older ring is rebased if only
+     * switches, retirements and address changes have happened in between ({@link Plan#fits}).
      */
     public static Change commit(Ring ring, Plan plan, Set<Integer> dead) {
         if (!plan.fits(ring)) {
             return refused(
                     Reason.SUPERSEDED,
-                    "the plan was made for ring " + plan.base().epoch() + ", now it is " + ring.epoch()
-                            + " and more than switches came between: plan again");
+                    "the plan was made for ring " + plan.base().epoch() + ", but the ring is now " + ring.epoch()
+                            + " and has changed by more than switches; stage the plan again");
         }
         List<Member> changed = plan.changedMembers().stream()
                 .filter(member -> plan.base().members().at(member.index()) == null
@@ -58,12 +58,12 @@ public final class RingChanges {
     }
 
     /**
-     * Drops every target row. Members that were to leave and still own something keep their seats; newcomers that own
-     * nothing yet lose theirs and may be retired.
+     * Drops all target replica sets. Leaving members that still own partitions become active again. Joining members
+     * that own no partitions yet become leaving and may be retired.
      */
     public static Change cancel(Ring ring, Set<Integer> dead) {
         if (ring.ownership().pending() == 0) {
-            return refused(Reason.NOTHING_TO_DO, "ring " + ring.epoch() + " has no target rows");
+            return refused(Reason.NOTHING_TO_DO, "ring " + ring.epoch() + " has no moves in progress");
         }
         Map<Integer, Rows> rows = new TreeMap<>();
         for (int p = 0; p < ring.shape().partitions().count(); p++) {
@@ -72,7 +72,7 @@ public final class RingChanges {
         return next(ring, SeatsAfterCancel.of(ring), rows, dead);
     }
 
-    /** Makes the target rows of these partitions current. Refused as a whole when one of them has no target. */
+    /** Makes these partitions' target replica sets current. Refuses the whole change if any has no target. */
     public static Change switchRows(Ring ring, Collection<Integer> partitions, Set<Integer> dead) {
         if (partitions.isEmpty()) {
             return refused(Reason.NOTHING_TO_DO, "no partition to switch");
@@ -82,14 +82,14 @@ public final class RingChanges {
             if (p < 0
                     || p >= ring.shape().partitions().count()
                     || ring.target(p).isEmpty()) {
-                return refused(Reason.NO_TARGET, "partition " + p + " has no target row in ring " + ring.epoch());
+                return refused(Reason.NO_TARGET, "partition " + p + " has no target replica set in ring " + ring.epoch());
             }
             rows.put(p, new Rows(ring.target(p), Row.EMPTY));
         }
         return next(ring, ring.members(), rows, dead);
     }
 
-    /** Takes members out of the ring that have no seat, own nothing and shall own nothing. */
+    /** Removes members that are not active and are in no current or target replica set. */
     public static Change retire(Ring ring, Set<Integer> nodes, Set<Integer> dead) {
         if (nodes.isEmpty()) {
             return refused(Reason.NOTHING_TO_DO, "no member to retire");
@@ -99,19 +99,19 @@ public final class RingChanges {
         for (int node : new TreeSet<>(nodes)) {
             Member member = ring.member(node);
             if (member == null) {
-                return refused(Reason.UNKNOWN_MEMBER, "node " + node + " is no member");
+                return refused(Reason.UNKNOWN_MEMBER, "node " + node + " is not a member");
             }
             if (member.seated() || owned[node] + toOwn[node] > 0) {
                 return refused(
                         Reason.STILL_NEEDED,
-                        member.name() + " is " + member.state() + ", owns " + owned[node] + " partitions and shall own "
+                        member.name() + " is " + member.state() + ", owns " + owned[node] + " partitions and is a target owner of "
                                 + toOwn[node] + " more");
             }
         }
         return next(ring, ring.members().depart(nodes), Map.of(), dead);
     }
 
-    /** The members that {@link #retire} would take. */
+    /** The members that {@link #retire} would accept. */
     public static Set<Integer> retirable(Ring ring) {
         int[] owned = ring.ownership().current().loads(Member.MAX_INDICES);
         int[] toOwn = ring.ownership().targets().loads(Member.MAX_INDICES);
@@ -124,11 +124,11 @@ public final class RingChanges {
         return idle;
     }
 
-    /** Records where a member listens now. */
+    /** Records a member's new addresses. */
     public static Change readdress(Ring ring, int node, Addresses addresses, Set<Integer> dead) {
         Member member = ring.member(node);
         if (member == null) {
-            return refused(Reason.UNKNOWN_MEMBER, "node " + node + " is no member");
+            return refused(Reason.UNKNOWN_MEMBER, "node " + node + " is not a member");
         }
         if (member.addresses().equals(addresses)) {
             return refused(Reason.NOTHING_TO_DO, member.name() + " already has these addresses");
@@ -136,7 +136,7 @@ public final class RingChanges {
         return next(ring, ring.members().with(List.of(member.withAddresses(addresses))), Map.of(), dead);
     }
 
-    /** Raises the feature level and changes nothing else; whether all members speak it is for the caller to know. */
+    /** Raises the feature level. The caller must check that all members support it. */
     public static Change raise(Ring ring, FeatureLevel level, Set<Integer> dead) {
         if (level.number() <= ring.level().number()) {
             return refused(Reason.NOTHING_TO_DO, "the cluster is at feature level " + ring.level() + " already");

@@ -7,7 +7,7 @@ import io.gramme.ring.Ring;
 import io.gramme.ring.SeatNames;
 import java.util.List;
 
-/** Who has a seat when all targets are dropped: whoever still owns something, except the lost. */
+/** Computes member states after all moves are cancelled: a member that owns partitions is active, unless lost. */
 final class SeatsAfterCancel {
     private SeatsAfterCancel() {}
 

@@ -1,9 +1,12 @@
 /**
- * The steps from one ring to the next: found, commit, cancel, switch, recover, retire, new addresses. Each takes a ring
- * and gives the value to propose as the next epoch, or the reason why there is none; deciding it is the register's work.
+ * The transitions between ring versions: bootstrap, commit, cancel, switch, recover, retire and address changes. Each
+ * returns the ring to propose as the next version, or a refusal. Agreeing on it is the job of the node's consensus
+ * register.
  *
- * <p>Invariants: the epoch of a change is the next number of the same term, except after a recovery; nothing but a
- * switch changes a current row; a changed ring always names its decider group anew. Pure, no state.
+ * <p>Invariants: a change has the next number in the same term, except after a recovery; only a switch changes a
+ * current replica set; every new ring version chooses its voters again.
+ *
+ * <p>All functions are pure and stateless, so any thread may call them.
  */
 @NullMarked
 package io.gramme.ring.change;

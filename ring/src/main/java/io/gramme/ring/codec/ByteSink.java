@@ -11,7 +11,7 @@ final class ByteSink {
         bytes.write(value);
     }
 
-    /** Unsigned, seven bits a byte, least significant first, in the fewest bytes. */
+    /** Writes an unsigned varint: seven bits per byte, least significant first, in the shortest form. */
     void putVarint(long value) {
         long rest = value;
         while ((rest & ~0x7fL) != 0) {
@@ -21,14 +21,14 @@ final class ByteSink {
         bytes.write((int) rest);
     }
 
-    /** Eight bytes, most significant first. */
+    /** Writes eight bytes, big-endian. */
     void putLong(long value) {
         for (int shift = 56; shift >= 0; shift -= 8) {
             bytes.write((int) (value >>> shift));
         }
     }
 
-    /** Length and ASCII characters. */
+    /** Writes the length, followed by the ASCII characters. */
     void putText(String text) {
         byte[] ascii = text.getBytes(StandardCharsets.US_ASCII);
         putVarint(ascii.length);

@@ -2,7 +2,7 @@ package io.gramme.ring.codec;
 
 import java.nio.charset.StandardCharsets;
 
-/** Reads what {@link ByteSink} wrote. Throws {@link MalformedException} for anything it could not have written. */
+/** Reads the output of {@link ByteSink}. Throws {@link MalformedException} for any other input. */
 final class ByteSource {
     private final byte[] bytes;
     private int position;
@@ -25,17 +25,17 @@ final class ByteSource {
             boolean overflows = shift == 63 && next > 1;
             boolean padded = shift > 0 && next == 0;
             if (overflows || padded) {
-                throw new MalformedException(what + " at byte " + position + " is no shortest number");
+                throw new MalformedException(what + " at byte " + position + " is not a minimal varint");
             }
             value |= (long) (next & 0x7f) << shift;
             if (next < 0x80) {
                 return value;
             }
         }
-        throw new MalformedException(what + " at byte " + position + " is too long a number");
+        throw new MalformedException(what + " at byte " + position + " is a varint that is too long");
     }
 
-    /** A number in 0..max. */
+    /** Reads a number in 0..max. */
     int getSmall(String what, int max) {
         long value = getVarint(what);
         if (value < 0 || value > max) {
@@ -45,7 +45,7 @@ final class ByteSource {
         return (int) value;
     }
 
-    /** A count of things of at least {@code bytesEach}: no more than the bytes left can hold. */
+    /** Reads an element count and checks that the remaining input can hold {@code bytesEach} bytes per element. */
     int getCount(String what, int max, int bytesEach) {
         int count = getSmall(what, max);
         if ((long) count * bytesEach > bytes.length - position) {
@@ -72,7 +72,7 @@ final class ByteSource {
 
     void end() {
         if (position != bytes.length) {
-            throw new MalformedException((bytes.length - position) + " bytes too many");
+            throw new MalformedException((bytes.length - position) + " trailing bytes");
         }
     }
 }

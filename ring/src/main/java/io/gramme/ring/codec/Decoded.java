@@ -1,9 +1,9 @@
 package io.gramme.ring.codec;
 
-/** What bytes turned out to be. */
+/** The result of decoding. */
 public sealed interface Decoded<T> {
     record Valid<T>(T value) implements Decoded<T> {}
 
-    /** @param problem what is wrong with them, for a log */
+    /** @param problem a description of the error, for logging */
     record Invalid<T>(String problem) implements Decoded<T> {}
 }

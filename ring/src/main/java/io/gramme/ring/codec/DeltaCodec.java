@@ -10,16 +10,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A delta as bytes.
+ * Encodes and decodes ring deltas.
  *
- * <p>Version 1: version byte; cluster id; both epochs, each with its hash; next node index; members; departed; deciders;
- * number of changed rows; for each the gap to the partition before, both rows and how far the change lies behind the new
- * epoch.
+ * <p>Version 1: version byte; cluster id; both epochs, each with its hash; next node index; members; departed members;
+ * voters; number of changed partitions. Each changed partition has the gap to the previous one, both replica sets, and
+ * the age of the change relative to the new epoch.
  *
- * <p>Version 2, for rings from feature level 2 on: behind the version byte come the level and a release that speaks it.
+ * <p>Version 2, from feature level 2: the version byte is followed by the level and a release that supports it.
  */
 public final class DeltaCodec {
-    /** Gap, two empty rows, age. */
+    /** One byte each for the gap, two empty replica sets and the age. */
     private static final int LEAST_ROW_BYTES = 4;
 
     private DeltaCodec() {}
@@ -46,7 +46,7 @@ public final class DeltaCodec {
         return out.toByteArray();
     }
 
-    /** The delta these bytes encode, or what is wrong with them. Whether it fits a ring is found when it is applied. */
+    /** Decodes a delta. Whether it matches a ring is checked only when it is applied. */
     public static Decoded<RingDelta> decode(byte[] bytes) {
         return RingCodec.checked(bytes, DeltaCodec::read, DeltaCodec::encode);
     }
@@ -73,7 +73,7 @@ public final class DeltaCodec {
     }
 
     private static List<RowChange> rows(ByteSource in, Epoch to) {
-        int count = in.getCount("changed rows", Partitions.MAX, LEAST_ROW_BYTES);
+        int count = in.getCount("changed replica sets", Partitions.MAX, LEAST_ROW_BYTES);
         List<RowChange> rows = new ArrayList<>(count);
         int partition = -1;
         for (int i = 0; i < count; i++) {
@@ -82,7 +82,7 @@ public final class DeltaCodec {
                 throw new MalformedException("partition " + partition);
             }
             rows.add(new RowChange(
-                    partition, Parts.row(in), Parts.row(in), RingCodec.changedAt(to, in.getVarint("age of a row"))));
+                    partition, Parts.row(in), Parts.row(in), RingCodec.changedAt(to, in.getVarint("age of a replica set"))));
         }
         return rows;
     }

@@ -1,6 +1,6 @@
 package io.gramme.ring.codec;
 
-/** Bytes that are not what they should be; never leaves the package. */
+/** Signals malformed input. It never propagates out of this package. */
 final class MalformedException extends RuntimeException {
     MalformedException(String problem) {
         super(problem, null, false, false);

@@ -14,22 +14,22 @@ import io.gramme.ring.Row;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The parts that rings and deltas are both made of. */
+/** Encodes and decodes the elements that rings and deltas share. */
 final class Parts {
     private static final MemberState[] STATES = {MemberState.SEATED, MemberState.LEAVING, MemberState.LOST};
-    /** Index, id, three texts of one character and their lengths, weight, two more addresses, state. */
+    /** The minimum size of a member: index, id, name and zone, weight, three addresses, and state. */
     private static final int LEAST_MEMBER_BYTES = 1 + 16 + 4 + 1 + 6 + 1;
 
     private static final int LEAST_DEPARTED_BYTES = 1 + 16;
 
-    /** The format of a ring at level 1, and from level 2 on; deltas have the same numbers. */
+    /** The format versions of rings and deltas at feature level 1, and from level 2. */
     private static final int FIRST_VERSION = 1;
 
     private static final int VERSION = 2;
 
     private Parts() {}
 
-    /** What every ring and delta begins with: version byte; from version 2 on also level and release. */
+    /** Writes the header of a ring or delta: the version byte and, from version 2, the level and release. */
     static void putHead(ByteSink out, FeatureLevel level) {
         if (level.number() == 1) {
             out.put(FIRST_VERSION);
@@ -40,7 +40,7 @@ final class Parts {
         }
     }
 
-    /** Later versions begin in the same way, so that they can be refused with the release that reads them. */
+    /** Reads the header. Future versions start the same way, so that the error can name the required release. */
     static FeatureLevel head(ByteSource in) {
         int version = in.get("version");
         if (version == FIRST_VERSION) {
@@ -53,7 +53,7 @@ final class Parts {
         if (number > FeatureLevel.NEWEST) {
             throw new MalformedException(level.refusal(FeatureLevel.NEWEST));
         } else if (version > VERSION) {
-            throw new MalformedException("format version " + version + ", known are 1 and " + VERSION
+            throw new MalformedException("format version " + version + ", supported are 1 and " + VERSION
                     + ": start release " + level.release() + " or a newer one");
         }
         return level;
@@ -150,10 +150,10 @@ final class Parts {
     }
 
     static DeciderGroup group(ByteSource in) {
-        int count = in.getCount("deciders", DeciderGroup.MAX_SIZE, 1);
+        int count = in.getCount("voters", DeciderGroup.MAX_SIZE, 1);
         List<Integer> nodes = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            nodes.add(in.getSmall("decider", Member.MAX_INDICES - 1));
+            nodes.add(in.getSmall("voter", Member.MAX_INDICES - 1));
         }
         return new DeciderGroup(nodes);
     }

@@ -18,16 +18,16 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * A ring as bytes.
+ * Encodes and decodes rings.
  *
- * <p>Version 1: version byte; cluster id; hash name; log2(Q), N and zones in a byte each; epoch; next node index;
- * members; departed; deciders; then for each partition its current row, its target row, and how far its last change lies
- * behind the epoch. About 1 KiB and 8 bytes a partition.
+ * <p>Version 1: version byte; cluster id; hash name; log2(Q), N and zones in one byte each; epoch; next node index;
+ * members; departed members; voters. Each partition then has its current replica set, its target replica set, and the
+ * age of its last change relative to the epoch. The size is about 1 KiB plus 8 bytes per partition.
  *
- * <p>Version 2, from feature level 2 on: behind the version byte come the level and a release that speaks it.
+ * <p>Version 2, from feature level 2: the version byte is followed by the level and a release that supports it.
  */
 public final class RingCodec {
-    /** No ring is longer: 4 096 members with the longest texts, 4 096 partitions in change. */
+    /** An upper bound on the size: 4096 members with the longest strings, and 4096 moving partitions. */
     public static final int MAX_BYTES = 8 << 20;
 
     private static final int MAX_HASH_NAME = 32;
@@ -55,20 +55,20 @@ public final class RingCodec {
         return out.toByteArray();
     }
 
-    /** The ring these bytes encode, or what is wrong with them. */
+    /** Decodes a ring, or returns a description of the error. */
     public static Decoded<Ring> decode(byte[] bytes) {
         return checked(bytes, RingCodec::read, RingCodec::encode);
     }
 
     /**
-     * The hash of a ring for gossip: equal for equal rings, and different for two tables of one epoch. Costs an encoding;
-     * keep it beside the ring.
+     * The ring's hash for gossip, which distinguishes different rings with the same epoch. It encodes the whole ring,
+     * so cache the result.
      */
     public static long hash(Ring ring) {
         return KeyHash.murmur3(encode(ring));
     }
 
-    /** Runs a reader over bytes; only the one encoding of what it read is accepted. */
+    /** Decodes the bytes with a reader, and accepts them only if they are the canonical encoding of the result. */
     static <T> Decoded<T> checked(
             byte[] bytes, BiFunction<ByteSource, FeatureLevel, T> reader, Function<T, byte[]> encoder) {
         if (bytes.length > MAX_BYTES) {
@@ -80,7 +80,7 @@ public final class RingCodec {
             in.end();
             return Arrays.equals(encoder.apply(value), bytes)
                     ? new Decoded.Valid<>(value)
-                    : new Decoded.Invalid<>("not the one encoding of what it says");
+                    : new Decoded.Invalid<>("the encoding is not canonical");
         } catch (MalformedException | IllegalArgumentException wrong) {
             return new Decoded.Invalid<>(String.valueOf(wrong.getMessage()));
         }
@@ -99,17 +99,17 @@ public final class RingCodec {
         for (int p = 0; p < count; p++) {
             current[p] = Parts.row(in);
             targets[p] = Parts.row(in);
-            changedAt[p] = changedAt(epoch, in.getVarint("age of a row"));
+            changedAt[p] = changedAt(epoch, in.getVarint("age of a replica set"));
         }
         Ownership ownership =
                 Ownership.of(OwnerTable.of(count, p -> current[p]), OwnerTable.of(count, p -> targets[p]), changedAt);
         return new Ring(shape, epoch, members, ownership, group, level);
     }
 
-    /** Epochs are below 2^63, so every age that leads to one is too. */
+    /** Packed epochs are below 2^63, so every valid age is non-negative. */
     static long changedAt(Epoch epoch, long age) {
         if (age < 0 || age >= epoch.packed()) {
-            throw new MalformedException("a row " + Long.toUnsignedString(age) + " epochs older than " + epoch);
+            throw new MalformedException("a replica set is " + Long.toUnsignedString(age) + " epochs older than " + epoch);
         }
         return Epoch.unpack(epoch.packed() - age).packed();
     }

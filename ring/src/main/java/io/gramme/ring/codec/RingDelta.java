@@ -21,17 +21,17 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * What turns the ring of one epoch into that of a later one, over any number of epochs.
+ * The difference between a ring version and any later one.
  *
- * @param cluster whose rings these are
- * @param from the epoch it applies to, with that ring's hash
- * @param to the epoch it leads to, with that ring's hash
- * @param members members that are new or changed
- * @param departed members that left
+ * @param cluster the cluster of both rings
+ * @param from the epoch and hash of the ring that the delta applies to
+ * @param to the epoch and hash of the resulting ring
+ * @param members the new or changed members
+ * @param departed the members that left
  * @param nextIndex the next node index
- * @param group who decides after {@code to}
+ * @param group the voters of {@code to}
  * @param level the feature level of {@code to}
- * @param rows the partitions that changed, ascending
+ * @param rows the changed partitions, in ascending order
  */
 public record RingDelta(
         ClusterId cluster,
@@ -50,7 +50,7 @@ public record RingDelta(
         }
     }
 
-    /** A partition's rows, and the packed epoch that changed them last. */
+    /** A partition's replica sets and the packed epoch of their last change. */
     public record RowChange(int partition, Row current, Row target, long changedAt) {}
 
     public RingDelta {
@@ -59,10 +59,10 @@ public record RingDelta(
         rows = List.copyOf(rows);
     }
 
-    /** The difference. Throws {@link IllegalArgumentException} unless both are rings of one cluster, in this order. */
+    /** Computes a delta. Throws {@link IllegalArgumentException} if the shapes differ or {@code from} is newer. */
     public static RingDelta between(Ring from, Ring to) {
         if (!from.shape().equals(to.shape()) || from.epoch().isAfter(to.epoch())) {
-            throw new IllegalArgumentException("no way from " + from + " to " + to);
+            throw new IllegalArgumentException("cannot compute a delta from " + from + " to " + to);
         }
         Set<Departed> known = new HashSet<>(from.members().departed());
         List<RowChange> rows = new ArrayList<>();
@@ -90,7 +90,7 @@ public record RingDelta(
                 rows);
     }
 
-    /** The later ring, or why this delta does not lead there from {@code ring}; the whole ring is to be asked for then. */
+    /** Applies the delta. If the result is invalid, the caller must request the whole ring. */
     public Decoded<Ring> applyTo(Ring ring) {
         if (!ring.shape().cluster().equals(cluster) || !Point.of(ring).equals(from)) {
             return new Decoded.Invalid<>("delta from " + from + " of " + cluster + " does not start at " + ring);

@@ -1,9 +1,11 @@
 /**
- * Rings and the differences between them as bytes, and the hash that gossip spreads.
+ * The binary encoding of rings and ring deltas, and the ring hash that gossip spreads.
  *
- * <p>Invariants: one ring has exactly one encoding, so equal rings have equal hashes; a decoder accepts that encoding
- * alone, answers a result for any bytes whatever, and never sets aside more memory than the bytes it was given warrant.
- * The first byte is the format's version. Pure; every type may be used from any thread, one at a time.
+ * <p>Invariants: each ring has exactly one encoding, so equal rings have equal hashes. A decoder accepts only that
+ * encoding, returns a result for any input, and allocates memory only in proportion to the input's size. The first byte
+ * is the format version.
+ *
+ * <p>The package performs no I/O. Any thread may use an instance, but only one at a time.
  */
 @NullMarked
 package io.gramme.ring.codec;

@@ -7,27 +7,28 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What host names stand for, and when it is time to look one up again: when its answer is {@link #FRESH_MILLIS} old, and
- * soon after one of its addresses was in doubt. Whatever is known goes on serving meanwhile, and also when a lookup finds
- * nothing: a name service that is down takes no node away.
+ * A DNS cache that decides when to look up a host name again: once the result is {@link #FRESH_MILLIS} old, and soon
+ * after one of its addresses fails. Cached addresses stay in use during a lookup and after a failed one, so a DNS
+ * outage does not make nodes unreachable.
  *
- * <p>{@code now} is a monotonic clock in milliseconds. Holds the {@link #MOST_NAMES} names that were asked for last.
+ * <p>{@code now} is a monotonic clock in milliseconds. The cache holds the {@link #MOST_NAMES} most recently used
+ * names. Not thread-safe.
  */
 public final class NameBook {
-    /** An answer older than this is asked for again. */
+    /** The age at which a result is refreshed. */
     public static final long FRESH_MILLIS = 30_000;
-    /** A name is looked up no more often than this, however much it is in doubt. */
+    /** The minimum interval between lookups of one name, even if its addresses keep failing. */
     public static final long SPACING_MILLIS = 1_000;
-    /** Names kept. */
+    /** The maximum number of cached names. */
     public static final int MOST_NAMES = 4_096;
-    /** Addresses kept of one name. */
+    /** The maximum number of addresses per name. */
     public static final int MOST_ADDRESSES = 16;
 
-    /** By last use. */
+    /** In access order, for LRU eviction. */
     private final Map<String, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
 
     private static final class Entry {
-        /** The next one to try is the first. */
+        /** In the order to try them. */
         private List<String> addresses = List.of();
 
         private long lookedUpMillis = Long.MIN_VALUE / 2;
@@ -35,7 +36,7 @@ public final class NameBook {
         private boolean doubted = true;
     }
 
-    /** Whether a host is an IP address, which stands for itself. */
+    /** Whether a host is an IP literal, which needs no lookup. */
     public static boolean isAddress(String host) {
         if (host.indexOf(':') >= 0) {
             return true;
@@ -49,12 +50,12 @@ public final class NameBook {
         return !host.isEmpty();
     }
 
-    /** The addresses that are known of a name, the most promising first; empty when there are none yet. */
+    /** The cached addresses of a name, in the order to try them; empty if there are none yet. */
     public List<String> addresses(String name) {
         return entry(name).addresses;
     }
 
-    /** Whether it is time to look the name up. Who is told so has to, and then says {@link #found}. */
+    /** Returns true if a lookup is due. The caller must then perform it and call {@link #found}. */
     public boolean beginLookup(String name, long now) {
         Entry entry = entry(name);
         long age = now - entry.lookedUpMillis;
@@ -67,12 +68,12 @@ public final class NameBook {
         return due;
     }
 
-    /** Whether somebody looks the name up just now. */
+    /** Whether a lookup of the name is in progress. */
     public boolean isLookedUp(String name) {
         return entry(name).lookingUp;
     }
 
-    /** A lookup has ended; without any address, what was known before stays. */
+    /** Records the result of a lookup. An empty result keeps the cached addresses. */
     public void found(String name, List<String> addresses) {
         Entry entry = entry(name);
         entry.lookingUp = false;
@@ -80,7 +81,7 @@ public final class NameBook {
             entry.doubted = true;
             return;
         }
-        // A name service turns its lists around: what is in use stays in front, and what did not answer behind.
+        // DNS rotates its results, so keep the address in use first and previously known ones last.
         List<String> known = entry.addresses;
         LinkedHashSet<String> merged = new LinkedHashSet<>();
         if (!known.isEmpty() && addresses.contains(known.get(0))) {
@@ -91,7 +92,7 @@ public final class NameBook {
         entry.addresses = merged.stream().limit(MOST_ADDRESSES).toList();
     }
 
-    /** An address of the name answered: it is tried first from now on. */
+    /** Records that an address responded, so that it is tried first from now on. */
     public void reached(String name, String address) {
         Entry entry = entry(name);
         if (!entry.addresses.isEmpty() && !entry.addresses.get(0).equals(address)) {
@@ -100,8 +101,8 @@ public final class NameBook {
     }
 
     /**
-     * An address of the name did not answer, or another node did: the name is looked up again soon, and another address, if
-     * there is one, is tried first.
+     * Records that an address did not respond, or that the wrong node did. The address moves to the end of the list,
+     * and the name is looked up again soon.
      */
     public void doubt(String name, String address) {
         Entry entry = entry(name);
@@ -109,7 +110,7 @@ public final class NameBook {
         entry.addresses = moved(entry.addresses, address, false);
     }
 
-    /** The name is looked up again soon; what is known of it goes on serving. */
+    /** Schedules an early lookup of the name. The cached addresses stay in use. */
     public void doubt(String name) {
         entry(name).doubted = true;
     }

@@ -1,9 +1,8 @@
 /**
- * What the host names of nodes stand for at the moment: nodes and clients go by the same rules, and each looks names up
- * in its own way.
+ * Caches the addresses of nodes' host names. Nodes and clients share these rules but perform the lookups themselves.
  *
- * <p>Invariant: an address that worked is never lost to a lookup that fails. Pure: the time is an argument. Thread rule: a
- * book belongs to one thread at a time.
+ * <p>Invariant: a failed lookup never discards a working address. The package performs no I/O and takes the time as an
+ * argument. Only one thread at a time may use a cache.
  */
 @NullMarked
 package io.gramme.ring.names;

@@ -1,22 +1,22 @@
 package io.gramme.ring.plan;
 
-/** One thing that is wanted of the ring's members. Members are named by their node index. */
+/** One plan edit: a requested change to the ring's members. Members are identified by node index. */
 public sealed interface Edit {
-    /** A new node takes a seat. */
+    /** A node joins the ring. */
     record Join(Newcomer newcomer) implements Edit {}
 
     /** A member gives up all its partitions. */
     record Leave(int node) implements Edit {}
 
     /**
-     * A newcomer takes the partitions of a member, which leaves: exactly those when it stands in the same zone with the
-     * same weight, and as far as zones and balance allow otherwise.
+     * A joining node replaces a member, which leaves. With the same zone and weight, it takes exactly that member's
+     * partitions; otherwise, it takes them as far as zones and balance allow.
      */
     record Replace(int node, Newcomer newcomer) implements Edit {}
 
-    /** A member's share changes; 1..65535. */
+    /** A member's weight changes, within 1..65535. */
     record Weight(int node, int weight) implements Edit {}
 
-    /** A member stands in another failure domain. */
+    /** A member moves to another failure domain. */
     record Zone(int node, String zone) implements Edit {}
 }

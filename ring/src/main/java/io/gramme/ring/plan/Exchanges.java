@@ -4,8 +4,9 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * For each pair of nodes the cheapest single exchange: the partition in which {@code from} can make room for {@code to}
- * at the least cost, kept up to date as rows change. With 64 nodes these are 4 096 entries, however many partitions.
+ * Tracks the cheapest exchange for each pair of nodes: the partition in which {@code to} can replace {@code from} at
+ * the lowest cost. The table is updated as replica sets change. With 64 nodes it has 4096 entries, regardless of the
+ * number of partitions.
  */
 final class Exchanges {
     /** No partition allows the exchange. */
@@ -18,7 +19,7 @@ final class Exchanges {
     private final long[] cost;
     private final int[] partition;
 
-    /** Takes the rows over; from now on they change through {@link #apply} alone. */
+    /** Takes ownership of the replica sets, which afterwards change only through {@link #apply}. */
     Exchanges(PlacementTask task, int[][] rows) {
         this.task = task;
         this.nodes = task.nodes();
@@ -42,7 +43,7 @@ final class Exchanges {
         return cost[from * nodes + to];
     }
 
-    /** Where the cheapest exchange is, or -1. */
+    /** The partition of the cheapest exchange, or -1. */
     int partition(int from, int to) {
         return partition[from * nodes + to];
     }
@@ -51,7 +52,7 @@ final class Exchanges {
         return partitionsOf[node].cardinality();
     }
 
-    /** Replaces nodes in rows: {@code steps[i]} = {partition, from, to}. All together must leave every row in order. */
+    /** Applies exchanges, each given as {partition, from, to}. Together, they must leave all replica sets valid. */
     void apply(int[][] steps) {
         for (int[] step : steps) {
             int[] row = rows[step[0]];
@@ -84,18 +85,18 @@ final class Exchanges {
                 return slot;
             }
         }
-        throw new IllegalStateException("node " + node + " is not in row " + Arrays.toString(row));
+        throw new IllegalStateException("node " + node + " is not in replica set " + Arrays.toString(row));
     }
 
     private void checkRow(int p) {
         int[] row = rows[p];
         boolean distinct = Arrays.stream(row).distinct().count() == row.length;
         if (!distinct || task.zonesIn(row, row.length) < task.zones()) {
-            throw new IllegalStateException("an exchange path broke row " + p + ": " + Arrays.toString(row));
+            throw new IllegalStateException("an exchange path produced an invalid replica set for partition " + p + ": " + Arrays.toString(row));
         }
     }
 
-    /** Takes this partition's exchanges where they are cheaper than the known ones. */
+    /** Records each exchange in this partition that is cheaper than the best known one. */
     private void offer(int p) {
         for (int from : rows[p]) {
             for (int to = 0; to < nodes; to++) {
@@ -112,7 +113,7 @@ final class Exchanges {
         }
     }
 
-    /** Looks for another partition where a node's known exchanges in {@code p} may have gone. */
+    /** Searches again for each of the node's exchanges in {@code p} that is no longer allowed. */
     private void searchAgain(int p, int from) {
         for (int to = 0; to < nodes; to++) {
             int entry = from * nodes + to;

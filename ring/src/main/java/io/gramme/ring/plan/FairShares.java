@@ -4,14 +4,16 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * What balance means: how many partitions each node would own if they could be cut, with loads in proportion to weight
- * as far as distinct nodes and zones allow.
+ * Defines balance: the fractional number of partitions that each node should own, in proportion to its weight as far as
+ * the rules on distinct nodes and zones allow.
  *
- * <p>A row of n owners in at least z zones is a base of a matroid, so the loads that Q rows can have are exactly the
- * integer points of Q times its base polytope: a node has at most Q, and any k zones together at most Q(n - z + k) for
- * k below z. Loads grow together in proportion to weight; whoever meets such a limit stops; the rest go on until all Qn
- * places are given. Rounding every share down or up always leaves a table (the polytope cut by an integer box is
- * integral), so balance within one partition can be promised, not only hoped for.
+ * <p>A replica set of n owners in at least z zones is a base of a matroid. The feasible loads of Q replica sets are
+ * therefore exactly the integer points of Q times its base polytope: a node owns at most Q partitions, and for k below
+ * z, any k zones together own at most Q(n - z + k).
+ *
+ * <p>All loads grow in proportion to weight. A node stops when it reaches one of these limits, and the others continue
+ * until all Qn slots are assigned. A table always exists in which every share is rounded up or down, because the
+ * polytope intersected with an integer box is integral. Balance within one partition is thus guaranteed.
  */
 final class FairShares {
     private static final double EPSILON = 1e-7;
@@ -26,7 +28,7 @@ final class FairShares {
         this.shares = new double[task.nodes()];
     }
 
-    /** The share of each node; they sum up to partitions times width. */
+    /** The share of each node. The shares sum to partitions times width. */
     static double[] of(PlacementTask task) {
         FairShares fair = new FairShares(task);
         while (fair.settled.cardinality() < task.nodes()) {
@@ -97,11 +99,11 @@ final class FairShares {
             }
         }
         if (settled.cardinality() == before) {
-            throw new IllegalStateException("shares " + Arrays.toString(shares) + " meet no limit, task " + task);
+            throw new IllegalStateException("shares " + Arrays.toString(shares) + " reach no limit, task " + task);
         }
     }
 
-    /** Zones with at least this load belong to a set of zones that is at its limit. */
+    /** The load at or above which a zone belongs to a set of zones that has reached its limit. */
     private double fullZoneLoad() {
         double[] zones = zoneLoads(shares);
         Arrays.sort(zones);

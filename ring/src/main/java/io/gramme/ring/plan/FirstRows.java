@@ -5,9 +5,9 @@ import io.gramme.ring.plan.PlacementTask.Holding;
 import java.util.Arrays;
 
 /**
- * The cheapest rows that keep the rules, loads left aside: every row keeps what it may of its present owners, then of
- * those to be, and fills up with the nodes that lack most. Taking the cheapest element that still fits is optimal for a
- * matroid, so {@link Placement} starts without a negative cycle.
+ * Builds the cheapest valid replica sets, ignoring balance. Each keeps as many current owners as possible, then target
+ * owners, and is filled with the nodes that are furthest below their share. The greedy choice is optimal for a matroid,
+ * so {@link Placement} starts without a negative cycle.
  */
 final class FirstRows {
     private final PlacementTask task;
@@ -24,7 +24,7 @@ final class FirstRows {
         this.loads = new int[task.nodes()];
     }
 
-    /** {@code [partition][slot]}, slots in no particular order. */
+    /** Returns the owners as {@code [partition][slot]}, with the slots in no particular order. */
     static int[][] of(PlacementTask task, double[] shares) {
         FirstRows first = new FirstRows(task, shares);
         first.keep(Holding.CURRENT);
@@ -54,7 +54,7 @@ final class FirstRows {
                 }
             }
             if (best < 0) {
-                throw new IllegalStateException("no node fits row " + Arrays.toString(rows[partition]));
+                throw new IllegalStateException("no node fits replica set " + Arrays.toString(rows[partition]));
             }
             add(partition, best);
         }
@@ -69,7 +69,9 @@ final class FirstRows {
         return Mix.of(task.seed(), partition, node);
     }
 
-    /** Whether the row stays part of some full row: the places left must suffice for the zones it lacks. */
+    /**
+     * Whether the replica set can still be completed with this node: enough slots must remain for the missing zones.
+     */
     private boolean fits(int partition, int node) {
         int size = sizes[partition];
         int[] row = rows[partition];

@@ -5,13 +5,13 @@ import io.gramme.ring.Member;
 import io.gramme.ring.MemberState;
 import io.gramme.ring.NodeId;
 
-/** A node that asks for a seat. Throws {@link IllegalArgumentException} for what {@link Member} does not allow. */
+/** A node that requests to join. Throws {@link IllegalArgumentException} for values that {@link Member} rejects. */
 public record Newcomer(NodeId id, String name, String zone, int weight, Addresses addresses) {
     public Newcomer {
         new Member(0, id, name, zone, weight, addresses, MemberState.SEATED);
     }
 
-    /** This node as a member with the index the ring gives it. */
+    /** This node as an active member with the given node index. */
     public Member seat(int index) {
         return new Member(index, id, name, zone, weight, addresses, MemberState.SEATED);
     }

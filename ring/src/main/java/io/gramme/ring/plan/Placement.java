@@ -7,27 +7,28 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Finds the rows: of all tables that keep the rules and bring every node within its share rounded down or up, one of the
- * least cost.
+ * Computes the replica sets. Among all valid tables in which each node's load is its fair share rounded up or down, it
+ * finds one with minimum cost.
  *
- * <p>How: this is a minimum-cost flow from partitions over (partition, zone) to nodes, as Garage solves it. The rows of
- * a partition are the bases of a matroid, so the flow may be kept as the table itself and its residual graph as single
- * exchanges, and since a unit that arrives at a node may leave it in any partition, the graph shrinks to one vertex a
- * node: the arc a to b is the cheapest partition in which a makes room for b ({@link Exchanges}). It starts with the
- * cheapest rows, loads left aside ({@link FirstRows}), and moves one unit at a time along a cheapest path from a node
- * above its share to one below it. Successive cheapest paths never leave a negative cycle behind, so the result is
- * optimal; a cheapest path of the fewest arcs keeps every row valid (the exchange argument of weighted matroid
- * intersection), which is checked all the same.
+ * <p>As in Garage, this is a minimum-cost flow from partitions through (partition, zone) pairs to nodes. A partition's
+ * valid replica sets are the bases of a matroid, so the table itself can represent the flow, and single exchanges can
+ * represent the residual graph. A unit that arrives at a node may leave it in any partition, so the graph shrinks to
+ * one vertex per node. The arc from a to b is the cheapest partition in which b can replace a ({@link Exchanges}).
  *
- * <p>One more vertex, the slack, stands for "within the bounds": a node below its upper bound may keep a unit, one above
- * its lower bound may give one up, both at no cost.
+ * <p>The algorithm starts with the cheapest replica sets, ignoring balance ({@link FirstRows}). It then moves one unit
+ * at a time along a cheapest path from a node above its share to a node below it. Successive cheapest paths never
+ * create a negative cycle, so the result is optimal. A cheapest path with the fewest arcs keeps every replica set valid
+ * (the exchange argument of weighted matroid intersection); the code still checks this.
  *
- * <p>Cost: a path is a few scans of nodes squared. Rejected: the flow over (partition, zone) vertices, a hundred times
- * the arcs; local search over swaps, without a bound.
+ * <p>An extra slack vertex models the rounding: at no cost, a node below its upper bound may keep a unit, and a node
+ * above its lower bound may give one up.
+ *
+ * <p>Each path takes a few scans that are quadratic in the number of nodes. Two alternatives were rejected: a flow over
+ * explicit (partition, zone) vertices has a hundred times as many arcs, and local search over swaps has no bound.
  */
 public final class Placement {
     private static final long ARC = 1;
-    /** A cost unit outweighs any number of arcs. */
+    /** One unit of cost outweighs any number of arcs, so path length only breaks ties. */
     private static final long UNIT = 1 << 14;
 
     private final int nodes;
@@ -56,7 +57,7 @@ public final class Placement {
         this.previous = new int[nodes + 1];
     }
 
-    /** {@code [partition][slot]}, slots in no particular order. */
+    /** Returns the owners as {@code [partition][slot]}, with the slots in no particular order. */
     static int[][] find(PlacementTask task, double[] shares) {
         int[][] rows = FirstRows.of(task, shares);
         Placement placement = new Placement(task, shares, rows);
@@ -68,9 +69,9 @@ public final class Placement {
     }
 
     /**
-     * Distances never shrink from one cheapest path to the next, so a single exchange at the last one's cost is a
-     * cheapest path too: it needs no search. This is what most of a join or a leave is made of. Pairs take turns, so
-     * that every newcomer fills up from many.
+     * Applies direct exchanges without a search. Path costs never decrease, so a single exchange that costs as much as
+     * the last path is also a cheapest path. Most moves of a join or leave are of this kind. Pairs take turns, so that
+     * each joining node receives partitions from many nodes.
      */
     private void repeatDirectly() {
         boolean moved = true;
@@ -98,7 +99,7 @@ public final class Placement {
         return false;
     }
 
-    /** Units above the upper bounds less those missing to the lower ones: what the slack must take (or give, if below 0). */
+    /** The excess over upper bounds minus the deficit to lower bounds: the units that the slack must absorb. */
     private int slackDemand() {
         int demand = 0;
         for (int node = 0; node < nodes; node++) {
@@ -133,7 +134,7 @@ public final class Placement {
         walk(end);
     }
 
-    /** Bellman and Ford's rounds with a queue; arcs may be negative, cycles never are. */
+    /** Queue-based Bellman-Ford. Arcs may be negative, but cycles never are. */
     private void relax() {
         Deque<Integer> queue = new ArrayDeque<>();
         boolean[] queued = new boolean[nodes + 1];
@@ -145,7 +146,7 @@ public final class Placement {
         }
         int turns = 0;
         while (!queue.isEmpty()) {
-            // Without a negative cycle each vertex has at most as many turns as there are vertices.
+            // Without a negative cycle, no vertex is dequeued more often than there are vertices.
             if (turns++ > distance.length * distance.length) {
                 throw new IllegalStateException(
                         "a negative cycle among the exchanges, loads " + Arrays.toString(loads));

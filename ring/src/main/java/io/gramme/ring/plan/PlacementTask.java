@@ -3,24 +3,24 @@ package io.gramme.ring.plan;
 import java.util.Arrays;
 
 /**
- * A placement to be found. Nodes and zones are dense numbers here.
+ * A placement problem, with nodes and zones numbered densely.
  *
- * @param partitions how many rows
- * @param width owners in each row, at most the number of nodes
- * @param zones distinct zones each row must have, at most the width and the number of zones
- * @param weights by node
- * @param zoneOf by node, 0..zoneCount-1
- * @param before {@code [partition][node]}: what a node holds of a partition now
+ * @param partitions the number of partitions
+ * @param width the owners per replica set, at most the number of nodes
+ * @param zones the distinct zones required per replica set, at most the width and the number of zones
+ * @param weights the weight of each node
+ * @param zoneOf the zone of each node, 0..zoneCount-1
+ * @param before the data that each node already holds, as {@code [partition][node]}
  * @param seed breaks ties
  */
 record PlacementTask(int partitions, int width, int zones, int[] weights, int[] zoneOf, Holding[][] before, long seed) {
-    /** What a node holds of a partition before the plan. */
+    /** The data of a partition that a node holds before the plan. */
     enum Holding {
-        /** Everything: it is in the current row. */
+        /** All of it: the node is in the current replica set. */
         CURRENT,
-        /** Perhaps a part: it is in the target row of a change under way. */
+        /** Possibly some of it: the node is in the target replica set of a move in progress. */
         TARGET,
-        /** Nothing. */
+        /** None of it. */
         NOTHING
     }
 
@@ -33,8 +33,8 @@ record PlacementTask(int partitions, int width, int zones, int[] weights, int[] 
     }
 
     /**
-     * The cost of a node in a row. Copies to make come first; among equal numbers of these, those already begun are the
-     * cheaper by one. A copy outweighs all the savings of the second kind that a table could hold.
+     * The cost of assigning a partition to a node. The number of transfers dominates. A transfer that has already begun
+     * is cheaper by one, and one transfer outweighs all such discounts in a table.
      */
     long cost(int partition, int node) {
         long copy = (long) partitions * width + 1;
@@ -45,7 +45,7 @@ record PlacementTask(int partitions, int width, int zones, int[] weights, int[] 
         };
     }
 
-    /** How many distinct zones the first {@code size} nodes of a row have. */
+    /** The number of distinct zones among the first {@code size} nodes of a replica set. */
     int zonesIn(int[] row, int size) {
         int zonesSeen = 0;
         for (int i = 0; i < size; i++) {
@@ -63,7 +63,7 @@ record PlacementTask(int partitions, int width, int zones, int[] weights, int[] 
         return true;
     }
 
-    /** Whether a full row keeps the rules when {@code out} makes room for {@code in}, which is not in it. */
+    /** Whether a full replica set stays valid if {@code in}, which is not in it, replaces {@code out}. */
     boolean exchangeable(int[] row, int out, int in) {
         if (zoneOf[out] == zoneOf[in]) {
             return true;

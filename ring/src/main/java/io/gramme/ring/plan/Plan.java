@@ -8,15 +8,15 @@ import io.gramme.ring.Row;
 import java.util.List;
 
 /**
- * A ring that is wanted, not yet decided. It is stored and committed as a table and never computed again.
+ * A proposed ring that has not been committed. Its table is stored and committed as it is, never recomputed.
  *
- * @param base the ring it was made for
- * @param members the members after it
- * @param wanted the row of every partition after it
+ * @param base the ring that the plan was made for
+ * @param members the resulting members
+ * @param wanted the resulting replica set of every partition
  */
 public record Plan(Ring base, Members members, OwnerTable wanted) {
 
-    /** The members it adds or changes, as they shall be. */
+    /** The members that the plan adds or changes, in their new state. */
     public List<Member> changedMembers() {
         return members.all().stream()
                 .filter(member -> !member.equals(base.members().at(member.index())))
@@ -24,8 +24,8 @@ public record Plan(Ring base, Members members, OwnerTable wanted) {
     }
 
     /**
-     * Whether the plan still says what was meant when only switches, retirements and changes of address have happened
-     * since its base: the seated members and where each partition is on its way to are as they were.
+     * Whether the plan is still valid for a later ring. It is if only switches, retirements and address changes have
+     * happened, so that the active members and each partition's intended replica set are unchanged.
      */
     public boolean fits(Ring ring) {
         if (!ring.shape().equals(base.shape())
@@ -54,7 +54,7 @@ public record Plan(Ring base, Members members, OwnerTable wanted) {
         return true;
     }
 
-    /** How many copies of a partition a node has to receive that is not in the partition's current row. */
+    /** The number of replicas to transfer: owners in the plan that are not current owners of the partition. */
     public int moves() {
         int moves = 0;
         for (int p = 0; p < wanted.partitions(); p++) {

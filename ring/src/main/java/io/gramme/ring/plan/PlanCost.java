@@ -12,33 +12,35 @@ import java.util.TreeMap;
 import java.util.function.IntToLongFunction;
 
 /**
- * What a plan costs.
+ * The estimated cost of a plan.
  *
- * @param moves copies of partitions that have to be made
- * @param bytes what these copies carry
- * @param seconds until the node that receives most has it all, at the given rate
- * @param pairs who takes over from whom, by descending number of partitions
- * @param loads partitions of each member before and after, by node index
+ * @param moves the number of partition replicas to transfer
+ * @param bytes the total size of these transfers
+ * @param seconds the transfer time of the node that receives the most, at the given rate
+ * @param pairs the moves between each pair of nodes, by descending number of partitions
+ * @param loads each member's partitions before and after, by node index
  */
 public record PlanCost(long moves, long bytes, double seconds, List<PairMoves> pairs, List<Load> loads) {
-    /** The {@code from} of a copy that takes over from nobody: its row gets longer. */
+    /** The {@code from} of a transfer that replaces no owner, because the replica set grows. */
     public static final int NOBODY = -1;
 
     /** Partitions that {@code to} takes over from {@code from} (or {@link #NOBODY}). Data comes from all live owners. */
     public record PairMoves(int from, int to, int partitions, long bytes) {}
 
-    /** A member's partitions now, when the plan is done, and what weight and zones would give it if they could be cut. */
+    /** A member's partition count before and after the plan, and its fractional fair share. */
     public record Load(int node, String name, int before, int after, double fairShare) {}
 
     private record Pair(int from, int to) {}
 
     /**
-     * @param partitionBytes the size of one copy of a partition
-     * @param bytesPerSecond what one node takes in, above 0
+     * Estimates the cost of a plan.
+     *
+     * @param partitionBytes the size of one replica of a partition
+     * @param bytesPerSecond the rate at which one node receives data, above 0
      */
     public static PlanCost of(Plan plan, IntToLongFunction partitionBytes, double bytesPerSecond) {
         if (!(bytesPerSecond > 0)) {
-            throw new IllegalArgumentException("rate " + bytesPerSecond + ", wanted above 0");
+            throw new IllegalArgumentException("rate " + bytesPerSecond + ", must be above 0");
         }
         Map<Pair, PairMoves> pairs =
                 new TreeMap<>(Comparator.comparingInt(Pair::from).thenComparingInt(Pair::to));
@@ -67,7 +69,7 @@ public record PlanCost(long moves, long bytes, double seconds, List<PairMoves> p
         return new PairMoves(a.from(), a.to(), a.partitions() + b.partitions(), a.bytes() + b.bytes());
     }
 
-    /** Newcomers matched with the owners that go, in the order of slots. */
+    /** Pairs the new owners with the departing owners, in slot order. */
     private static List<Pair> pairsOf(Row before, Row after) {
         List<Integer> going = new ArrayList<>();
         for (int node : before.toArray()) {

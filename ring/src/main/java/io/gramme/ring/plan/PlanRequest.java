@@ -3,10 +3,10 @@ package io.gramme.ring.plan;
 import java.util.List;
 
 /**
- * What is wanted of the next ring.
+ * The requested changes for the next ring.
  *
- * @param edits applied in order; an empty list asks for a better balance among the members as they are
- * @param allowFewer whether rows may get shorter than N by members leaving
+ * @param edits the edits, applied in order; an empty list rebalances the existing members
+ * @param allowFewer whether leaving members may shrink replica sets below N
  */
 public record PlanRequest(List<Edit> edits, boolean allowFewer) {
     public PlanRequest {

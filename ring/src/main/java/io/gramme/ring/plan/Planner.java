@@ -8,11 +8,11 @@ import io.gramme.ring.Ring;
 import io.gramme.ring.RingShape;
 import org.jspecify.annotations.Nullable;
 
-/** Makes plans. Pure and deterministic: the same ring and request give the same plan on every machine. */
+/** Computes plans. Pure and deterministic: the same ring and request give the same plan on every machine. */
 public final class Planner {
     private Planner() {}
 
-    /** The plan that turns {@code ring} into what is wanted, or the reason why there is none. Changes nothing. */
+    /** Returns the plan that applies the request to {@code ring}, or a refusal. */
     public static Planning plan(Ring ring, PlanRequest request) {
         Roster roster = new Roster(ring.members());
         for (Edit edit : request.edits()) {
@@ -33,11 +33,11 @@ public final class Planner {
         Plan plan = new Plan(ring, members, substituted != null ? substituted : maker.make());
         return altersNothing(plan)
                 ? new Planning.Refused(new Refusal(
-                        Reason.NOTHING_TO_DO, "ring " + ring.epoch() + " already is what the plan would make of it"))
+                        Reason.NOTHING_TO_DO, "ring " + ring.epoch() + " already matches the plan"))
                 : new Planning.Planned(plan);
     }
 
-    /** The table of a first ring, where nobody owned anything before. Needs at least one seated member. */
+    /** Computes the table of a first ring, which has no previous owners. Requires at least one active member. */
     public static OwnerTable found(RingShape shape, Members members) {
         return TableMaker.founding(shape, members).make();
     }
@@ -53,7 +53,7 @@ public final class Planner {
         if (after < replicas && shrinks && !allowFewer) {
             return new Refusal(
                     Reason.TOO_FEW_NODES,
-                    "the plan leaves " + after + " nodes (" + before + " have a seat now) and N is " + replicas
+                    "the plan leaves " + after + " nodes (" + before + " are active now) and N is " + replicas
                             + ": every partition would have " + after + " owners; --allow-fewer permits it");
         }
         return null;

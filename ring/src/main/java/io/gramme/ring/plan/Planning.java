@@ -2,7 +2,7 @@ package io.gramme.ring.plan;
 
 import io.gramme.ring.Refusal;
 
-/** What planning gave: a plan, or the reason why there is none. */
+/** The result of planning: a plan or a refusal. */
 public sealed interface Planning {
     record Planned(Plan plan) implements Planning {}
 

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The members of a plan in the making: applies edits one after the other until one is refused. */
+/** Applies a plan's edits to the members in order, until one is refused. */
 final class Roster {
     private Members members;
     private final Map<Integer, Integer> replaced = new TreeMap<>();
@@ -21,17 +21,17 @@ final class Roster {
         this.members = members;
     }
 
-    /** The members after all edits, under the names they have once seated. */
+    /** The members after all edits, with provisional names resolved. */
     Members members() {
         return SeatNames.settle(members);
     }
 
-    /** By newcomer: the member whose partitions it takes. */
+    /** Maps the index of each replacement node to the member that it replaces. */
     Map<Integer, Integer> replaced() {
         return replaced;
     }
 
-    /** Applies an edit; returns the refusal when that is impossible. */
+    /** Applies an edit. Returns a refusal if it is invalid, or else {@code null}. */
     @Nullable
     Refusal apply(Edit edit) {
         try {
@@ -63,12 +63,12 @@ final class Roster {
 
     private @Nullable Refusal join(Newcomer newcomer) {
         if (members.byId(newcomer.id()).isPresent()) {
-            return new Refusal(Reason.ALREADY_KNOWN, "node " + newcomer.id() + " has a seat already");
+            return new Refusal(Reason.ALREADY_KNOWN, "node " + newcomer.id() + " is already a ring member");
         }
         if (members.hasDeparted(newcomer.id())) {
             return new Refusal(
                     Reason.ALREADY_KNOWN,
-                    "node " + newcomer.id() + " has left this ring; it can only come back with a new data directory");
+                    "node " + newcomer.id() + " has left this ring; it can rejoin only with a new data directory");
         }
         if (members.byName(newcomer.name()).isPresent()) {
             return new Refusal(
@@ -77,13 +77,13 @@ final class Roster {
                             + members.byName(newcomer.name()).get().index());
         }
         if (members.nextIndex() >= Member.MAX_INDICES) {
-            return new Refusal(Reason.NO_INDEX_LEFT, "all " + Member.MAX_INDICES + " node indices have been given");
+            return new Refusal(Reason.NO_INDEX_LEFT, "all " + Member.MAX_INDICES + " node indices have been used");
         }
         members = members.with(List.of(newcomer.seat(members.nextIndex())));
         return null;
     }
 
-    /** A lost member may be told to leave too: its rows move with every plan. */
+    /** A leave of a lost member is accepted and has no effect, because every plan moves its partitions. */
     private @Nullable Refusal leave(int node) {
         Member member = members.at(node);
         if (member != null && member.state() == MemberState.LOST) {
@@ -95,14 +95,14 @@ final class Roster {
     private @Nullable Refusal change(int node, UnaryOperator<Member> how) {
         Member member = members.at(node);
         if (member == null) {
-            return new Refusal(Reason.UNKNOWN_MEMBER, "node " + node + " is no member");
+            return new Refusal(Reason.UNKNOWN_MEMBER, "node " + node + " is not a member");
         }
         if (!member.seated()) {
             return new Refusal(
                     Reason.UNKNOWN_MEMBER,
                     member.state() == MemberState.LEAVING
-                            ? member.name() + " is leaving already"
-                            : member.name() + " was given up as lost");
+                            ? member.name() + " is already leaving"
+                            : member.name() + " was declared lost");
         }
         members = members.with(List.of(how.apply(member)));
         return null;

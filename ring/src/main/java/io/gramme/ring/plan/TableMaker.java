@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Between the ring's members, zones and rows and the dense numbers of a {@link PlacementTask}. */
+/** Translates between the ring's members, zones and replica sets and the dense numbers of a {@link PlacementTask}. */
 final class TableMaker {
     private final RingShape shape;
     private final List<Member> seated;
@@ -40,14 +40,14 @@ final class TableMaker {
         return new TableMaker(shape, members.seated(), null, Map.of(), 0);
     }
 
-    /** The best table under all the rules. */
+    /** Computes the optimal table that satisfies all placement rules. */
     OwnerTable make() {
         PlacementTask task = task();
         int[][] rows = Placement.find(task, FairShares.of(task));
         return OwnerTable.of(task.partitions(), p -> order(p, indices(rows[p])));
     }
 
-    /** The intended rows with replaced nodes exchanged for their newcomers; null where that would break a rule. */
+    /** The intended table with each replaced node swapped for its replacement, or null if that breaks a rule. */
     @Nullable
     OwnerTable substitute() {
         Ring ring = before;
@@ -120,7 +120,7 @@ final class TableMaker {
         return Arrays.stream(row).map(node -> seated.get(node).index()).toArray();
     }
 
-    /** Staying owners keep their slots of the current row; the others take the free ones in an order of chance. */
+    /** Orders a replica set. Remaining owners keep their slots; new owners fill the rest in pseudorandom order. */
     private Row order(int partition, int[] nodes) {
         List<Integer> newcomers = Arrays.stream(nodes)
                 .boxed()

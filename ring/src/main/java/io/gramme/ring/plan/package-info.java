@@ -1,12 +1,12 @@
 /**
- * The planner: from a ring and what is wanted of its members to a table of owners, and what getting there costs.
+ * The planner, which computes the replica sets for a ring and a list of edits, and estimates the cost of the moves.
  *
- * <p>The order of the rules: distinct nodes always; distinct zones while there are enough; balance by weight, within one
- * partition of what the zones allow; fewest moves. {@link io.gramme.ring.plan.Planner} is the entrance; {@code
- * FairShares} says what balance means, {@code Placement} finds the rows.
+ * <p>In order of priority, the rules are: distinct nodes; distinct zones, if there are enough; balance by weight,
+ * within one partition of the share that the zones allow; and the fewest moves. {@link io.gramme.ring.plan.Planner} is
+ * the entry point, {@code FairShares} defines balance, and {@code Placement} finds the replica sets.
  *
- * <p>Invariants: the same ring and request give the same plan on every machine (ties are broken by a seed made of the
- * epoch). Pure, no state outside a call; every type is confined to its caller or immutable.
+ * <p>Invariant: the same ring and request give the same plan on every machine, because ties are broken by a seed
+ * derived from the epoch. No state outlives a call, and every type is immutable or confined to the calling thread.
  */
 @NullMarked
 package io.gramme.ring.plan;

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Names that have a number on the wire, the same for all time: none is added, moved or taken away. Any other name is written
- * out.
+ * The header names that are encoded as numbers. The table is frozen: no entry may be added, moved or removed. Other
+ * names are sent as text.
  */
 final class FieldNames {
     private static final List<String> NAMES = List.of(
@@ -36,7 +36,7 @@ final class FieldNames {
             "vary",
             "www-authenticate");
 
-    /** The usual spellings, for which nothing has to be compared letter by letter. */
+    /** The common spellings, which avoid a case-insensitive search. */
     private static final Map<String, Integer> USUAL = new HashMap<>();
 
     static {
@@ -48,7 +48,7 @@ final class FieldNames {
 
     private FieldNames() {}
 
-    /** As in {@code Gramme-Context}. */
+    /** Capitalizes each word, as in {@code Gramme-Context}. */
     private static String capitalised(String name) {
         StringBuilder text = new StringBuilder(name);
         for (int i = 0; i < name.length(); i++) {
@@ -59,7 +59,7 @@ final class FieldNames {
         return text.toString();
     }
 
-    /** From 1; 0 for a name that has none. */
+    /** The name's code, starting at 1, or 0 if it has none. */
     static int code(String name) {
         Integer usual = USUAL.get(name);
         if (usual != null) {

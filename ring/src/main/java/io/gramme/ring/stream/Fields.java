@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Header fields in their order. Names match in any case; one that was added twice is there twice. */
+/** An ordered list of header fields. Names are case-insensitive and may repeat. */
 public final class Fields {
     private final List<String> all;
 
@@ -23,7 +23,7 @@ public final class Fields {
         return this;
     }
 
-    /** Names of one length mostly differ in their last letter already. */
+    /** Compares the last character first, because names of equal length usually differ there. */
     private static boolean isSame(String one, String other) {
         int last = one.length() - 1;
         return last == other.length() - 1
@@ -31,7 +31,7 @@ public final class Fields {
                 && one.equalsIgnoreCase(other);
     }
 
-    /** In place of all of that name. */
+    /** Replaces all fields with this name. */
     public Fields set(String name, String value) {
         for (int i = all.size() - 2; i >= 0; i -= 2) {
             if (isSame(all.get(i), name)) {
@@ -58,12 +58,12 @@ public final class Fields {
         }
     }
 
-    /** The name of a field, from 0. */
+    /** The name of the field at a zero-based position. */
     public String name(int at) {
         return all.get(2 * at);
     }
 
-    /** Its value. */
+    /** The value of the field at a zero-based position. */
     public String value(int at) {
         return all.get(2 * at + 1);
     }

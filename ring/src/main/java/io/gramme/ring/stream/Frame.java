@@ -2,48 +2,48 @@ package io.gramme.ring.stream;
 
 /** One message of a client stream. Arrays are shared, not copied. */
 public sealed interface Frame {
-    /** What {@code Upgrade} names. */
+    /** The protocol name in the {@code Upgrade} header. */
     String PROTOCOL = "gramme/1";
 
-    /** Where a connection becomes a stream. */
+    /** The path at which a connection is upgraded to a stream. */
     String PATH = "/v1/stream";
 
     /**
-     * A client asks, as by HTTP.
+     * A client's request, equivalent to an HTTP request.
      *
-     * @param id of the client's choice, not that of a request under way; comes back with the answer
-     * @param target raw path and query
+     * @param id chosen by the client and unique among its requests in flight; the response repeats it
+     * @param target the raw path and query
      */
     record Request(int id, String method, String target, Fields fields, byte[] body) implements Frame {}
 
-    /** The one answer to a request, in whatever order they are ready. */
+    /** The single response to a request. Responses may arrive in any order. */
     record Answer(int id, int status, Fields fields, byte[] body) implements Frame {}
 
-    /** The client waits for this answer no more. What was asked for may be done all the same. */
+    /** The client no longer waits for this response. The request may still be executed. */
     record Cancel(int id) implements Frame {}
 
-    /** Either side asks whether the other is there; {@link Pong} brings the number back. */
+    /** A liveness check from either side. The {@link Pong} repeats the id. */
     record Ping(int id) implements Frame {}
 
     record Pong(int id) implements Frame {}
 
     /**
-     * The node's first frame, and its word when they change.
+     * The stream's limits, which the node sends as its first frame and whenever they change.
      *
-     * @param requests that may be under way on this stream
-     * @param bytes that a frame may have after its length
+     * @param requests the maximum number of requests in flight on this stream
+     * @param bytes the maximum size of a frame, excluding its length field
      */
     record Limits(int requests, int bytes) implements Frame {}
 
-    /** The node knows a newer ring than it last told of. */
+    /** The node has a newer ring than it last announced. */
     record RingChanged(String epoch) implements Frame {}
 
-    /** The node will stop: it answers what is under way, and new requests belong elsewhere. */
+    /** The node is stopping. It completes the requests in flight; the client should send new ones elsewhere. */
     record Draining() implements Frame {}
 
-    /** A whole frame of a kind that a later release may know. */
+    /** A complete frame of an unknown kind, possibly from a later release. */
     record Unknown(int kind, int id) implements Frame {}
 
-    /** No frame: what came cannot be understood, nor anything after it. */
+    /** Marks unparsable input. Nothing after it can be read. */
     record Malformed(String why) implements Frame {}
 }

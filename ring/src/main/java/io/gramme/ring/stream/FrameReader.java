@@ -4,32 +4,32 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the frames in what comes over a connection, however it was cut. */
+/** Parses frames from a connection's bytes, regardless of how they are split into chunks. Not thread-safe. */
 public final class FrameReader {
     private static final int LENGTH_BYTES = 4;
     private static final byte[] NOTHING = {};
 
     private final int most;
-    /** What came last, read up to {@link #at}; or, between two chunks, the beginning of a frame. */
+    /** The current chunk, consumed up to {@link #at}, or the start of a frame retained between chunks. */
     private byte[] bytes = NOTHING;
 
-    /** Whether {@link #bytes} are the reader's own, and not a chunk that was lent. */
+    /** Whether {@link #bytes} is this reader's own buffer rather than a borrowed chunk. */
     private boolean own;
 
     private int at;
     private int end;
     private boolean broken;
 
-    /** @param most bytes that a frame may have after its length */
+    /** @param most the maximum size of a frame, excluding its length field */
     public FrameReader(int most) {
         this.most = most;
     }
 
     /**
-     * Takes what came next.
+     * Supplies the next chunk of input.
      *
-     * @param chunk the reader's until {@link #next} answers {@code null}
-     * @param length of what came, from the chunk's start
+     * @param chunk must not be modified until {@link #next} returns {@code null}
+     * @param length the number of valid bytes at the start of the chunk
      */
     public void feed(byte[] chunk, int length) {
         if (at == end) {
@@ -46,7 +46,7 @@ public final class FrameReader {
         end += length;
     }
 
-    /** The next whole frame; {@code null} when there is none yet. */
+    /** The next complete frame, or {@code null} if more input is needed. */
     public @Nullable Frame next() {
         if (broken) {
             return null;
@@ -97,7 +97,7 @@ public final class FrameReader {
         return value;
     }
 
-    /** Carries the first fault out of a frame. */
+    /** Aborts the parsing of a frame at the first error. */
     private static final class Unreadable extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -111,7 +111,7 @@ public final class FrameReader {
         }
     }
 
-    /** One frame's bytes. */
+    /** A cursor over the bytes of one frame. */
     private final class Content {
         private int from;
         private final int end;
@@ -139,7 +139,7 @@ public final class FrameReader {
 
         private Frame whole(Frame frame) throws Unreadable {
             if (from != end) {
-                throw new Unreadable((end - from) + " bytes too many in a frame without body");
+                throw new Unreadable((end - from) + " trailing bytes in a frame without a body");
             }
             return frame;
         }

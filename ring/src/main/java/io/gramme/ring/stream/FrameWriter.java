@@ -3,9 +3,9 @@ package io.gramme.ring.stream;
 import java.util.Arrays;
 import java.util.List;
 
-/** Writes frames one after the other into a buffer of its own, until they are {@linkplain #take taken}. */
+/** Encodes frames into an internal buffer until they are {@linkplain #take taken}. Not thread-safe. */
 public final class FrameWriter {
-    /** Their places are their numbers on the wire, from 1. */
+    /** A method's wire code is its one-based position in this list. */
     static final List<String> METHODS = List.of("GET", "HEAD", "PUT", "POST", "DELETE", "PATCH", "OPTIONS");
 
     static final int REQUEST = 1;
@@ -30,16 +30,16 @@ public final class FrameWriter {
         this(KEPT_BYTES);
     }
 
-    /** @param kept bytes of its buffer that it keeps when all was taken: what is usually written at once */
+    /** @param kept the largest buffer, in bytes, to retain for reuse; typically the size of one batch */
     public FrameWriter(int kept) {
         this.kept = kept;
     }
 
     /**
-     * Adds a frame.
+     * Appends a frame.
      *
-     * @throws IllegalArgumentException for a request that no frame can carry: an unknown method, a text of more than 65 535
-     *     characters or with one beyond ISO 8859-1, more than 255 fields
+     * @throws IllegalArgumentException if the frame cannot be encoded: an unknown method, a string of more than 65535
+     *     characters or outside ISO 8859-1, or more than 255 fields
      */
     public void write(Frame frame) {
         int start = end;
@@ -51,7 +51,7 @@ public final class FrameWriter {
             whole = true;
         } finally {
             if (!whole) {
-                // Also where there is no memory for it: the next frame would be read as the rest of this one.
+                // Roll back, even after OutOfMemoryError, or the next frame would be read as part of this one.
                 end = start;
             }
         }
@@ -66,7 +66,7 @@ public final class FrameWriter {
             head(REQUEST, request.id());
             int method = METHODS.indexOf(request.method()) + 1;
             if (method == 0) {
-                throw new IllegalArgumentException("no method of this API: " + request.method());
+                throw new IllegalArgumentException("unsupported method: " + request.method());
             }
             put(method);
             text(request.target());
@@ -93,7 +93,7 @@ public final class FrameWriter {
         } else if (frame instanceof Frame.Draining) {
             head(DRAINING, 0);
         } else {
-            throw new IllegalArgumentException("never sent: " + frame);
+            throw new IllegalArgumentException("this kind of frame cannot be sent: " + frame);
         }
     }
 
@@ -112,7 +112,7 @@ public final class FrameWriter {
             put(code);
             if (code == 0) {
                 if (name.isEmpty() || name.length() > LONGEST_NAME) {
-                    throw new IllegalArgumentException("a header field without name, or with one too long: " + name);
+                    throw new IllegalArgumentException("a header field name is empty or too long: " + name);
                 }
                 put(name.length());
                 latin(name);
@@ -123,7 +123,7 @@ public final class FrameWriter {
 
     private void text(String text) {
         if (text.length() > LONGEST) {
-            throw new IllegalArgumentException("a text of " + text.length() + " characters, at most " + LONGEST);
+            throw new IllegalArgumentException("a string of " + text.length() + " characters, at most " + LONGEST);
         }
         putShort(text.length());
         latin(text);
@@ -135,7 +135,7 @@ public final class FrameWriter {
         for (int i = 0; i < length; i++) {
             char c = text.charAt(i);
             if (c > 0xff) {
-                throw new IllegalArgumentException("a character that no header field can carry: " + c);
+                throw new IllegalArgumentException("a header field contains a character outside ISO 8859-1: " + c);
             }
             bytes[end++] = (byte) c;
         }
@@ -168,19 +168,19 @@ public final class FrameWriter {
         }
     }
 
-    /** Bytes not taken yet. */
+    /** The number of buffered bytes. */
     public int length() {
         return end;
     }
 
-    /** All frames so far, which are forgotten here. */
+    /** Returns a copy of the buffered frames and clears the buffer. */
     public byte[] take() {
         byte[] taken = Arrays.copyOf(bytes, end);
         forget();
         return taken;
     }
 
-    /** Lends all frames so far to someone, until they return; then they are forgotten here. */
+    /** Passes the buffer to the taker without copying, then clears it. The taker must not retain it. */
     public void lendTo(Taker taker) {
         taker.take(bytes, end);
         forget();
@@ -193,7 +193,7 @@ public final class FrameWriter {
         }
     }
 
-    /** Sends frames, or copies them. */
+    /** Sends or copies encoded frames. */
     @FunctionalInterface
     public interface Taker {
         void take(byte[] frames, int length);

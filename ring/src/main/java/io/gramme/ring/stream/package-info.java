@@ -1,10 +1,11 @@
 /**
- * What a client and a node say to each other on a client stream: HTTP's requests and answers as binary frames, of which many
- * are under way on one connection. {@code docs/reference/client-stream.md} describes the format byte by byte.
+ * The wire format of client streams: HTTP requests and responses as binary frames, multiplexed over one connection.
+ * {@code docs/reference/client-stream.md} specifies the format byte by byte.
  *
- * <p>Invariants: whoever reads never sets aside more memory than the bytes that came warrant, and answers any bytes whatever
- * with frames or with one {@link io.gramme.ring.stream.Frame.Malformed}. Pure; every type may be used from any thread, one at
- * a time.
+ * <p>Invariants: a reader allocates memory only in proportion to the bytes received, and it turns any input into frames
+ * or a single {@link io.gramme.ring.stream.Frame.Malformed}.
+ *
+ * <p>The package performs no I/O. Any thread may use an instance, but only one at a time.
  */
 @NullMarked
 package io.gramme.ring.stream;

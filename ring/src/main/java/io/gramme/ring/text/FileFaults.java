@@ -16,26 +16,27 @@ import java.util.Map;
 import java.util.regex.Matcher;
 
 /**
- * Faults of files in words that name the cause and, where there is one, the remedy. Java's own messages are a bare path, {@code
- * Input length = 1}, or what the system calls it.
+ * Describes file errors with their cause and, if possible, a remedy. Java's own messages are often only a path,
+ * {@code Input length = 1}, or the operating system's error string.
  */
 public final class FileFaults {
-    /** What systems call a fault, to what it means; the file stands where there is an X. */
+    /** Maps an operating system error to a message template, in which X is the file and WHO is the user. */
     private static final Map<String, String> MEANINGS = new LinkedHashMap<>();
 
     static {
         MEANINGS.put("No such file or directory", "X does not exist");
-        MEANINGS.put("Permission denied", "X may not be opened by this user (WHO): permission denied");
-        MEANINGS.put("Operation not permitted", "X may not be changed by this user (WHO): operation not permitted");
-        MEANINGS.put("Is a directory", "X is a folder, not a file");
-        MEANINGS.put("Not a directory", "X cannot be there: a part of its path is a file, not a folder");
+        MEANINGS.put("Permission denied", "X cannot be opened by this user (WHO): permission denied");
+        MEANINGS.put("Operation not permitted", "X cannot be changed by this user (WHO): operation not permitted");
+        MEANINGS.put("Is a directory", "X is a directory, not a file");
+        MEANINGS.put("Not a directory", "X is not a valid path: one of its components is a file, not a directory");
         MEANINGS.put("No space left on device", "X cannot be written: no space is left on its disk");
-        MEANINGS.put("Disk quota exceeded", "X cannot be written: the quota of this user (WHO) is used up");
+        MEANINGS.put("Disk quota exceeded", "X cannot be written: the disk quota of this user (WHO) is exceeded");
         MEANINGS.put("Read-only file system", "X cannot be written: its file system is mounted read-only");
         MEANINGS.put(
                 "Too many open files",
-                "X cannot be opened: this process has as many files and connections open as it may; raise ulimit -n");
-        MEANINGS.put("File name too long", "X cannot be made: the name is too long");
+                "X cannot be opened: this process has reached its limit of open files and connections;"
+ + " raise ulimit -n");
+        MEANINGS.put("File name too long", "X cannot be created: the name is too long");
         MEANINGS.put(
                 "Input/output error",
                 "X cannot be read or written: its disk reports an input/output error, see the system's log (dmesg)");
@@ -43,12 +44,12 @@ public final class FileFaults {
 
     private FileFaults() {}
 
-    /** The fault in words. A message that was written for people already stays as it is. */
+    /** Describes the error. A message that is already descriptive is returned unchanged. */
     public static String words(IOException fault) {
         return words("the file", fault);
     }
 
-    /** @param file what to call the file where the fault does not name it */
+    /** @param file the name to use if the exception does not name the file */
     public static String words(String file, IOException fault) {
         if (fault instanceof CharacterCodingException) {
             return file + " is not UTF-8 text: save it again as UTF-8";
@@ -70,16 +71,16 @@ public final class FileFaults {
 
     private static String ofFile(String file, FileSystemException fault) {
         if (fault instanceof NoSuchFileException) {
-            return file + " does not exist, or its folder does not";
+            return file + " does not exist, or its directory does not";
         }
         if (fault instanceof AccessDeniedException) {
             return meaning(file, "Permission denied");
         }
         if (fault instanceof NotDirectoryException) {
-            return file + " is a file, not a folder";
+            return file + " is a file, not a directory";
         }
         if (fault instanceof FileAlreadyExistsException) {
-            return file + (Files.isRegularFile(Path.of(file)) ? " is a file, and exists already" : " exists already");
+            return file + (Files.isRegularFile(Path.of(file)) ? " already exists and is a file" : " already exists");
         }
         if (fault instanceof DirectoryNotEmptyException) {
             return file + " is not empty";

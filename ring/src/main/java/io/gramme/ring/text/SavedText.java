@@ -10,8 +10,8 @@ import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Text as editors, shells and spreadsheets save it: UTF-8 with or without a byte-order mark, or UTF-16. Any other encoding
- * looks like some text in each of its kin, so it is refused rather than guessed.
+ * Decodes text as editors, shells and spreadsheets save it: UTF-8 with or without a byte-order mark, or UTF-16. Other
+ * encodings cannot be distinguished reliably, so they are rejected rather than guessed.
  */
 public final class SavedText {
     private static final char MARK = '\ufeff';
@@ -19,20 +19,20 @@ public final class SavedText {
     private SavedText() {}
 
     /**
-     * The text of a whole file, without its mark.
+     * Decodes a whole file and removes any byte-order mark.
      *
-     * @throws IOException for bytes that are no text; its message names the line and what to do
+     * @throws IOException if the bytes are invalid; the message gives the line and the remedy
      */
     public static String of(byte[] bytes) throws IOException {
         return of(bytes, charset(bytes), 1);
     }
 
     /**
-     * A part of a text.
+     * Decodes part of a file.
      *
-     * @param charset that {@link #charset} found at the start of the whole
-     * @param line the number of its first line
-     * @throws IOException for bytes that are no text; its message names the line and what to do
+     * @param charset the encoding that {@link #charset} detected at the start of the file
+     * @param line the number of the part's first line
+     * @throws IOException if the bytes are invalid; the message gives the line and the remedy
      */
     public static String of(byte[] bytes, Charset charset, long line) throws IOException {
         CharsetDecoder decoder = charset.newDecoder()
@@ -43,16 +43,16 @@ public final class SavedText {
         String text = out.flip().toString();
         if (result.isError()) {
             long at = line + text.chars().filter(c -> c == '\n').count();
-            throw new IOException("line " + at + " holds bytes that are no " + charset + "; save the text as UTF-8");
+            throw new IOException("line " + at + " is not valid " + charset + "; save the text as UTF-8");
         }
         return !text.isEmpty() && text.charAt(0) == MARK ? text.substring(1) : text;
     }
 
     /**
-     * How a text is written: UTF-16 by its mark, or by the zero beside its first letter, which configuration and JSON always
-     * have; else UTF-8.
+     * Detects the encoding. A byte-order mark, or a zero byte in the first character (which is ASCII in configuration
+     * and JSON), indicates UTF-16. Anything else is UTF-8.
      *
-     * @param begin its first two bytes at least, if it has them
+     * @param begin at least the first two bytes, if the text is that long
      */
     public static Charset charset(byte[] begin) {
         if (begin.length < 2) {

@@ -3,11 +3,11 @@ package io.gramme.ring.text;
 import java.util.Collection;
 import java.util.Locale;
 
-/** "Did you mean": the nearest of the known words by edits of one character or swaps of two neighbours. */
+/** Suggests the closest known word, by single-character edits and swaps of adjacent characters. */
 public final class Suggestions {
     private Suggestions() {}
 
-    /** {@code did you mean x?}, or nothing when no known word is near. The first of equally near ones wins. */
+    /** Returns {@code did you mean x?}, or an empty string if no word is close. Ties go to the first word. */
     public static String didYouMean(String word, Collection<String> known) {
         String best = "";
         int bestDistance = Math.max(2, word.length() / 3) + 1;
@@ -21,7 +21,7 @@ public final class Suggestions {
         return best.isEmpty() ? "" : "did you mean " + best + "?";
     }
 
-    /** Optimal string alignment distance; costs the product of the lengths. */
+    /** The optimal string alignment distance. Takes time proportional to the product of the lengths. */
     static int distance(String left, String right) {
         int[] twoBack = new int[right.length() + 1];
         int[] back = new int[right.length() + 1];

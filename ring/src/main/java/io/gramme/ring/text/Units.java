@@ -9,9 +9,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads and writes amounts with units. Letter case, spaces and fractions do not matter: {@code 2 h}, {@code 1.5H}, {@code
- * 64KB}. A kilobyte is 1024 bytes however it is written, as in Redis, Riak and the JVM's flags. Every method that reads throws
- * {@link IllegalArgumentException} with the reason.
+ * Parses and formats amounts with units. Parsing ignores case and spaces and accepts fractions: {@code 2 h},
+ * {@code 1.5H}, {@code 64KB}. A kilobyte is always 1024 bytes, as in Redis, Riak and the JVM's flags. For invalid
+ * input, every parsing method throws {@link IllegalArgumentException} with the reason.
  */
 public final class Units {
     private static final Pattern AMOUNT =
@@ -40,7 +40,7 @@ public final class Units {
         }
     }
 
-    /** Milliseconds of a time with its unit; 0 needs none. */
+    /** Parses a duration into milliseconds. The unit is required, except for 0. */
     public static long millis(String text) {
         Matcher amount = amount(text);
         String unit = unit(amount);
@@ -50,13 +50,13 @@ public final class Units {
         return product(amount, unit.isEmpty() ? 1L : factor(MILLIS, unit));
     }
 
-    /** Bytes of a size; without a unit they are bytes. */
+    /** Parses a size into bytes. A bare number means bytes. */
     public static long bytes(String text) {
         Matcher amount = amount(text);
         return product(amount, factor(BYTES, unit(amount)));
     }
 
-    /** Bytes a second: a size, with or without {@code /s}. */
+    /** Parses a rate in bytes per second: a size with an optional {@code /s}. */
     public static long bytesPerSecond(String text) {
         Matcher amount = amount(text);
         String unit = unit(amount).replaceAll("\\s", "");
@@ -64,35 +64,35 @@ public final class Units {
         return product(amount, factor(BYTES, size));
     }
 
-    /** So many a second: a number, with or without {@code /s}. */
+    /** Parses a rate per second: a number with an optional {@code /s}. */
     public static long countPerSecond(String text) {
         Matcher amount = amount(text);
         String unit = unit(amount).replaceAll("\\s", "");
         if (!unit.isEmpty() && !unit.equalsIgnoreCase("/s")) {
-            throw new IllegalArgumentException("there is no unit \"" + unit + "\" but /s");
+            throw new IllegalArgumentException("unknown unit \"" + unit + "\", expected /s");
         }
         return product(amount, 1);
     }
 
-    /** Thousandths of a percentage, with or without its sign: {@code 99.95%} is 99,950. */
+    /** Parses a percentage, with an optional sign, into thousandths: {@code 99.95%} is 99,950. */
     public static int thousandthsOfPercent(String text) {
         Matcher amount = amount(text);
         String unit = unit(amount);
         BigDecimal exact = new BigDecimal(amount.group(1)).movePointRight(3);
         if (!unit.isEmpty() && !unit.equals("%")) {
-            throw new IllegalArgumentException("there is no unit \"" + unit + "\" but %");
+            throw new IllegalArgumentException("unknown unit \"" + unit + "\", expected %");
         } else if (exact.stripTrailingZeros().scale() > 0 || exact.compareTo(BigDecimal.valueOf(100_000)) > 0) {
-            throw new IllegalArgumentException("it is no percentage up to 100 with at most three decimals");
+            throw new IllegalArgumentException("expected a percentage up to 100 with at most three decimals");
         }
         return exact.intValueExact();
     }
 
-    /** A percentage as {@link #thousandthsOfPercent} reads it. */
+    /** Formats a percentage in the syntax of {@link #thousandthsOfPercent}. */
     public static String percent(int thousandths) {
         return BigDecimal.valueOf(thousandths, 3).stripTrailingZeros().toPlainString() + "%";
     }
 
-    /** {@code true}, {@code yes}, {@code on}, {@code 1}, or their opposites. */
+    /** Parses a boolean: {@code true}, {@code yes}, {@code on}, {@code 1}, or their opposites. */
     public static boolean truth(String text) {
         return switch (text.strip().toLowerCase(Locale.ROOT)) {
             case "true", "yes", "on", "1" -> true;
@@ -101,7 +101,7 @@ public final class Units {
         };
     }
 
-    /** A time in its largest unit that leaves no fraction, as {@link #millis} reads it: {@code 90s}. */
+    /** Formats a duration in the largest unit that gives a whole number, such as {@code 90s}. */
     public static String time(long millis) {
         if (millis == 0) {
             return "0s";
@@ -109,7 +109,7 @@ public final class Units {
         return largest(millis, new String[] {"d", "h", "m", "s", "ms"}, MILLIS);
     }
 
-    /** A size in its largest unit that leaves no fraction, as {@link #bytes} reads it: {@code 64KiB}. */
+    /** Formats a size in the largest unit that gives a whole number, such as {@code 64KiB}. */
     public static String size(long bytes) {
         return bytes == 0 ? "0B" : largest(bytes, new String[] {"TiB", "GiB", "MiB", "KiB", "B"}, BYTES);
     }
@@ -121,13 +121,13 @@ public final class Units {
                 return amount / factor + name;
             }
         }
-        throw new IllegalStateException("no unit of 1 among the names");
+        throw new IllegalStateException("the list of units has no base unit");
     }
 
     private static Matcher amount(String text) {
         Matcher amount = AMOUNT.matcher(text.strip());
         if (!amount.matches()) {
-            throw new IllegalArgumentException("it is no number with a unit");
+            throw new IllegalArgumentException("expected a number with a unit");
         }
         return amount;
     }
@@ -139,12 +139,12 @@ public final class Units {
     private static long factor(Map<String, Long> units, String unit) {
         Long factor = units.get(unit.toLowerCase(Locale.ROOT));
         if (factor == null) {
-            throw new IllegalArgumentException("there is no unit \"" + unit + "\"");
+            throw new IllegalArgumentException("unknown unit \"" + unit + "\"");
         }
         return factor;
     }
 
-    /** Rounded down, but never to nothing. */
+    /** Multiplies and rounds down. Rejects a non-zero amount that would round to zero. */
     private static long product(Matcher amount, long factor) {
         BigDecimal exact = new BigDecimal(amount.group(1)).multiply(BigDecimal.valueOf(factor));
         BigDecimal whole = exact.setScale(0, RoundingMode.DOWN);

@@ -1,7 +1,7 @@
 /**
- * What people type and what they are told: times, sizes and yes-or-no as they write them, faults of files in
- * words, and the word that a wrong one was meant to be. Nodes,
- * clients and the tool go by these rules alone, so that what one place takes no other refuses.
+ * Parsing of user input and wording of errors: durations, sizes, booleans, text encodings, file errors and spelling
+ * suggestions. Nodes, clients and the CLI share these rules, so they all accept the same input. The classes are
+ * stateless, and any thread may call them.
  */
 @NullMarked
 package io.gramme.ring.text;
