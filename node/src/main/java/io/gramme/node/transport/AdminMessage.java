@@ -2,9 +2,9 @@ package io.gramme.node.transport;
 
 import io.gramme.ring.Key;
 
-/** What people ask of a cluster beyond reading and writing. */
+/** Messages for operations other than key reads and writes: explain, list and forwarded admin requests. */
 public sealed interface AdminMessage extends Message {
-    /** Tell everything you keep under this key, but for the values; answered by {@link Explained}. */
+    /** Requests everything stored for a key except its values. The reply is {@link Explained}. */
     record Explain(int partition, Key key) implements AdminMessage, Request {
         public Explain {
             WireLimits.partition(partition);
@@ -12,21 +12,21 @@ public sealed interface AdminMessage extends Message {
     }
 
     /**
-     * Which keys of a bucket do you own in this partition; answered by {@link Scanned}.
+     * Lists a bucket's keys in one partition. The reply is {@link Scanned}.
      *
-     * @param fromHash first hash of interest, unsigned
-     * @param limit most keys, 1..{@link #MAX_LIMIT}; keys of one hash are not parted for it
-     * @param prefix of the keys, may be empty
+     * @param fromHash the first key hash to include, unsigned
+     * @param limit the maximum number of keys, 1..{@link #MAX_LIMIT}; keys with the same hash are never split
+     * @param prefix the key prefix; may be empty
      */
     record Scan(int partition, long fromHash, int limit, byte[] bucket, byte[] prefix)
             implements AdminMessage, Request {
-        /** Most keys that one scan may ask for. */
+        /** The maximum number of keys per scan. */
         public static final int MAX_LIMIT = 1_000;
 
         public Scan {
             WireLimits.partition(partition);
             if (limit < 1 || limit > MAX_LIMIT) {
-                throw new IllegalArgumentException("a scan for " + limit + " keys");
+                throw new IllegalArgumentException("invalid scan limit: " + limit + " keys");
             }
             if (bucket.length < 1 || bucket.length > Key.MAX_BUCKET_BYTES || prefix.length > Key.MAX_KEY_BYTES) {
                 throw new IllegalArgumentException(
@@ -35,14 +35,14 @@ public sealed interface AdminMessage extends Message {
         }
     }
 
-    /** What lies there, in the coordinator's own encoding, opaque here. */
+    /** The scan result, in the coordinator's encoding, which is opaque to the transport. */
     record Scanned(byte[] body) implements AdminMessage, Reply {
         public Scanned {
             WireLimits.body(body);
         }
     }
 
-    /** The account, in the coordinator's own encoding, opaque here. */
+    /** The key's details, in the coordinator's encoding, which is opaque to the transport. */
     record Explained(byte[] body) implements AdminMessage, Reply {
         public Explained {
             WireLimits.body(body);
@@ -50,31 +50,31 @@ public sealed interface AdminMessage extends Message {
     }
 
     /**
-     * Serve this request for operators, which came to another node's admin port and is meant for you; answered by
-     * {@link AdminAnswer}. The sender has judged who asks.
+     * Forwards an admin request to the node that it targets. The sender has already authorized the caller. The reply is
+     * {@link AdminAnswer}.
      *
-     * @param head what is asked, in the encoding of the admin port, opaque here
-     * @param body as it came
+     * @param head the request head, in the admin port's encoding, which is opaque to the transport
+     * @param body the unmodified request body
      */
     record AdminAsk(byte[] head, byte[] body) implements AdminMessage, Request {
-        /** Most bytes of a head: what a node takes over HTTP, told in JSON. */
+        /** The maximum head size: enough for the largest accepted HTTP head, encoded as JSON. */
         public static final int MAX_HEAD_BYTES = 128 * 1024;
 
-        /** Most bytes of a body. */
+        /** The maximum body size. */
         public static final int MAX_BODY_BYTES = 1024 * 1024;
 
         public AdminAsk {
             if (head.length > MAX_HEAD_BYTES || body.length > MAX_BODY_BYTES) {
-                throw new IllegalArgumentException("a head of " + head.length + " bytes with a body of " + body.length);
+                throw new IllegalArgumentException("admin request too large: head of " + head.length + " bytes, body of " + body.length);
             }
         }
     }
 
-    /** What the node it was meant for answers, in the same two parts. */
+    /** The target node's response, also as head and body. */
     record AdminAnswer(byte[] head, byte[] body) implements AdminMessage, Reply {
         public AdminAnswer {
             if (head.length > AdminAsk.MAX_HEAD_BYTES) {
-                throw new IllegalArgumentException("a head of " + head.length + " bytes");
+                throw new IllegalArgumentException("admin response head too large: " + head.length + " bytes");
             }
             WireLimits.body(body);
         }

@@ -5,29 +5,29 @@ import io.gramme.ring.Key;
 import java.util.List;
 
 /**
- * Between two owners of a partition that compare what they hold. All questions come from one side, and answering changes
- * nothing: any of them may be asked twice. Key hashes are unsigned; in their order keys lie by leaf.
+ * Anti-entropy messages between two owners of a partition. One side sends all requests; they are read-only and may be
+ * repeated. Key hashes are unsigned, and hash order groups the keys by leaf.
  */
 public sealed interface AntiEntropyMessage extends Message {
-    /** Leaves of a tree. */
+    /** The maximum number of leaves in a Merkle tree. */
     int MAX_LEAVES = 4096;
-    /** Bytes of one node of a tree: sum and count. */
+    /** The size of one Merkle tree node: sum and count. */
     int NODE_BYTES = 12;
-    /** Keys in one list; of a hash that several keys share, all are listed. */
+    /** The maximum number of keys in one list. Keys that share a hash are always listed together. */
     int MAX_KEYS = 1024 + 16;
-    /** Key hashes whose records are asked for at once. */
+    /** The maximum number of key hashes in one request for records. */
     int MAX_WANTED = 256;
-    /** Bytes of records after which an answer ends; a single record may be larger. */
+    /** A reply ends after this many bytes of records. A single record may be larger. */
     int MAX_RECORD_BYTES = 256 * 1024;
 
-    /** A question about a partition. */
+    /** A request about one partition. */
     sealed interface Question extends AntiEntropyMessage, Request {
-        /** Ring epoch that the sender took the rows from. */
+        /** The epoch of the ring from which the sender took the replica sets. */
         Epoch epoch();
     }
 
     /**
-     * This is my tree's root, what are your branches; answered by {@link TreeNodes}, empty when the roots are equal.
+     * Compares Merkle tree roots. The reply is {@link TreeNodes} with the branches, or empty if the roots are equal.
      *
      * @param root one encoded node
      */
@@ -35,15 +35,15 @@ public sealed interface AntiEntropyMessage extends Message {
         public CompareRoot {
             WireLimits.partition(partition);
             if (root.length != NODE_BYTES) {
-                throw new IllegalArgumentException("a root of " + root.length + " bytes");
+                throw new IllegalArgumentException("invalid Merkle root length: " + root.length + " bytes");
             }
         }
     }
 
     /**
-     * What are these leaves' sums; answered by {@link TreeNodes} in their order.
+     * Requests the sums of these leaves. The reply is {@link TreeNodes}, in the same order.
      *
-     * @param leaves ascending, distinct
+     * @param leaves ascending and distinct
      */
     record AskLeaves(int partition, Epoch epoch, int[] leaves) implements Question {
         public AskLeaves {
@@ -52,21 +52,21 @@ public sealed interface AntiEntropyMessage extends Message {
         }
     }
 
-    /** @param nodes encoded nodes of a tree: sum, count, big-endian */
+    /** @param nodes encoded Merkle tree nodes: sum and count, big-endian */
     record TreeNodes(byte[] nodes) implements AntiEntropyMessage, Reply {
         public TreeNodes {
             if (nodes.length % NODE_BYTES != 0 || nodes.length > MAX_LEAVES * NODE_BYTES) {
-                throw new IllegalArgumentException("nodes of " + nodes.length + " bytes");
+                throw new IllegalArgumentException("invalid length of Merkle tree nodes: " + nodes.length + " bytes");
             }
         }
     }
 
     /**
-     * Which keys lie in these leaves; answered by {@link KeyList}.
+     * Requests the keys in these leaves. The reply is {@link KeyList}.
      *
-     * @param leaves ascending, distinct
-     * @param resumes whether keys up to {@code after} were listed already
-     * @param after key hash, 0 when nothing was
+     * @param leaves ascending and distinct
+     * @param resumes whether the keys up to {@code after} have already been listed
+     * @param after the last listed key hash, or 0 if there is none
      */
     record AskKeys(int partition, Epoch epoch, int[] leaves, boolean resumes, long after) implements Question {
         public AskKeys {
@@ -76,9 +76,9 @@ public sealed interface AntiEntropyMessage extends Message {
     }
 
     /**
-     * Keys by ascending hash, with the version hashes of their records. Keys that share a hash follow each other.
+     * Keys in ascending hash order, with their records' version hashes. Keys that share a hash are adjacent.
      *
-     * @param complete whether the last leaf ends here; else ask again after the last hash
+     * @param complete whether the last leaf is finished; if not, request more after the last hash
      */
     record KeyList(long[] keyHashes, long[] versionHashes, boolean complete) implements AntiEntropyMessage, Reply {
         public KeyList {
@@ -87,7 +87,7 @@ public sealed interface AntiEntropyMessage extends Message {
                         keyHashes.length + " keys, " + versionHashes.length + " version hashes");
             }
             if (keyHashes.length == 0 && !complete) {
-                throw new IllegalArgumentException("an empty list that does not end");
+                throw new IllegalArgumentException("an empty key list must be complete");
             }
         }
 
@@ -95,31 +95,31 @@ public sealed interface AntiEntropyMessage extends Message {
             return keyHashes.length;
         }
 
-        /** The last key hash; only of a list that is not empty. */
+        /** The last key hash. The list must not be empty. */
         public long last() {
             return keyHashes[keyHashes.length - 1];
         }
     }
 
     /**
-     * The records of these keys, please; answered by {@link RecordList}.
+     * Requests the records of these keys. The reply is {@link RecordList}.
      *
-     * @param keyHashes ascending, distinct
+     * @param keyHashes ascending and distinct
      */
     record AskRecords(int partition, Epoch epoch, long[] keyHashes) implements Question {
         public AskRecords {
             WireLimits.partition(partition);
             if (keyHashes.length == 0 || keyHashes.length > MAX_WANTED) {
-                throw new IllegalArgumentException("records of " + keyHashes.length + " keys");
+                throw new IllegalArgumentException("invalid request for the records of " + keyHashes.length + " keys");
             }
         }
     }
 
     /**
-     * Records of the first so many key hashes that were asked for, as far as they exist and can be read.
+     * The existing, readable records for a prefix of the requested key hashes.
      *
-     * @param answered how many of the hashes are answered, at least one
-     * @param unreadable keys among them whose records this node cannot read
+     * @param answered the number of hashes covered, at least one
+     * @param unreadable the number of covered keys whose records this node cannot read
      */
     record RecordList(List<Keyed> records, int answered, int unreadable) implements AntiEntropyMessage, Reply {
         public RecordList {
@@ -130,7 +130,7 @@ public sealed interface AntiEntropyMessage extends Message {
         }
     }
 
-    /** An encoded record under its key. */
+    /** An encoded record and its key. */
     record Keyed(Key key, byte[] record) {
         public Keyed {
             WireLimits.body(record);

@@ -1,15 +1,15 @@
 package io.gramme.node.transport;
 
-/** How bucket settings spread. Bodies are the bucket settings' own, opaque here. */
+/** Messages that replicate bucket settings. Their bodies are opaque to the transport. */
 public sealed interface BucketMessage extends Message {
-    /** The sender's settings; answered by {@link SettingsReply}. */
+    /** The sender's settings. The reply is {@link SettingsReply}. */
     record SettingsPush(byte[] body) implements BucketMessage, MapMessage.Push {
         public SettingsPush {
             WireLimits.body(body);
         }
     }
 
-    /** The receiver's settings where they are newer. */
+    /** The receiver's settings, merged with the sender's. */
     record SettingsReply(byte[] body) implements BucketMessage, MapMessage.Answer {
         public SettingsReply {
             WireLimits.body(body);

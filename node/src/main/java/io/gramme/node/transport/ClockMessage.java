@@ -1,15 +1,15 @@
 package io.gramme.node.transport;
 
-/** What nodes ask each other about their wall clocks. */
+/** Messages that sample a peer's wall clock. */
 public sealed interface ClockMessage extends Message {
-    /** What does your clock say; answered by {@link ClockIs}. */
+    /** Requests the peer's time. The reply is {@link ClockIs}. */
     record ClockAsk() implements ClockMessage, Request {}
 
-    /** @param wallMillis milliseconds since the Unix epoch by the answering node's clock, 0 or more */
+    /** @param wallMillis milliseconds since the Unix epoch on the responder's clock, 0 or more */
     record ClockIs(long wallMillis) implements ClockMessage, Reply {
         public ClockIs {
             if (wallMillis < 0) {
-                throw new IllegalArgumentException("wall clock " + wallMillis + " ms");
+                throw new IllegalArgumentException("negative wall clock time: " + wallMillis + " ms");
             }
         }
     }

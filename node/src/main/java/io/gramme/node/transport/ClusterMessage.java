@@ -1,11 +1,11 @@
 package io.gramme.node.transport;
 
-/** What a node that looks for its cluster, or has just found it, asks one that is there. */
+/** Messages that a joining node sends to an existing member. */
 public sealed interface ClusterMessage extends Message {
-    /** Longest name in bytes. */
+    /** The maximum name length in bytes. */
     int MAX_NAME = 64;
 
-    /** Length of the keys under which all replicas hash. */
+    /** The length of the hash keys that all replicas share. */
     int KEYS_BYTES = 32;
 
     private static void check(String name) {
@@ -15,9 +15,9 @@ public sealed interface ClusterMessage extends Message {
     }
 
     /**
-     * What is your cluster called; answered by {@link NameIs}.
+     * Requests the cluster name. The reply is {@link NameIs}.
      *
-     * @param name what the asking node's configuration calls it
+     * @param name the sender's configured cluster name
      */
     record NameAsk(String name) implements ClusterMessage, Request {
         public NameAsk {
@@ -30,19 +30,19 @@ public sealed interface ClusterMessage extends Message {
         }
     }
 
-    /** Under which keys do the replicas of this cluster hash; answered by {@link KeysAre}. */
+    /** Requests the hash keys that all replicas share. The reply is {@link KeysAre}. */
     record KeysAsk() implements ClusterMessage, Request {}
 
     /** @param keys {@link #KEYS_BYTES} bytes */
     record KeysAre(byte[] keys) implements ClusterMessage, Reply {
         public KeysAre {
             if (keys.length != KEYS_BYTES) {
-                throw new IllegalArgumentException("keys of " + keys.length + " bytes");
+                throw new IllegalArgumentException("invalid hash key length: " + keys.length + " bytes");
             }
         }
     }
 
-    /** @param name what the answering node's configuration calls it */
+    /** @param name the responder's configured cluster name */
     record NameIs(String name) implements ClusterMessage, Reply {
         public NameIs {
             check(name);

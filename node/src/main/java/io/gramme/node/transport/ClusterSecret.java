@@ -11,12 +11,12 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The secret that makes a cluster one, and the keys derived from it: HMAC-SHA256 of a label (and the cluster id where it
- * is known to all who need the key) under a root key, which is HMAC-SHA256 of the secret. During a rotation two secrets
- * are valid: the current one signs, both verify.
+ * The cluster's shared secret and the keys derived from it. The root key is an HMAC-SHA256 of the secret. Each derived
+ * key is an HMAC-SHA256, under the root key, of a label and, if all users of the key know it, the cluster id. During a
+ * rotation, two secrets are valid: the current one signs, and both verify.
  *
- * <p>Without a secret every key derives from the cluster id, before founding from nothing at all: that keeps clusters
- * apart and keeps nobody out. Immutable; any thread.
+ * <p>Without a secret, all keys derive from the cluster id, or from a constant before bootstrap. That separates
+ * clusters but provides no security. Immutable and thread-safe.
  */
 public final class ClusterSecret {
     private static final String ALGORITHM = "HmacSHA256";
@@ -30,14 +30,14 @@ public final class ClusterSecret {
         this.roots = roots;
     }
 
-    /** No secret: for loopback only. */
+    /** No secret. Only for loopback addresses. */
     public static ClusterSecret none() {
         return new ClusterSecret(List.of());
     }
 
     /**
-     * @param current the secret that signs, not blank
-     * @param other one more that is accepted (the one before, or the one to come), or {@code null}
+     * @param current the signing secret; not blank
+     * @param other a second accepted secret (the previous or the next one), or {@code null}
      */
     public static ClusterSecret of(String current, @Nullable String other) {
         List<byte[]> roots = new ArrayList<>();
@@ -55,34 +55,34 @@ public final class ClusterSecret {
         return hmac(SECRET_ROOT, secret.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Whether there is one: without, {@code doctor} warns and only loopback addresses are allowed. */
+    /** Whether a secret is set. Without one, {@code doctor} warns and only loopback addresses are allowed. */
     public boolean isSet() {
         return !roots.isEmpty();
     }
 
-    /** Keys that prove the secret in hellos, the signing one first; 32 bytes each. */
+    /** The 32-byte keys that prove knowledge of the secret in handshakes, signing key first. */
     public List<byte[]> helloKeys(@Nullable ClusterId cluster) {
         return keys("hello", cluster, false);
     }
 
-    /** Keys that sign gossip packets, the signing one first; 32 bytes each. */
+    /** The 32-byte keys that sign gossip packets, signing key first. */
     public List<byte[]> packetKeys(@Nullable ClusterId cluster) {
         return keys("packet", cluster, false);
     }
 
-    /** Keys that seal datagrams, the sealing one first; 32 bytes each. Only of use where there is a secret. */
+    /** The 32-byte keys that encrypt datagrams, current key first. Only useful if a secret is set. */
     public List<byte[]> datagramKeys() {
         return keys("datagram", null, false);
     }
 
-    /** Keys that authenticate causal contexts, the signing one first; 32 bytes each. */
+    /** The 32-byte keys that authenticate causal contexts, signing key first. */
     public List<byte[]> contextKeys(ClusterId cluster) {
         return keys("context", cluster, true);
     }
 
     /**
-     * The key of anti-entropy trees and version hashes, 32 bytes. Derived once, at founding, and then kept with the ring:
-     * it outlives rotations.
+     * The 32-byte key for Merkle trees and version hashes. It is derived once at bootstrap and stored with the ring, so
+     * it survives secret rotations.
      */
     public byte[] treeKey(ClusterId cluster) {
         return keys("tree", cluster, true).get(0);
@@ -113,7 +113,7 @@ public final class ClusterSecret {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** HMAC-SHA256 over the parts, one after the other; 32 bytes. */
+    /** Returns the 32-byte HMAC-SHA256 of the concatenated parts. */
     public static byte[] hmac(byte[] key, byte[]... parts) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
@@ -123,7 +123,7 @@ public final class ClusterSecret {
             }
             return mac.doFinal();
         } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException("every Java platform has HmacSHA256", missing);
+            throw new IllegalStateException("HmacSHA256 is not available", missing);
         }
     }
 

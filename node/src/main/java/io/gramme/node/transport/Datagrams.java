@@ -1,23 +1,20 @@
 package io.gramme.node.transport;
 
 /**
- * Unreliable small packets for gossip, on the control loop. They may get lost, doubled, reordered, replayed or forged:
- * gossip signs and checks its own packets.
+ * Small unreliable packets for gossip. They may be lost, duplicated, reordered, replayed or forged, so gossip signs and
+ * verifies its own packets. Confined to the control loop.
  */
 public interface Datagrams {
-    /**
-     * Sends 1..{@link WireLimits#MAX_DATAGRAM_BYTES} bytes; nothing is learnt about their arrival. The array is given
-     * away.
-     */
+    /** Sends 1..{@link WireLimits#MAX_DATAGRAM_BYTES} bytes without confirmation. Takes ownership of the array. */
     void send(PeerAddress to, byte[] packet);
 
-    /** Sets the one receiver, before the node listens. */
+    /** Sets the single receiver. Call before the node starts listening. */
     void onDatagram(Receiver receiver);
 
-    /** Takes packets, whatever is in them; longer ones than allowed were dropped. */
+    /** Receives unvalidated packets. Oversized ones have already been dropped. */
     @FunctionalInterface
     interface Receiver {
-        /** @param from the address that the packet came from, as the network says */
+        /** @param from the source address reported by the network */
         void onDatagram(PeerAddress from, byte[] packet);
     }
 }

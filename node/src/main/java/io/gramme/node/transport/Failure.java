@@ -1,27 +1,27 @@
 package io.gramme.node.transport;
 
-/** A request that got no reply. None of them is worth a log line of its own. */
+/** The outcome of a request that got no reply. Failures are routine and are not logged individually. */
 public sealed interface Failure extends Outcome {
-    /** Nothing was sent: no connection, no address, or the peer's hello was refused. Another peer may be tried at once. */
+    /** Not sent: there is no connection or address, or the handshake failed. Another peer may be tried immediately. */
     record Unreachable() implements Failure {
         public static final Unreachable UNREACHABLE = new Unreachable();
     }
 
-    /** It was sent, then the connection broke: whether the peer acted is unknown. */
+    /** The connection broke after the request was sent. The peer may or may not have executed it. */
     record Lost() implements Failure {
         public static final Lost LOST = new Lost();
     }
 
-    /** The budget ran out. Whether the peer acted is unknown. */
+    /** The request timed out. The peer may or may not have executed it. */
     record TimedOut() implements Failure {
         public static final TimedOut TIMED_OUT = new TimedOut();
     }
 
-    /** Nothing was sent: too many requests or bytes wait for this peer already. */
+    /** Not sent: too many requests or bytes are already pending for this peer. */
     record Overloaded() implements Failure {
         public static final Overloaded OVERLOADED = new Overloaded();
     }
 
-    /** The peer got it, did nothing of what it asked, and said why. */
+    /** The peer received the request and refused it without executing any of it. */
     record Refused(Refusal refusal) implements Failure {}
 }

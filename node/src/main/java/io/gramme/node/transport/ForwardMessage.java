@@ -1,8 +1,8 @@
 package io.gramme.node.transport;
 
-/** A client's operation on its way to a coordinator, and back. The bodies are the coordinator's own, opaque here. */
+/** Forwards a client's operation to a coordinator and returns the result. Bodies are opaque to the transport. */
 public sealed interface ForwardMessage extends Message {
-    /** Coordinate this operation; answered by {@link Forwarded}. */
+    /** Asks the receiver to coordinate an operation. The reply is {@link Forwarded}. */
     record Forward(int partition, byte[] body) implements ForwardMessage, Request {
         public Forward {
             WireLimits.partition(partition);

@@ -1,8 +1,8 @@
 package io.gramme.node.transport;
 
-/** The part of gossip that goes over TCP. Bodies are the gossip core's own, opaque here. */
+/** The gossip messages that use TCP. Their bodies are opaque to the transport. */
 public sealed interface GossipMessage extends Message {
-    /** The whole membership state of the sender; answered by {@link PushPullReply}. */
+    /** The sender's full membership state. The reply is {@link PushPullReply}. */
     record PushPull(byte[] body) implements GossipMessage, Request {
         public PushPull {
             WireLimits.body(body);
@@ -14,14 +14,14 @@ public sealed interface GossipMessage extends Message {
         }
     }
 
-    /** The whole membership state of the receiver. */
+    /** The receiver's full membership state. */
     record PushPullReply(byte[] body) implements GossipMessage, Reply {
         public PushPullReply {
             WireLimits.body(body);
         }
     }
 
-    /** A probe beside the indirect ones, for networks that lose UDP only; answered by {@link TcpPong}. */
+    /** A probe sent alongside the indirect ones, for networks that drop only UDP. The reply is {@link TcpPong}. */
     record TcpPing(long sequence) implements GossipMessage, Request {
         @Override
         public boolean allowedUnfounded() {
@@ -29,6 +29,6 @@ public sealed interface GossipMessage extends Message {
         }
     }
 
-    /** Answers a {@link TcpPing}: its sequence, and the process that is alive. */
+    /** The reply to a {@link TcpPing}: its sequence number and the responding process. */
     record TcpPong(long sequence, Hello.ProcessId answered) implements GossipMessage, Reply {}
 }

@@ -6,29 +6,29 @@ import io.gramme.ring.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node says of itself when a connection opens, beside the proof that it knows the cluster's secret.
+ * A node's description of itself in the handshake, sent with its proof of the cluster secret.
  *
- * @param cluster {@code null} before version 1 of the ring is known
- * @param foundersHash hash of the node's seed list, which founders compare; 0 once founded
+ * @param cluster {@code null} until ring version 1 is known
+ * @param foundersHash the hash of the node's seed list, which initial members compare; 0 after bootstrap
  */
 public record Hello(@Nullable ClusterId cluster, ProcessId process, Disk disk, RingState ring, long foundersHash) {
     /**
-     * Which process speaks.
+     * Identifies the sending process.
      *
-     * @param bootCounter persisted, one more at each start
-     * @param nonce random at each start; tells a copied directory from a reconnect
+     * @param bootCounter persisted and incremented at each start
+     * @param nonce random at each start; distinguishes a copied directory from a reconnect
      */
     public record ProcessId(NodeId node, long bootCounter, long nonce) {}
 
     /**
-     * How far its disk has come; peers remember the greatest, so that a restored disk is told.
+     * The progress of the node's disk. Peers remember the highest values in order to detect a restored disk.
      *
-     * @param generation counts restores, clones and corruption
-     * @param leaseEnd end of the durable lease of actor epochs
-     * @param syncedSequence last fsynced log sequence
+     * @param generation counts restores, clones and corruptions
+     * @param leaseEnd the end of the durable counter range
+     * @param syncedSequence the last fsynced log sequence
      */
     public record Disk(long generation, long leaseEnd, long syncedSequence) {}
 
-    /** The newest ring it holds, and that ring's hash. */
+    /** The epoch and hash of the node's newest ring. */
     public record RingState(Epoch epoch, long hash) {}
 }

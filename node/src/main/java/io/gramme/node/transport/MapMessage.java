@@ -1,8 +1,8 @@
 package io.gramme.node.transport;
 
-/** How two nodes exchange a small map that all nodes hold whole. Bodies are the map's own encoding, opaque here. */
+/** The exchange of a replicated metadata map between two nodes. Bodies are opaque to the transport. */
 public interface MapMessage {
-    /** The sender's copy; answered by an {@link Answer}. */
+    /** The sender's copy. The reply is an {@link Answer}. */
     interface Push extends Request {
         byte[] body();
     }

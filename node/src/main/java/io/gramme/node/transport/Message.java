@@ -1,12 +1,12 @@
 package io.gramme.node.transport;
 
 /**
- * Anything that one node says to another. A family of messages is one sealed interface in one file, its records nested in
- * it; each record is also a {@link Request} or a {@link Reply}, and validates itself. To add one: a record in its family,
- * a frozen number and a serializer in {@code transport.kryo.MessageRegistry}, golden bytes.
+ * A message between nodes. Each family of messages is a sealed interface with nested records. Each record is also a
+ * {@link Request} or a {@link Reply}, and validates itself. To add a message, add a record to its family, a permanent
+ * number and a serializer to {@code transport.kryo.MessageRegistry}, and golden bytes.
  *
- * <p>Arrays in messages are shared, not copied: nobody writes to them once the message exists. Records with arrays
- * therefore compare by identity of the array.
+ * <p>Arrays in messages are shared rather than copied, and must not be modified once the message exists. Records
+ * therefore compare their arrays by identity.
  */
 public sealed interface Message
         permits Request,

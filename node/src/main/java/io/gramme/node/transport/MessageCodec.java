@@ -2,33 +2,33 @@ package io.gramme.node.transport;
 
 import java.util.Arrays;
 
-/** The wire form of messages. One instance belongs to one loop. The simulator uses the same one as the sockets. */
+/** Encodes and decodes messages, for both the sockets and the simulator. Confined to one event loop. */
 public interface MessageCodec {
     /**
-     * Encodes a message into this codec's own buffer, from its start; valid until the next call.
+     * Encodes a message at the start of this codec's buffer, where it stays valid until the next call.
      *
      * @return the encoded length in bytes, 1..{@link WireLimits#MAX_MESSAGE_BYTES}
      */
     int encodeToBuffer(Message message);
 
-    /** Holds what {@link #encodeToBuffer} encoded last. */
+    /** The buffer with the last result of {@link #encodeToBuffer}. */
     byte[] buffer();
 
-    /** Encodes a message into an array of its own. */
+    /** Encodes a message into a new array. */
     default byte[] encode(Message message) {
         int length = encodeToBuffer(message);
         return Arrays.copyOf(buffer(), length);
     }
 
     /**
-     * Decodes exactly one message that fills the range. Never allocates more than a small multiple of the range, and
+     * Decodes exactly one message that fills the range. Allocates at most a small multiple of the range's length, and
      * keeps no reference to the array.
      *
-     * @throws MalformedMessage when the bytes are not such a message
+     * @throws MalformedMessage if the bytes are not exactly one valid message
      */
     Message decode(byte[] bytes, int offset, int length) throws MalformedMessage;
 
-    /** Bytes that are no message: noise, another version, or an attack. */
+    /** The bytes are not a valid message, because of corruption, a version mismatch or an attack. */
     final class MalformedMessage extends Exception {
         private static final long serialVersionUID = 1L;
 

@@ -1,32 +1,34 @@
 package io.gramme.node.transport;
 
 /**
- * A node's whole transport: one {@link Transport} for each shard, datagrams on the control loop (shard 0), and what
- * membership tells it. Calls are made on the control loop unless they say otherwise.
+ * A node's complete transport: one {@link Transport} per shard, the datagrams, and the controls used by membership.
+ * Methods must be called on the control loop (shard 0) unless stated otherwise.
  */
 public interface NodeTransport {
-    /** The transport of a shard, 0..S-1. Any thread. */
+    /** Returns the transport of a shard, 0..S-1. May be called on any thread. */
     Transport shard(int shard);
 
     Datagrams datagrams();
 
-    /** Replaces the directory. Connections to nodes that left it or moved are closed; requests under way are lost. */
+    /**
+     * Replaces the peer directory. Connections to removed or moved nodes are closed, and in-flight requests are lost.
+     */
     void publish(PeerDirectory directory);
 
     /**
-     * Replaces what this node says of itself in hellos from now on. When the cluster id appears, connections that were
-     * made without it are closed and made again.
+     * Replaces the hello for future handshakes. When the cluster id becomes known, connections that were opened without
+     * it are reopened.
      */
     void announce(Hello hello);
 
     /**
-     * The cluster's feature level is 2 or more: every member can encrypt its connections. From now on peers that cannot are
-     * refused, connections with them are closed, and datagrams are sealed. Cannot be taken back; without a secret nothing is encrypted.
+     * Requires encryption, which every member supports from feature level 2. From now on, peers without it are refused
+     * and disconnected, and datagrams are encrypted. This is irreversible. Without a secret, nothing is encrypted.
      *
-     * @param release one that can, for the log lines about those that cannot
+     * @param release a release that supports encryption, for log messages about peers that do not
      */
     void encryptedOnly(String release);
 
-    /** Refuses new requests from peers as {@link Refusal.Reason#DRAINING}; replies still go out. */
+    /** Refuses new requests from peers with {@link Refusal.Reason#DRAINING}. Replies are still sent. */
     void drain();
 }

@@ -1,4 +1,4 @@
 package io.gramme.node.transport;
 
-/** How a request ended: with the peer's {@link Reply}, or with a {@link Failure}. */
+/** The result of a request: the peer's {@link Reply} or a {@link Failure}. */
 public sealed interface Outcome permits Reply, Failure {}

@@ -1,6 +1,6 @@
 package io.gramme.node.transport;
 
-/** Where a node listens for its peers, TCP and UDP alike. */
+/** The address at which a node listens for peers, on both TCP and UDP. */
 public record PeerAddress(String host, int port) {
     public PeerAddress {
         if (host.isEmpty() || host.length() > 255) {
@@ -11,7 +11,7 @@ public record PeerAddress(String host, int port) {
         }
     }
 
-    /** Reads {@code host:port} or {@code [host]:port}. Throws {@link IllegalArgumentException} when it is not that. */
+    /** Parses {@code host:port} or {@code [host]:port}. Throws {@link IllegalArgumentException} if it is malformed. */
     public static PeerAddress parse(String text) {
         int colon = text.lastIndexOf(':');
         if (colon < 1) {

@@ -5,9 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** An immutable snapshot of where each known node listens. Only looked up, never iterated. */
+/** An immutable snapshot of the known nodes' peer addresses. It supports lookups, but not iteration. */
 public final class PeerDirectory {
-    /** Knows nobody. */
     public static final PeerDirectory EMPTY = new PeerDirectory(Map.of());
 
     private final Map<NodeId, PeerAddress> addresses;
@@ -20,7 +19,7 @@ public final class PeerDirectory {
         return new PeerDirectory(new HashMap<>(addresses));
     }
 
-    /** The node's address, or {@code null} when it is not known: the node is unreachable. */
+    /** Returns the node's address, or {@code null} if it is unknown, which makes the node unreachable. */
     public @Nullable PeerAddress address(NodeId node) {
         return addresses.get(node);
     }

@@ -4,28 +4,31 @@ import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 import java.util.List;
 
-/** How the owners of a partition agree that dead records may go, and everybody else says that no old copy is left. */
+/**
+ * The purge protocol: a partition's owners agree to remove dead records, and other members confirm that they hold no
+ * old copies.
+ */
 public sealed interface PurgeMessage extends Message {
-    /** Records that one message is about. */
+    /** The maximum number of records per message. */
     int MAX_ITEMS = 1_024;
 
     /**
-     * One record that is to go, or whose clock is to be trimmed.
+     * A record to purge, or one whose clock is to be trimmed.
      *
-     * @param versionHash 64-bit keyed hash of the causal state that it must have
-     * @param trim only actors without a live dot are taken out of its clock
+     * @param versionHash the expected 64-bit keyed hash of its causal state
+     * @param trim only remove the actors without a live dot from its clock
      */
     record PurgeItem(Key key, long versionHash, boolean trim) {}
 
-    /** What an owner has of an {@link PurgeItem}. Codes are frozen. */
+    /** An owner's state for a {@link PurgeItem}. The codes must never change. */
     enum Holding {
-        /** This very version, fsynced, and nothing of it can be read any more (or its clock can be trimmed). */
+        /** The owner has fsynced exactly this version, and none of it is readable (or its clock can be trimmed). */
         SAME(0),
-        /** It is in the ledger: gone here already. */
+        /** The owner has already purged it and lists it in the purge ledger. */
         LISTED(1),
-        /** Something else, or nothing. */
+        /** The owner has a different version, or none. */
         OTHER(2),
-        /** No word: not fsynced yet, the disk has no room or does not say. */
+        /** Undetermined: the record is not fsynced yet, or the disk is full or unreadable. */
         NOT_NOW(3);
 
         private final int code;
@@ -34,21 +37,21 @@ public sealed interface PurgeMessage extends Message {
             this.code = code;
         }
 
-        /** Whether it may be purged elsewhere as far as this owner is concerned. */
+        /** Whether this owner agrees to the purge. */
         public boolean agrees() {
             return this == SAME || this == LISTED;
         }
 
-        /** 0..255, on the wire. */
+        /** The wire code, 0..255. */
         public int code() {
             return code;
         }
     }
 
     /**
-     * Do you hold exactly these; answered by {@link PurgeHoldings}. Changes nothing.
+     * Checks that the receiver holds exactly these versions. Read-only. The reply is {@link PurgeHoldings}.
      *
-     * @param epoch ring epoch that the sender took the rows from
+     * @param epoch the epoch of the ring from which the sender took the replica sets
      */
     record PurgePrepare(int partition, Epoch epoch, List<PurgeItem> items) implements PurgeMessage, Request {
         public PurgePrepare {
@@ -58,10 +61,10 @@ public sealed interface PurgeMessage extends Message {
     }
 
     /**
-     * Take these into the ledger and remove them, each only if it is still the same; answered by {@link PurgeHoldings},
-     * once it is fsynced.
+     * Adds each unchanged record to the purge ledger and removes it. The reply is {@link PurgeHoldings}, sent after the
+     * fsync.
      *
-     * @param epoch ring epoch that the sender took the rows from
+     * @param epoch the epoch of the ring from which the sender took the replica sets
      */
     record PurgeApply(int partition, Epoch epoch, List<PurgeItem> items) implements PurgeMessage, Request {
         public PurgeApply {
@@ -70,7 +73,7 @@ public sealed interface PurgeMessage extends Message {
         }
     }
 
-    /** One word for each item, in their order. After a {@link PurgeApply}, {@code SAME} is never said: it is listed then. */
+    /** One state per item, in request order. After a {@link PurgeApply}, {@code LISTED} replaces {@code SAME}. */
     record PurgeHoldings(List<Holding> each) implements PurgeMessage, Reply {
         public PurgeHoldings {
             each = bounded(each);
@@ -78,9 +81,10 @@ public sealed interface PurgeMessage extends Message {
     }
 
     /**
-     * Do you hold anything of this partition that its owners may not have; answered by {@link HoldingsReport}.
+     * Checks whether the receiver holds data of this partition that its owners may lack. The reply is
+     * {@link HoldingsReport}.
      *
-     * @param epoch ring epoch that the sender took the rows from
+     * @param epoch the epoch of the ring from which the sender took the replica sets
      */
     record HoldingsQuestion(int partition, Epoch epoch) implements PurgeMessage, Request {
         public HoldingsQuestion {
@@ -89,40 +93,40 @@ public sealed interface PurgeMessage extends Message {
     }
 
     /**
-     * What a ring member holds of a partition at this moment.
+     * A ring member's leftover data of a partition.
      *
-     * @param hints it keeps hints of it, or cannot say
-     * @param unpushed it is no owner and has data of it in its live key space, or cannot say
+     * @param hints it stores hints for the partition, or cannot rule that out
+     * @param unpushed it is not an owner but has data of the partition in its live key space, or cannot rule that out
      */
     record HoldingsReport(boolean hints, boolean unpushed) implements PurgeMessage, Reply {
-        /** Whether nothing is left there that could come back. */
+        /** Whether the member has no data that could resurrect a purged key. */
         public boolean isClean() {
             return !hints && !unpushed;
         }
     }
 
     /**
-     * A record that a restored disk brought, or that comes back from among the retired.
+     * A record from a restored disk, or retired data that is returning to service.
      *
-     * @param versionHash 64-bit keyed hash of its causal state
-     * @param hlc greatest stamp that it covers
-     * @param dots encoded context of exactly its live dots; empty where only the hash is to be compared
+     * @param versionHash the 64-bit keyed hash of its causal state
+     * @param hlc the highest timestamp that it covers
+     * @param dots the encoded context of exactly its live dots; empty to compare only the hash
      */
     record RecallItem(Key key, long versionHash, long hlc, byte[] dots) {}
 
-    /** What an owner knows of a {@link RecallItem}. Codes are frozen. */
+    /** An owner's verdict on a {@link RecallItem}. The codes must never change. */
     enum Recall {
-        /** It holds this version, or one that covers all of its dots. */
+        /** The owner holds this version, or one that covers all of its dots. */
         KNOWN(0),
-        /** It holds another version; the dots would tell. */
+        /** The owner holds another version; deciding requires the dots. */
         OTHER(1),
-        /** Its ledger lists it: it was purged. */
+        /** The owner's purge ledger lists the record. */
         PURGED(2),
-        /** It does not know it, nor may it have been purged: it is newer than all that was forgotten. */
+        /** The record is unknown and newer than the purge horizon, so it cannot have been purged. */
         NEW(3),
-        /** It does not know it, and it is not newer than what was purged and forgotten of the partition. */
+        /** The record is unknown and not newer than the partition's purge horizon, so it may have been purged. */
         FENCED(4),
-        /** No word: the disk does not say. */
+        /** Undetermined: the disk could not be read. */
         NOT_NOW(5);
 
         private final int code;
@@ -131,16 +135,16 @@ public sealed interface PurgeMessage extends Message {
             this.code = code;
         }
 
-        /** 0..255, on the wire. */
+        /** The wire code, 0..255. */
         public int code() {
             return code;
         }
     }
 
     /**
-     * Do you know these, or may they have been purged; answered by {@link RecallReport}. Changes nothing.
+     * Checks whether these records are known or may have been purged. Read-only. The reply is {@link RecallReport}.
      *
-     * @param epoch ring epoch that the sender took the rows from
+     * @param epoch the epoch of the ring from which the sender took the replica sets
      */
     record RecallQuestion(int partition, Epoch epoch, List<RecallItem> items) implements PurgeMessage, Request {
         public RecallQuestion {
@@ -149,7 +153,7 @@ public sealed interface PurgeMessage extends Message {
         }
     }
 
-    /** One word for each item, in their order. */
+    /** One verdict per item, in request order. */
     record RecallReport(List<Recall> each) implements PurgeMessage, Reply {
         public RecallReport {
             each = bounded(each);

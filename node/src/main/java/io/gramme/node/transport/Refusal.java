@@ -2,13 +2,13 @@ package io.gramme.node.transport;
 
 import io.gramme.ring.Epoch;
 
-/** A peer's word that it did nothing of what a request asked, and why. */
+/** A peer's reply that it executed none of a request, with the reason. */
 public sealed interface Refusal extends Message {
     /**
-     * The sender's ring is older than the partition allows.
+     * The sender's ring is too old for this partition.
      *
      * @param epoch the epoch that the delta leads to
-     * @param delta encoded ring delta from the request's epoch, or empty: pull the whole ring
+     * @param delta the encoded ring delta from the request's epoch; if empty, the sender must fetch the whole ring
      */
     record StaleRing(Epoch epoch, byte[] delta) implements Refusal {
         public StaleRing {
@@ -17,14 +17,14 @@ public sealed interface Refusal extends Message {
     }
 
     /**
-     * The node does not serve this now.
+     * The node cannot serve the request now.
      *
-     * @param retryAfterMillis hint to the sender, 0 for none
+     * @param retryAfterMillis the suggested retry delay, or 0 for none
      */
     record NotServed(Reason reason, int retryAfterMillis) implements Refusal {
         public NotServed {
             if (retryAfterMillis < 0 || retryAfterMillis > WireLimits.MAX_BUDGET_MILLIS) {
-                throw new IllegalArgumentException("retry after " + retryAfterMillis + " ms");
+                throw new IllegalArgumentException("invalid retry delay: " + retryAfterMillis + " ms");
             }
         }
 
@@ -33,23 +33,23 @@ public sealed interface Refusal extends Message {
         }
     }
 
-    /** Why a node does not serve a request. Codes are frozen. */
+    /** The reason why a request is not served. The codes must never change. */
     enum Reason {
-        /** Starting, restored, or without a ring. */
+        /** The node is starting, restored or without a ring. */
         NOT_READY(0, "not ready"),
-        /** Too much to do; try later or elsewhere. */
+        /** The node is overloaded; retry later or on another node. */
         OVERLOADED(1, "overloaded"),
-        /** Stopping. */
+        /** The node is stopping. */
         DRAINING(2, "draining"),
-        /** No handler for this message: another version, or a part that is off. */
+        /** The node has no handler for this message, because of its version or a disabled component. */
         UNSUPPORTED(3, "unsupported"),
-        /** The budget had run out when the request was about to be handled. */
+        /** The request's time budget ran out before it was handled. */
         EXPIRED(4, "expired"),
-        /** The frame was whole but its message broke a rule. */
+        /** The frame was intact, but its message was invalid. */
         MALFORMED(5, "malformed"),
-        /** Only founding and joining are possible over this connection. */
+        /** This connection allows only bootstrap and join messages. */
         UNFOUNDED(6, "unfounded"),
-        /** Another node is at the same thing; it goes on later. */
+        /** Another node is running the same operation; retry later. */
         BUSY(7, "busy");
 
         private final int code;
@@ -60,12 +60,12 @@ public sealed interface Refusal extends Message {
             this.text = text;
         }
 
-        /** 0..255, on the wire. */
+        /** The wire code, 0..255. */
         public int code() {
             return code;
         }
 
-        /** As a problem names it. */
+        /** The name in problem responses. */
         public String text() {
             return text;
         }

@@ -1,21 +1,21 @@
 package io.gramme.node.transport;
 
-/** The consensus register that decides ring versions (CASPaxos). Bodies are the register's own, opaque here. */
+/** Messages of the CASPaxos register that decides ring versions. Their bodies are opaque to the transport. */
 public sealed interface RegisterMessage extends Message {
-    /** Prepare, accept or learn; answered by {@link RegisterReply}. */
+    /** A prepare, accept or learn request. The reply is {@link RegisterReply}. */
     record RegisterRequest(byte[] body) implements RegisterMessage, Request {
         public RegisterRequest {
             WireLimits.body(body);
         }
 
-        /** The first ring version is decided by nodes that do not know their cluster id yet. */
+        /** The nodes that decide the first ring version do not know their cluster id yet. */
         @Override
         public boolean allowedUnfounded() {
             return true;
         }
     }
 
-    /** Promise, accepted, conflict or decided. */
+    /** A promise, acceptance, conflict or decision. */
     record RegisterReply(byte[] body) implements RegisterMessage, Reply {
         public RegisterReply {
             WireLimits.body(body);

@@ -2,16 +2,16 @@ package io.gramme.node.transport;
 
 import io.gramme.ring.Key;
 
-/** Between a coordinator (or a background process) and the replicas of a partition. */
+/** Messages between a coordinator or background process and the replicas of a partition. */
 public sealed interface ReplicaMessage extends Message {
     /**
-     * Merge this record into yours and keep the result; answered by {@link WriteAck}.
+     * Merges a record into the replica's own and stores the result. The reply is {@link WriteAck}.
      *
-     * @param rows by which the sender goes
-     * @param keptFor node indices of the owners that the record is kept for as a hint; empty when the receiver owns it
-     * @param needed W of the client's write that the hint serves, 0 when it serves none
-     * @param targetMissed the target row could not be reached (ring change)
-     * @param record the encoded record, opaque here
+     * @param rows the version of the replica sets that the sender uses
+     * @param keptFor node indices of the owners for which the record is a hint; empty if the receiver is an owner
+     * @param needed the W of the client write that the hint counts towards, or 0 if there is none
+     * @param targetMissed the write could not reach the target replica set during a ring change
+     * @param record the encoded record, opaque to the transport
      */
     record ReplicaWrite(
             int partition,
@@ -28,27 +28,27 @@ public sealed interface ReplicaMessage extends Message {
             WireLimits.body(record);
             WireLimits.keptFor(keptFor);
             if (needed < 0 || needed > WireLimits.MAX_KEPT_FOR) {
-                throw new IllegalArgumentException("a write that needs " + needed);
+                throw new IllegalArgumentException("invalid write quorum: " + needed);
             }
         }
 
-        /** Whether the receiver stores it as a hint, not as an owner. */
+        /** Whether the receiver stores the record as a hint rather than as an owner. */
         public boolean isHint() {
             return keptFor.length > 0;
         }
     }
 
-    /** Why a record is sent to a replica. Codes are frozen. */
+    /** The reason for sending a record to a replica. The codes must never change. */
     enum WriteKind {
-        /** A client waits. */
+        /** A client's write. */
         FOREGROUND(0),
-        /** A hint reaches its owner. */
+        /** Hinted handoff to an owner. */
         HINT_DELIVERY(1),
-        /** A read saw this replica behind. */
+        /** A read found this replica stale. */
         READ_REPAIR(2),
-        /** An exchange of trees found a difference. */
+        /** A Merkle tree comparison found a difference. */
         ANTI_ENTROPY(3),
-        /** The partition moves to the receiver. */
+        /** The partition is moving to the receiver. */
         TRANSFER(4);
 
         private final int code;
@@ -57,40 +57,40 @@ public sealed interface ReplicaMessage extends Message {
             this.code = code;
         }
 
-        /** 0..255, on the wire. */
+        /** The wire code, 0..255. */
         public int code() {
             return code;
         }
     }
 
     /**
-     * What became of a {@link ReplicaWrite}.
+     * The result of a {@link ReplicaWrite}.
      *
-     * @param durable it is fsynced on the answering node; only ever true of a status that {@link WriteStatus#isStored()}
+     * @param durable the responder has fsynced the record; requires {@link WriteStatus#isStored()}
      */
     record WriteAck(WriteStatus status, boolean durable) implements ReplicaMessage, Reply {
         public WriteAck {
             if (durable && !status.isStored()) {
-                throw new IllegalArgumentException("durable, yet " + status);
+                throw new IllegalArgumentException("a write cannot be durable with status " + status);
             }
         }
     }
 
-    /** What a replica did with a record. Codes are frozen. */
+    /** A replica's result for a write. The codes must never change. */
     enum WriteStatus {
-        /** Merged and kept. */
+        /** The record was merged and stored. */
         STORED(0, "stored"),
-        /** It was known already, at least as safely as the ack says. */
+        /** The replica already had the record, at least as durably as the acknowledgement reports. */
         KNOWN(1, "known"),
-        /** No room on disk. */
+        /** The disk is full. */
         DISK_FULL(2, "disk full"),
-        /** The replica's own record cannot be read, so nothing can be merged into it. */
+        /** The replica's own record is unreadable, so the merge is impossible. */
         UNREADABLE(3, "unreadable"),
-        /** The merged record would be larger than any may be. */
+        /** The merged record would exceed the size limit. */
         TOO_LARGE(4, "too large"),
-        /** A marked write after this replica confirmed the switch of the partition (ring change). */
+        /** The write missed the target replica set, and this replica has already sealed the partition. */
         MARK_REFUSED(5, "mark refused"),
-        /** The hint store has no room. */
+        /** The hint store is full. */
         HINTS_FULL(6, "hints full");
 
         private final int code;
@@ -101,27 +101,27 @@ public sealed interface ReplicaMessage extends Message {
             this.text = text;
         }
 
-        /** Whether the record, or what covers it, is now held. */
+        /** Whether the replica now holds the record or one that covers it. */
         public boolean isStored() {
             return this == STORED || this == KNOWN;
         }
 
-        /** 0..255, on the wire. */
+        /** The wire code, 0..255. */
         public int code() {
             return code;
         }
 
-        /** As a problem names it. */
+        /** The name in problem responses. */
         public String text() {
             return text;
         }
     }
 
     /**
-     * What do you hold of this key; answered by a {@link ReadReply}.
+     * Reads a key from a replica. The reply is a {@link ReadReply}.
      *
-     * @param rows by which the sender goes
-     * @param known with {@link ReadMode#UNLESS_KNOWN}: version hash of the record that the sender holds; else 0
+     * @param rows the version of the replica sets that the sender uses
+     * @param known with {@link ReadMode#UNLESS_KNOWN}, the version hash of the sender's record; otherwise 0
      */
     record ReplicaRead(int partition, RowVersion rows, ReadMode mode, long known, Key key)
             implements ReplicaMessage, Request {
@@ -129,19 +129,19 @@ public sealed interface ReplicaMessage extends Message {
             WireLimits.partition(partition);
         }
 
-        /** Of a sender that holds nothing to compare. */
+        /** Creates a read for a sender that has no record to compare. */
         public ReplicaRead(int partition, RowVersion rows, ReadMode mode, Key key) {
             this(partition, rows, mode, 0, key);
         }
     }
 
-    /** How much of a record is wanted. Codes are frozen. */
+    /** Whether to return the record or its digest. The codes must never change. */
     enum ReadMode {
-        /** The record. */
+        /** Always the record. */
         FULL(0),
-        /** The record when it is small, else its digest. */
+        /** The record if it is small, otherwise its digest. */
         DIGEST(1),
-        /** The digest when the sender holds the same versions, else as for {@link #DIGEST}. */
+        /** The digest if the sender holds the same versions, otherwise like {@link #DIGEST}. */
         UNLESS_KNOWN(2);
 
         private final int code;
@@ -150,22 +150,22 @@ public sealed interface ReplicaMessage extends Message {
             this.code = code;
         }
 
-        /** 0..255, on the wire. */
+        /** The wire code, 0..255. */
         public int code() {
             return code;
         }
     }
 
-    /** What a replica holds of a key. */
+    /** A replica's response to a read. */
     sealed interface ReadReply extends ReplicaMessage, Reply {
-        /** Whether it answers from the hints it keeps, not as an owner. */
+        /** Whether the responder read from its hints rather than as an owner. */
         boolean fromHint();
     }
 
     /**
-     * The record.
+     * The full record.
      *
-     * @param keptFor node indices of the owners that a hint is kept for; empty when the answering node owns the key
+     * @param keptFor node indices of the owners for which it is a hint; empty if the responder is an owner
      */
     record ReadRecord(int[] keptFor, byte[] record) implements ReadReply {
         public ReadRecord {
@@ -182,16 +182,16 @@ public sealed interface ReplicaMessage extends Message {
     /**
      * The record's digest.
      *
-     * @param keptFor node indices of the owners that a hint is kept for; empty when the answering node owns the key
-     * @param versionHash 64-bit keyed hash of the record's causal state
-     * @param recordBytes length of the encoded record
-     * @param hlc greatest hybrid logical clock stamp among its versions
+     * @param keptFor node indices of the owners for which it is a hint; empty if the responder is an owner
+     * @param versionHash the 64-bit keyed hash of the record's causal state
+     * @param recordBytes the length of the encoded record
+     * @param hlc the highest timestamp among its versions
      */
     record ReadDigest(int[] keptFor, long versionHash, int recordBytes, long hlc) implements ReadReply {
         public ReadDigest {
             WireLimits.keptFor(keptFor);
             if (recordBytes < 0) {
-                throw new IllegalArgumentException("record of " + recordBytes + " bytes");
+                throw new IllegalArgumentException("negative record length: " + recordBytes + " bytes");
             }
         }
 
@@ -201,9 +201,9 @@ public sealed interface ReplicaMessage extends Message {
         }
     }
 
-    /** It holds nothing under this key: an owner's vote. */
+    /** The key was not found. From an owner, this counts towards R. */
     record ReadAbsent(boolean fromHint) implements ReadReply {}
 
-    /** A storage error: no vote, never a not-found. */
+    /** A storage error. It does not count towards R and is never treated as not-found. */
     record ReadUnreadable(boolean fromHint) implements ReadReply {}
 }

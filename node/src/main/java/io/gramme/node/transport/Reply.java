@@ -1,4 +1,4 @@
 package io.gramme.node.transport;
 
-/** What a handler answered. */
+/** A handler's response to a request. */
 public non-sealed interface Reply extends Message, Outcome {}

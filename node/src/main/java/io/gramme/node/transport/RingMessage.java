@@ -2,12 +2,12 @@ package io.gramme.node.transport;
 
 import io.gramme.ring.Epoch;
 
-/** How ring versions spread: gossip carries (epoch, hash), bodies are pulled over TCP. */
+/** Messages that distribute ring versions. Gossip carries only (epoch, hash); rings are fetched over TCP. */
 public sealed interface RingMessage extends Message {
     /**
-     * Send me your ring; answered by {@link RingBody}.
+     * Requests the receiver's ring. The reply is {@link RingBody}.
      *
-     * @param have the newest epoch that the sender holds, {@link Epoch#NONE} when it has none
+     * @param have the sender's newest epoch, or {@link Epoch#NONE} if it has no ring
      */
     record RingPull(Epoch have) implements RingMessage, Request {
         @Override
@@ -20,7 +20,7 @@ public sealed interface RingMessage extends Message {
      * A ring, or a delta that leads to one.
      *
      * @param epoch the epoch that the body leads to
-     * @param body encoded by the ring's codec; empty when the sender has nothing newer
+     * @param body encoded by the ring's codec; empty if the responder has nothing newer
      */
     record RingBody(Epoch epoch, byte[] body) implements RingMessage, Reply {
         public RingBody {

@@ -9,21 +9,22 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Datagrams that only the cluster can read: AES-256-GCM under a key of its secret, with a random nonce. Packets are sealed
- * from {@link #seal} on, and sealed ones are opened from the beginning, for peers may have come to it sooner. Plain ones are taken
- * always: gossip signs its packets, and this is about who reads them. Without a secret nothing is sealed. On the control
- * loop.
+ * Encrypts datagrams with AES-256-GCM, using a key derived from the cluster secret and a random nonce. Outgoing packets
+ * are encrypted after {@link #seal}. Incoming ones are always decrypted, because peers may switch earlier. Plaintext
+ * packets are always accepted: gossip signs its packets, and this class adds only confidentiality. Without a secret,
+ * nothing is encrypted. Confined to the control loop.
  *
- * <p>On the wire: {@link #SEALED}, nonce (12 bytes), ciphertext, tag (16). Gossip's own packets begin with another byte.
+ * <p>Wire format: {@link #SEALED}, nonce (12 bytes), ciphertext, tag (16). Plaintext gossip packets begin with a
+ * different byte.
  */
 public final class SealedDatagrams implements Datagrams {
-    /** The first byte of a sealed packet. */
+    /** The first byte of an encrypted packet. */
     static final byte SEALED = 'e';
 
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BYTES = 16;
     private static final int HEAD_BYTES = 1 + NONCE_BYTES;
-    /** What sealing adds to a packet. */
+    /** The bytes that encryption adds to a packet. */
     static final int OVERHEAD_BYTES = HEAD_BYTES + TAG_BYTES;
 
     private final Datagrams sockets;
@@ -32,7 +33,7 @@ public final class SealedDatagrams implements Datagrams {
     private final Cipher cipher;
     private boolean seals;
 
-    /** @param nonces at least 12 unpredictable bytes at each call */
+    /** @param nonces supplies at least 12 unpredictable bytes per call */
     public SealedDatagrams(Datagrams sockets, ClusterSecret secret, Supplier<byte[]> nonces) {
         this.sockets = sockets;
         this.nonces = nonces;
@@ -42,11 +43,11 @@ public final class SealedDatagrams implements Datagrams {
         try {
             this.cipher = Cipher.getInstance("AES/GCM/NoPadding");
         } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException("every Java platform has AES/GCM", missing);
+            throw new IllegalStateException("AES/GCM is not available", missing);
         }
     }
 
-    /** Seals every packet from now on: all members open them. */
+    /** Encrypts every packet from now on. Call once all members can decrypt them. */
     public void seal() {
         seals = !keys.isEmpty();
     }
@@ -64,7 +65,7 @@ public final class SealedDatagrams implements Datagrams {
             begin(Cipher.ENCRYPT_MODE, keys.get(0), out);
             cipher.doFinal(packet, 0, packet.length, out, HEAD_BYTES);
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException("a packet of " + packet.length + " bytes cannot be sealed", impossible);
+            throw new IllegalStateException("a packet of " + packet.length + " bytes cannot be encrypted", impossible);
         }
         return out;
     }
@@ -84,7 +85,7 @@ public final class SealedDatagrams implements Datagrams {
         });
     }
 
-    /** Empty when it was not sealed by this cluster. */
+    /** Decrypts a packet, or returns an empty array if this cluster did not encrypt it. */
     private byte[] opened(byte[] packet) {
         if (packet.length > OVERHEAD_BYTES) {
             for (SecretKeySpec key : keys) {
@@ -92,7 +93,7 @@ public final class SealedDatagrams implements Datagrams {
                     begin(Cipher.DECRYPT_MODE, key, packet);
                     return cipher.doFinal(packet, HEAD_BYTES, packet.length - HEAD_BYTES);
                 } catch (GeneralSecurityException other) {
-                    // Of the other secret, damaged, or forged.
+                    // The packet uses the other secret, or is corrupt or forged.
                 }
             }
         }

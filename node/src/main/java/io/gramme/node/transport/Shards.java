@@ -1,10 +1,10 @@
 package io.gramme.node.transport;
 
-/** Which shard of a node a partition belongs to: 16 fixed disk groups, dealt to the shards. */
+/** Maps partitions to a node's shards: 16 fixed index groups are assigned to the shards round-robin. */
 public record Shards(int count) {
-    /** Disk groups of every node. */
+    /** The number of index groups on every node. */
     public static final int GROUPS = 16;
-    /** The shard whose loop handles what belongs to no partition. */
+    /** The shard whose event loop handles work without a partition. */
     public static final int CONTROL = 0;
 
     public Shards {
@@ -13,7 +13,7 @@ public record Shards(int count) {
         }
     }
 
-    /** The shard of a partition; the control shard for {@link Request#NO_PARTITION}. */
+    /** Returns a partition's shard, or the control shard for {@link Request#NO_PARTITION}. */
     public int of(int partition) {
         return partition == Request.NO_PARTITION ? CONTROL : (partition % GROUPS) % count;
     }

@@ -1,15 +1,15 @@
 package io.gramme.node.transport;
 
-/** How tokens spread that are made while the cluster runs. Bodies are the tokens' own, opaque here. */
+/** Messages that replicate the access tokens created at runtime. Their bodies are opaque to the transport. */
 public sealed interface TokenMessage extends Message {
-    /** The sender's tokens; answered by {@link TokensReply}. */
+    /** The sender's tokens. The reply is {@link TokensReply}. */
     record TokensPush(byte[] body) implements TokenMessage, MapMessage.Push {
         public TokensPush {
             WireLimits.body(body);
         }
     }
 
-    /** The receiver's tokens, with the sender's among them. */
+    /** The receiver's tokens, merged with the sender's. */
     record TokensReply(byte[] body) implements TokenMessage, MapMessage.Answer {
         public TokensReply {
             WireLimits.body(body);

@@ -5,16 +5,16 @@ import io.gramme.node.transport.ForwardMessage.Forward;
 import io.gramme.node.transport.ReplicaMessage.ReplicaRead;
 import io.gramme.node.transport.ReplicaMessage.ReplicaWrite;
 
-/** What takes a trace from node to node. */
+/** Propagates a trace between nodes. */
 public sealed interface TraceMessage extends Message {
-    /** From this feature level of the ring on nodes send it. */
+    /** The feature level from which nodes send these messages. */
     int LEVEL = 3;
 
     /**
-     * Do this and tell the spans of it; answered as the request itself.
+     * Wraps a request whose spans the receiver should record. The reply is that of the wrapped request.
      *
-     * @param caller the span that waits for the answer; it is sampled
-     * @param request one of {@link ReplicaWrite}, {@link ReplicaRead} and {@link Forward}
+     * @param caller the sampled span that waits for the reply
+     * @param request a {@link ReplicaWrite}, {@link ReplicaRead} or {@link Forward}
      */
     record Traced(TraceContext caller, Request request) implements TraceMessage, Request {
         public Traced {
@@ -22,7 +22,7 @@ public sealed interface TraceMessage extends Message {
                     request instanceof ReplicaWrite || request instanceof ReplicaRead || request instanceof Forward;
             if (!known || !caller.sampled()) {
                 throw new IllegalArgumentException(
-                        "no trace goes with " + request.getClass().getSimpleName());
+                        "unsampled trace or untraceable request: " + request.getClass().getSimpleName());
             }
         }
 

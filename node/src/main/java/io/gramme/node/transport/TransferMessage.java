@@ -8,24 +8,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How partitions move to their new owners (ring change): what a newcomer asks of present owners, how far everybody is, and
- * what a former owner offers. An {@code attempt} is the packed epoch that last changed a partition's rows.
+ * Messages that move partitions during a ring change: a new owner's requests to current owners, progress reports, and a
+ * former owner's offers. An {@code attempt} is the packed epoch that last changed a partition's replica sets.
  */
 public sealed interface TransferMessage extends Message {
-    /** Items of one page or offer at most. */
+    /** The maximum number of items in a page or offer. */
     int MAX_ITEMS = 1024;
 
-    /** How far are you? Answered by {@link MovesState}. */
+    /** Requests a node's rebalancing progress. The reply is {@link MovesState}. */
     record MovesAsk() implements TransferMessage, Request {}
 
     /**
-     * How far a node is.
+     * A node's rebalancing progress.
      *
-     * @param epoch the newest epoch by which all its shards act
-     * @param settled whether it keeps nothing that others still have to get: no hints, no data of partitions it lost
-     * @param freeBytes room on its disk, negative when it cannot tell
-     * @param checked partitions that it is to own and holds all of
-     * @param owned moving partitions that it owns now
+     * @param epoch the newest epoch that all its shards use
+     * @param settled whether it has nothing left to hand off: no hints and no data of partitions that it lost
+     * @param freeBytes its free disk space; negative if unknown
+     * @param checked the incoming partitions that it has copied completely
+     * @param owned the moving partitions that it currently owns
      */
     record MovesState(Epoch epoch, boolean settled, long freeBytes, List<Checked> checked, List<Owned> owned)
             implements TransferMessage, Reply {
@@ -37,7 +37,7 @@ public sealed interface TransferMessage extends Message {
         }
     }
 
-    /** A partition that a newcomer holds all of, as each of these present owners was when it was asked. */
+    /** A partition that a new owner has copied completely, as of its check against each of these current owners. */
     record Checked(int partition, long attempt, List<Proof> proofs) {
         public Checked {
             WireLimits.partition(partition);
@@ -47,11 +47,11 @@ public sealed interface TransferMessage extends Message {
     }
 
     /**
-     * That nothing of an owner was missing.
+     * Evidence that the new owner lacked none of one owner's data.
      *
      * @param source the owner's node index
-     * @param boot its boot counter at the beginning of the check
-     * @param marks writes of the partition that their target missed, which it had taken since that boot until then
+     * @param boot the owner's boot counter when the check began
+     * @param marks the owner's count of missed writes for the partition, from that boot until the check
      */
     record Proof(int source, long boot, long marks) {
         public Proof {
@@ -60,9 +60,9 @@ public sealed interface TransferMessage extends Message {
     }
 
     /**
-     * A moving partition as a present owner has it.
+     * A current owner's state of a moving partition.
      *
-     * @param sealed whether it takes no writes any more that their target missed
+     * @param sealed whether the owner rejects writes that miss the target replica set
      */
     record Owned(int partition, long attempt, long boot, long marks, boolean sealed) {
         public Owned {
@@ -71,8 +71,8 @@ public sealed interface TransferMessage extends Message {
     }
 
     /**
-     * Confirm that you took no more marked writes than this, and take none from now on until the partition's rows change.
-     * Answered by {@link Sealed}.
+     * Asks an owner to seal partitions: to confirm that it accepted no more missed writes than stated, and to reject
+     * further ones until the replica sets change. The reply is {@link Sealed}.
      */
     record SealAsk(List<Owned> wanted) implements TransferMessage, Request {
         public SealAsk {
@@ -81,7 +81,7 @@ public sealed interface TransferMessage extends Message {
         }
     }
 
-    /** The partitions that are sealed, durably. */
+    /** The partitions that are durably sealed. */
     record Sealed(List<Integer> partitions) implements TransferMessage, Reply {
         public Sealed {
             partitions = List.copyOf(partitions);
@@ -91,9 +91,9 @@ public sealed interface TransferMessage extends Message {
     }
 
     /**
-     * The sums of your tree. Answered by {@link TreeSums}.
+     * Requests Merkle tree sums. The reply is {@link TreeSums}.
      *
-     * @param branch whose leaves, or {@link #BRANCHES}
+     * @param branch the branch whose leaves are requested, or {@link #BRANCHES}
      */
     record SumsAsk(int partition, Epoch epoch, int branch) implements TransferMessage, Request {
         public static final int BRANCHES = -1;
@@ -101,15 +101,15 @@ public sealed interface TransferMessage extends Message {
         public SumsAsk {
             WireLimits.partition(partition);
             if (branch < BRANCHES || branch >= Partitions.MAX) {
-                throw new IllegalArgumentException("branch " + branch);
+                throw new IllegalArgumentException("invalid branch " + branch);
             }
         }
     }
 
     /**
-     * Sums of a tree, and how many marked writes the owner had taken before it summed them.
+     * Merkle tree sums, and the owner's count of missed writes before it computed them.
      *
-     * @param sums encoded by the tree, opaque here
+     * @param sums encoded by the Merkle tree, opaque to the transport
      */
     record TreeSums(long boot, long marks, byte[] sums) implements TransferMessage, Reply {
         public TreeSums {
@@ -117,13 +117,13 @@ public sealed interface TransferMessage extends Message {
         }
     }
 
-    /** What a page lists. Codes are frozen. */
+    /** The content of a page. The codes must never change. */
     enum PageKind {
-        /** Records. */
+        /** Full records. */
         RECORDS(0),
         /** Keys and version hashes. */
         DIGESTS(1),
-        /** What purges left in the ledger, as it is stored. */
+        /** Purge ledger entries in their stored form. */
         LEDGER(2);
 
         private final int code;
@@ -132,18 +132,18 @@ public sealed interface TransferMessage extends Message {
             this.code = code;
         }
 
-        /** 0..255, on the wire. */
+        /** The wire code, 0..255. */
         public int code() {
             return code;
         }
     }
 
     /**
-     * The next keys of a partition, or of a leaf of it. Answered by {@link Page}.
+     * Requests the next keys of a partition or of one of its leaves. The reply is {@link Page}.
      *
      * @param leaf the leaf, or {@link #ALL_LEAVES}
-     * @param after the key to go on behind, {@code null} to begin
-     * @param maxBytes after which a page is full; it holds at least one item
+     * @param after the key after which to continue, or {@code null} to start
+     * @param maxBytes the size at which a page is full; it holds at least one item
      */
     record PageAsk(
             int partition,
@@ -157,13 +157,13 @@ public sealed interface TransferMessage extends Message {
         public PageAsk {
             WireLimits.partition(partition);
             if (leaf < ALL_LEAVES || leaf >= 1 << 16) {
-                throw new IllegalArgumentException("leaf " + leaf);
+                throw new IllegalArgumentException("invalid leaf " + leaf);
             }
             atMost(maxBytes, WireLimits.MAX_BODY_BYTES, "bytes of a page");
         }
     }
 
-    /** Keys in their order; {@code last} when nothing follows. */
+    /** Keys in order. {@code last} is true if none follow. */
     record Page(List<Item> items, boolean last) implements TransferMessage, Reply {
         public Page {
             items = List.copyOf(items);
@@ -171,14 +171,16 @@ public sealed interface TransferMessage extends Message {
         }
     }
 
-    /** A key, its record's version hash, and where wanted the record. */
+    /** A key, its record's version hash and, if requested, the record. */
     record Item(Key key, long versionHash, byte[] record) {
         public Item {
             WireLimits.body(record);
         }
     }
 
-    /** A former owner has these keys in these versions: which do you lack? Answered by {@link Wanted}. */
+    /**
+     * A former owner's keys and versions, from which the receiver picks those it lacks. The reply is {@link Wanted}.
+     */
     record Offer(int partition, Epoch epoch, List<Item> items) implements TransferMessage, Request {
         public Offer {
             WireLimits.partition(partition);
@@ -187,7 +189,7 @@ public sealed interface TransferMessage extends Message {
         }
     }
 
-    /** Positions in the offer, ascending. */
+    /** The ascending positions of the wanted items in the offer. */
     record Wanted(List<Integer> positions) implements TransferMessage, Reply {
         public Wanted {
             positions = List.copyOf(positions);
@@ -203,7 +205,7 @@ public sealed interface TransferMessage extends Message {
 
     private static void node(int index) {
         if (index < 0 || index >= Member.MAX_INDICES) {
-            throw new IllegalArgumentException("node index " + index);
+            throw new IllegalArgumentException("invalid node index " + index);
         }
     }
 }

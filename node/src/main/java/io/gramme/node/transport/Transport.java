@@ -3,69 +3,69 @@ package io.gramme.node.transport;
 import io.gramme.ring.NodeId;
 
 /**
- * One shard's way to its peers. Every call is made on that shard's loop, and every callback arrives on it, never inside
- * the call that caused it.
+ * One shard's messaging with its peers. Confined to the shard's event loop; callbacks run on that loop and never
+ * synchronously.
  *
- * <p>No call blocks or throws for a fault of the network. Messages between two nodes may overtake each other, and a
- * connection that breaks loses what was under way: whoever needs a retry retries, and every handler is idempotent.
- * Nothing is ever sent twice by the transport.
+ * <p>No call blocks, or throws because of a network fault. Messages between two nodes may be reordered, and a broken
+ * connection loses those in flight. The transport never sends a message twice: callers do their own retries, and every
+ * handler is idempotent.
  */
 public interface Transport {
     /**
-     * Asks a peer.
+     * Sends a request to a peer.
      *
-     * @param budgetMillis remaining time, 1..{@link WireLimits#MAX_BUDGET_MILLIS}: travels with the request, and the
-     *     outcome comes within it plus one tick of the transport's sweep (at most 10 ms)
+     * @param budgetMillis the remaining time, 1..{@link WireLimits#MAX_BUDGET_MILLIS}. It is sent with the request, and
+     *     the outcome arrives within it plus one timer tick (at most 10 ms)
      * @param onOutcome called exactly once, unless the node stops first
      */
     void request(NodeId peer, Request message, int budgetMillis, OnOutcome onOutcome);
 
     /**
-     * Asks whoever listens at an address, for seeds and members whose id is not known yet. Only for messages that are
-     * {@link Request#allowedUnfounded()}; otherwise as {@link #request}.
+     * Like {@link #request}, but sends to an address, for seeds and members whose id is not known yet. Only for
+     * messages that are {@link Request#allowedUnfounded()}.
      */
     void requestAt(PeerAddress address, Request message, int budgetMillis, OnOutcome onOutcome);
 
-    /** Sends a request whose outcome nobody waits for. It may get lost, silently; the reply is not sent back. */
+    /** Sends a one-way request. It may be lost silently, and no reply is returned. */
     void send(NodeId peer, Request message);
 
-    /** A peer that was away is heard of again: where the search for it is pausing, it goes on at once. */
+    /** Reports that a peer is alive again, which ends any reconnect backoff immediately. */
     void isBack(NodeId peer);
 
-    /** Another node than expected answered at an address: what its host name stands for is found out again. */
+    /** Reports that an unexpected node responded at an address, so that its host name is resolved again. */
     default void isMistaken(PeerAddress address) {}
 
     /**
-     * Names the handler of a type of request, on this shard. At most one handler for each type; set before the node
-     * listens. A request without handler is refused as {@link Refusal.Reason#UNSUPPORTED}.
+     * Registers this shard's handler for a request type. Each type has at most one, registered before the node listens.
+     * A request without a handler is refused with {@link Refusal.Reason#UNSUPPORTED}.
      */
     <M extends Request> void handle(Class<M> type, RequestHandler<M> handler);
 
-    /** Told once how a request ended. */
+    /** Receives a request's outcome, once. */
     @FunctionalInterface
     interface OnOutcome {
         void onOutcome(Outcome outcome);
     }
 
-    /** Serves one type of request, on the shard's loop. */
+    /** Serves one type of request on the shard's event loop. */
     @FunctionalInterface
     interface RequestHandler<M extends Request> {
-        /** Answers through the responder, now or later on this loop. A handler that throws is a broken invariant. */
+        /** Replies through the responder, now or later on this loop. An exception counts as a broken invariant. */
         void onRequest(M message, Responder responder);
     }
 
     /**
-     * The way back to whoever asked. Used on the shard's loop; the first answer counts, a second is a broken invariant.
-     * An answer to a peer that went away, or after the deadline, goes nowhere.
+     * Sends the reply to one request. Confined to the shard's event loop. A second reply is a broken invariant. A reply
+     * after the deadline or to a disconnected peer is dropped.
      */
     interface Responder {
-        /** Who asks, as its hello proved. */
+        /** The requesting node, as authenticated in the handshake. */
         NodeId from();
 
-        /** When the request came in, on this node's monotonic clock, in nanoseconds. */
+        /** The request's arrival time on this node's monotonic clock. */
         long arrivedNanos();
 
-        /** When the asker stops waiting, on this node's monotonic clock, in nanoseconds. */
+        /** The time at which the requester stops waiting, on this node's monotonic clock. */
         long deadlineNanos();
 
         void reply(Reply reply);

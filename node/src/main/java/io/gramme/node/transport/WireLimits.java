@@ -3,22 +3,22 @@ package io.gramme.node.transport;
 import io.gramme.ring.Member;
 import io.gramme.ring.Partitions;
 
-/** Bounds of everything that travels between nodes. A message beyond one of them cannot be made, sent or decoded. */
+/** Size limits for all traffic between nodes. A message that exceeds one cannot be created, sent or decoded. */
 public final class WireLimits {
-    /** Largest TCP frame, in bytes, header included. Larger messages travel in several. */
+    /** The largest TCP frame, including its header. Larger messages are split. */
     public static final int MAX_FRAME_BYTES = 64 * 1024;
-    /** Largest opaque body (record, forwarded operation, ring, state), in bytes: a 16 MiB record with its clock. */
+    /** The largest opaque body (record, forwarded operation, ring or state). Fits a 16 MiB record and its clock. */
     public static final int MAX_BODY_BYTES = 17 * 1024 * 1024;
-    /** Largest encoded message, in bytes: a body, its key and fields. */
+    /** The largest encoded message: a body plus its key and fields. */
     public static final int MAX_MESSAGE_BYTES = MAX_BODY_BYTES + 4 * 1024;
     /**
-     * Largest datagram on the wire, in bytes: gossip's 1 200 and what sealing adds. It passes every IPv6 link in one piece
-     * (1 280 without 48 of headers).
+     * The largest datagram on the wire: gossip's 1,200 bytes plus the encryption overhead. It fits the minimum IPv6 MTU
+     * (1,280 bytes, less 48 for headers) without fragmentation.
      */
     public static final int MAX_DATAGRAM_BYTES = 1200 + SealedDatagrams.OVERHEAD_BYTES;
-    /** Owners one record may be kept for: the rows of a partition, current and target. */
+    /** The maximum number of owners for one hint: a partition's current and target replica sets. */
     public static final int MAX_KEPT_FOR = 64;
-    /** Largest remaining budget of a request, in milliseconds. */
+    /** The largest time budget of a request. */
     public static final int MAX_BUDGET_MILLIS = 10 * 60 * 1000;
 
     private WireLimits() {}
@@ -32,11 +32,11 @@ public final class WireLimits {
 
     static void keptFor(int[] owners) {
         if (owners.length > MAX_KEPT_FOR) {
-            throw new IllegalArgumentException("kept for " + owners.length + " owners");
+            throw new IllegalArgumentException("hint for too many owners: " + owners.length);
         }
         for (int owner : owners) {
             if (owner < 0 || owner >= Member.MAX_INDICES) {
-                throw new IllegalArgumentException("kept for node index " + owner);
+                throw new IllegalArgumentException("hint for invalid node index " + owner);
             }
         }
     }

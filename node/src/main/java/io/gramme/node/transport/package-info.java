@@ -1,12 +1,15 @@
 /**
- * How nodes talk: the {@link io.gramme.node.transport.Transport} and {@link io.gramme.node.transport.Datagrams} ports, and
- * every message that crosses between nodes. {@code transport.kryo} is the wire form, {@code transport.vertx} the sockets;
- * the simulator supplies its own network over the same codec.
+ * Communication between nodes: the {@link io.gramme.node.transport.Transport} and
+ * {@link io.gramme.node.transport.Datagrams} ports, and every message that nodes exchange. {@code transport.kryo}
+ * encodes the messages and {@code transport.vertx} provides the sockets. The simulator supplies its own network and
+ * uses the same codec.
  *
- * <p>Invariants: a request ends in exactly one outcome; {@link io.gramme.node.transport.Failure.Unreachable} and
- * {@link io.gramme.node.transport.Failure.Overloaded} mean that nothing was sent; whatever else is not an answer is
- * unknown; every message is bounded by {@link io.gramme.node.transport.WireLimits}. Thread rule: a
- * {@link io.gramme.node.transport.Transport} belongs to one shard's loop, and so does every callback it makes.
+ * <p>Invariants: a request has exactly one outcome; {@link io.gramme.node.transport.Failure.Unreachable} and
+ * {@link io.gramme.node.transport.Failure.Overloaded} mean that nothing was sent; after any other outcome without a
+ * response, the effect is unknown; {@link io.gramme.node.transport.WireLimits} bounds every message.
+ *
+ * <p>Thread rule: a {@link io.gramme.node.transport.Transport} and its callbacks are confined to one shard's event
+ * loop.
  */
 @NullMarked
 package io.gramme.node.transport;

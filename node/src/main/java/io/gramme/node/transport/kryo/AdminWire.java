@@ -10,7 +10,7 @@ import io.gramme.node.transport.AdminMessage.Scan;
 import io.gramme.node.transport.AdminMessage.Scanned;
 import io.gramme.ring.Key;
 
-/** The fields of the messages that people's questions travel in, in their frozen order. */
+/** Serializes the admin messages. The field order must never change. */
 final class AdminWire {
     private AdminWire() {}
 

@@ -16,7 +16,7 @@ import io.gramme.ring.Key;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The fields of the anti-entropy messages, in their frozen order. */
+/** Serializes the anti-entropy messages. The field order must never change. */
 final class AntiEntropyWire {
     private static final int LEAST_KEYED_BYTES = 4;
 
@@ -131,7 +131,7 @@ final class AntiEntropyWire {
         return new RecordList(records, answered, input.readVarInt(true));
     }
 
-    /** Ascending leaves: count, then each less the one before and one. */
+    /** Delta-encodes ascending leaves: the count, then the gap before each leaf. */
     private static void writeGaps(Output output, int[] leaves) {
         output.writeVarInt(leaves.length, true);
         int least = 0;

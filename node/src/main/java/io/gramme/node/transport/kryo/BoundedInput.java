@@ -9,13 +9,13 @@ import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 
 /**
- * Readers that check every count against its limit and against the bytes that are left before they allocate, with the
- * writers they mirror.
+ * Field readers and their matching writers. Before allocating, a reader checks each count against its limit and against
+ * the remaining bytes.
  */
 final class BoundedInput {
     private BoundedInput() {}
 
-    /** A count, 0..limit, of things that take at least {@code bytesEach} bytes each. */
+    /** Reads a count, 0..limit, of elements that take at least {@code bytesEach} bytes each. */
     static int count(Input input, int limit, int bytesEach) {
         int count = input.readVarInt(true);
         if (count < 0 || count > limit || (long) count * bytesEach > input.limit() - input.position()) {
@@ -59,19 +59,19 @@ final class BoundedInput {
         output.writeVarLong(epoch.number(), true);
     }
 
-    /** Where a message ends: rows as old as its ring, unless more follows. */
+    /** Reads the optional trailing age of the replica sets. Without it, they date from the message's ring. */
     static RowVersion rowsAtEnd(Input input, Epoch ring) {
         if (input.position() == input.limit()) {
             return RowVersion.exactly(ring);
         }
         long age = input.readVarLong(true);
         if (age < 1 || age >= ring.number()) {
-            throw new KryoException("rows " + Long.toUnsignedString(age) + " rings older than " + ring);
+            throw new KryoException("replica sets cannot be " + Long.toUnsignedString(age) + " rings older than " + ring);
         }
         return new RowVersion(ring, new Epoch(ring.term(), ring.number() - age));
     }
 
-    /** By how many rings the rows are older than the sender's ring; nothing where they are not. */
+    /** Writes how many ring versions older than the sender's ring the replica sets are; nothing if that is zero. */
     static void writeAgeAtEnd(Output output, RowVersion rows) {
         long age = rows.ring().number() - rows.since().number();
         if (age > 0) {
@@ -82,12 +82,12 @@ final class BoundedInput {
     static boolean flag(Input input) {
         int value = input.readByteUnsigned();
         if (value > 1) {
-            throw new KryoException("flag " + value);
+            throw new KryoException("invalid flag " + value);
         }
         return value == 1;
     }
 
-    /** A constant by its code; the array is in the order of the codes, which start at 0. */
+    /** Reads an enum constant by its code. The array must be indexed by code, starting at 0. */
     static <E extends Enum<E>> E constant(Input input, E[] byCode) {
         int code = input.readByteUnsigned();
         if (code >= byCode.length) {

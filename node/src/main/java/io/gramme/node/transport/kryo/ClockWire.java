@@ -5,12 +5,12 @@ import com.esotericsoftware.kryo.io.Output;
 import io.gramme.node.transport.ClockMessage.ClockAsk;
 import io.gramme.node.transport.ClockMessage.ClockIs;
 
-/** The fields of the messages about wall clocks, in their frozen order. */
+/** Serializes the clock messages. The field order must never change. */
 final class ClockWire {
     private ClockWire() {}
 
     static void writeAsk(Output output, ClockAsk ask) {
-        // The question is its type.
+        // The request has no fields.
     }
 
     static ClockAsk readAsk(Input input) {

@@ -9,7 +9,7 @@ import io.gramme.node.transport.ClusterMessage.NameAsk;
 import io.gramme.node.transport.ClusterMessage.NameIs;
 import java.nio.charset.StandardCharsets;
 
-/** The fields of the messages about clusters' names, in their frozen order. */
+/** Serializes the cluster name and hash key messages. The field order must never change. */
 final class ClusterWire {
     private ClusterWire() {}
 
@@ -30,7 +30,7 @@ final class ClusterWire {
     }
 
     static void writeKeysAsk(Output output, KeysAsk ask) {
-        // It has no fields.
+        // The request has no fields.
     }
 
     static KeysAsk readKeysAsk(Input input) {

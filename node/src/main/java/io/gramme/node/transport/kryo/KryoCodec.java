@@ -10,14 +10,14 @@ import io.gramme.node.transport.WireLimits;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages as a frozen number and the fields behind it. Not safe for several threads: one instance for each loop.
+ * Encodes a message as its permanent number followed by its fields. Not thread-safe; use one per event loop.
  *
- * <p>Kryo's own class header is not used: a class name in it would be looked up on the class path before the registration
- * is checked. A Kryo that threw is replaced, since resetting it does not clear all of its state.
+ * <p>Kryo's class header is not used, because Kryo would look up a class name on the class path before checking its
+ * registration. A Kryo instance that has thrown is replaced, because a reset does not clear all of its state.
  */
 public final class KryoCodec implements MessageCodec {
     private static final int INITIAL_BYTES = 4 * 1024;
-    /** A buffer that a large message made grow past this is not kept. */
+    /** A buffer that has grown beyond this size is discarded. */
     private static final int KEPT_BYTES = 1024 * 1024;
 
     private final Input input = new Input();

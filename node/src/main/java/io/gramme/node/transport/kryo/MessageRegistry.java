@@ -65,8 +65,8 @@ import io.gramme.node.transport.TransferMessage.Wanted;
 import java.util.List;
 
 /**
- * Every message's frozen number and serializer. A number is never used again for something else, and a message's fields
- * never change: a changed message is a new one. Families start at multiples of 16; Kryo keeps 0..15 for itself.
+ * The permanent number and the serializer of every message. Numbers are never reused and fields never change: a changed
+ * message gets a new number. Families start at multiples of 16; Kryo reserves 0..15.
  */
 final class MessageRegistry {
     /** One message type. */

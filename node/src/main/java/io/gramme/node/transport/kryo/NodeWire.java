@@ -21,7 +21,7 @@ import io.gramme.node.transport.RingMessage.RingPull;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.NodeId;
 
-/** The fields of the messages that concern nodes, not replicas, in their frozen order. */
+/** Serializes the node-level messages, as opposed to replica messages. The field order must never change. */
 final class NodeWire {
     private static final Reason[] REASONS = Reason.values();
 

@@ -20,14 +20,14 @@ import io.gramme.ring.Key;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The fields of the purge messages, in their frozen order. */
+/** Serializes the purge messages. The field order must never change. */
 final class PurgeWire {
     private static final Holding[] HOLDINGS = Holding.values();
-    /** Two lengths, a hash, a flag. */
+    /** Two lengths, a hash and a flag. */
     private static final int LEAST_ITEM_BYTES = 11;
 
     private static final Recall[] RECALLS = Recall.values();
-    /** Two lengths, a hash, a stamp, a length. */
+    /** Two lengths, a hash, a timestamp and a length. */
     private static final int LEAST_RECALL_BYTES = 19;
 
     private PurgeWire() {}

@@ -17,7 +17,7 @@ import io.gramme.node.transport.WireLimits;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 
-/** The fields of the replica messages, in their frozen order. */
+/** Serializes the replica messages. The field order must never change. */
 final class ReplicaWire {
     private static final WriteKind[] KINDS = WriteKind.values();
     private static final WriteStatus[] STATUSES = WriteStatus.values();

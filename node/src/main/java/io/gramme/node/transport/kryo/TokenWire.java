@@ -5,7 +5,7 @@ import com.esotericsoftware.kryo.io.Output;
 import io.gramme.node.transport.TokenMessage.TokensPush;
 import io.gramme.node.transport.TokenMessage.TokensReply;
 
-/** The fields of the messages that tokens spread by, in their frozen order. */
+/** Serializes the access token messages. The field order must never change. */
 final class TokenWire {
     private TokenWire() {}
 

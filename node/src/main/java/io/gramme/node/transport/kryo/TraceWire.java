@@ -10,7 +10,7 @@ import io.gramme.node.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.node.transport.Request;
 import io.gramme.node.transport.TraceMessage.Traced;
 
-/** A request that is traced: the caller's span, then the request's own number and fields as they are without it. */
+/** Serializes a traced request: the caller's span, then the request's usual number and fields. */
 final class TraceWire {
     static final int WRITE = 16;
     static final int READ = 18;

@@ -28,10 +28,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The fields of the messages that move partitions, in their frozen order. */
+/** Serializes the partition transfer messages. The field order must never change. */
 final class TransferWire {
     private static final PageKind[] KINDS = PageKind.values();
-    /** Fewest bytes of an owned or checked partition, of a proof, of an item. */
+    /** The minimum encoded sizes of an owned or checked partition, a proof and an item. */
     private static final int LEAST_OWNED = 5;
 
     private static final int LEAST_PROOF = 3;

@@ -6,7 +6,7 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import io.gramme.node.transport.Message;
 
-/** A message's own writer and reader. */
+/** Adapts a message's hand-written writer and reader to Kryo. */
 final class WireSerializer<M extends Message> extends Serializer<M> {
     private final Class<M> type;
     private final Writer<M> writer;
@@ -34,13 +34,13 @@ final class WireSerializer<M extends Message> extends Serializer<M> {
         return reader.read(input);
     }
 
-    /** Writes all fields, in a frozen order. */
+    /** Writes all fields, in an order that must never change. */
     @FunctionalInterface
     interface Writer<M> {
         void write(Output output, M message);
     }
 
-    /** Reads them back through {@link BoundedInput}. */
+    /** Reads the fields through {@link BoundedInput}. */
     @FunctionalInterface
     interface Reader<M> {
         M read(Input input);

@@ -1,10 +1,13 @@
 /**
- * The wire form of messages, by Kryo 5.6.2.
+ * The wire encoding of messages, using Kryo 5.6.2.
  *
- * <p>Kryo trusts what it reads (its issue #1282), so nothing of it that reads a count is used: every message has its own
- * serializer, frozen number and limits ({@link io.gramme.node.transport.kryo.BoundedInput}), class names never travel,
- * references are off, and an instance that threw is dropped (its issue #1281). Invariant: decoding allocates no more than
- * the bytes it was given. Thread rule: a codec belongs to one loop.
+ * <p>Kryo trusts its input (Kryo issue #1282), so none of its count-reading methods are used. Every message has its own
+ * serializer, permanent number and limits ({@link io.gramme.node.transport.kryo.BoundedInput}). Class names are never
+ * sent, references are disabled, and an instance that has thrown is discarded (Kryo issue #1281).
+ *
+ * <p>Invariant: decoding allocates no more than the size of its input.
+ *
+ * <p>Thread rule: a codec is confined to one event loop.
  */
 @NullMarked
 package io.gramme.node.transport.kryo;

@@ -3,8 +3,8 @@ package io.gramme.node.transport.vertx;
 import io.netty.util.NetUtil;
 
 /**
- * What sockets may be given as a peer's host. Anything else, such as the mistyped {@code 10.0.0.300}, Vert.x would look up by the
- * JDK, which blocks the event loop for as long as DNS is silent.
+ * Checks that a peer's host is an IP literal. Vert.x would resolve anything else, such as the mistyped
+ * {@code 10.0.0.300}, through the JDK, which blocks the event loop until DNS responds.
  */
 final class IpAddresses {
     private IpAddresses() {}

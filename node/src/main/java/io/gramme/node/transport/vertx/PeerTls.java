@@ -14,11 +14,12 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
- * TLS 1.3 between nodes, by handlers of Netty's that are put into the pipeline of a Vert.x socket before anything is read.
+ * TLS 1.3 between nodes, using Netty handlers that are added to a Vert.x socket's pipeline before the first read.
  *
- * <p>A dialer takes any certificate: whose it is, the hello proves, which covers its fingerprint ({@link SocketPipe#binding}).
- * An acceptor takes encrypted and plain streams on one port, told apart by their first bytes: a plain one begins with the
- * length of a frame, whose first byte is 0. No session is resumed: nodes keep their connections.
+ * <p>A dialer accepts any certificate, because the handshake's proof covers its fingerprint and thereby authenticates
+ * it ({@link SocketPipe#binding}). An acceptor serves encrypted and plaintext streams on one port and distinguishes
+ * them by their first bytes: a plaintext stream begins with a frame length, whose first byte is 0. Sessions are not
+ * resumed, because connections are long-lived.
  */
 final class PeerTls {
     private static final String VERSION = "TLSv1.3";
@@ -29,7 +30,7 @@ final class PeerTls {
     private final byte[] fingerprint;
     private final int handshakeMillis;
 
-    /** @param handshakeMillis after which a handshake has failed */
+    /** @param handshakeMillis the TLS handshake timeout */
     PeerTls(int handshakeMillis) {
         PeerCertificate own = PeerCertificate.make();
         this.fingerprint = PeerCertificate.fingerprint(own.certificate());
@@ -38,7 +39,7 @@ final class PeerTls {
             this.accepting = SslContextBuilder.forServer(own.key(), own.certificate())
                     .sslProvider(TlsProvider.get().netty())
                     .protocols(VERSION)
-                    // Dialers show no certificate. Without this one, all authorities of the platform would be read.
+                    // Dialers present no certificate. This avoids loading the platform's CAs.
                     .trustManager(InsecureTrustManagerFactory.INSTANCE)
                     .build();
             this.dialing = SslContextBuilder.forClient()
@@ -52,7 +53,7 @@ final class PeerTls {
         }
     }
 
-    /** What binds a stream to its ends, as far as it is known by now; see {@link SocketPipe#binding}. */
+    /** Supplies a stream's channel binding, once it is known; see {@link SocketPipe#binding}. */
     @FunctionalInterface
     interface Binding {
         Binding PLAIN = () -> NONE;
@@ -60,7 +61,7 @@ final class PeerTls {
         byte[] now();
     }
 
-    /** Begins TLS on a socket that was just opened. */
+    /** Starts TLS on a newly opened socket. */
     Binding dial(NetSocket socket) {
         ChannelHandlerContext context = ((NetSocketInternal) socket).channelHandlerContext();
         SslHandler handler = bounded(dialing.newHandler(context.alloc()));
@@ -76,7 +77,7 @@ final class PeerTls {
         }
     }
 
-    /** Lets a socket that was just accepted begin with TLS or without. */
+    /** Lets a newly accepted socket start with either TLS or plaintext. */
     Binding accept(NetSocket socket) {
         ChannelHandlerContext context = ((NetSocketInternal) socket).channelHandlerContext();
         context.pipeline().addFirst(new OptionalSslHandler(accepting) {

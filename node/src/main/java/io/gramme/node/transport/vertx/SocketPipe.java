@@ -8,9 +8,9 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
 
-/** A TCP connection. */
+/** A {@link Pipe} over a TCP connection. */
 final class SocketPipe implements Pipe {
-    /** Bytes that may wait in the socket before the pipe says it is full. */
+    /** The pipe reports that it is full once this many bytes are queued in the socket. */
     private static final int WRITE_QUEUE_BYTES = 512 * 1024;
 
     private final NetSocket socket;
@@ -21,7 +21,7 @@ final class SocketPipe implements Pipe {
         this.socket = socket;
         this.bindingNow = bindingNow;
         socket.setWriteQueueMaxSize(WRITE_QUEUE_BYTES);
-        // A reset is told by the close that follows.
+        // The close event that follows a reset reports it.
         socket.exceptionHandler(failure -> {});
     }
 
@@ -65,7 +65,7 @@ final class SocketPipe implements Pipe {
         if (tls == null || tls.handshakeFuture().isDone()) {
             socket.close();
         } else {
-            // What waits to be sent would hold the end up until the peer agrees to TLS.
+            // A normal close would wait for queued writes, and therefore for the TLS handshake.
             pipeline.firstContext().close();
         }
     }

@@ -12,11 +12,11 @@ import io.vertx.core.datagram.DatagramSocket;
 import io.vertx.core.datagram.DatagramSocketOptions;
 import org.jspecify.annotations.Nullable;
 
-/** Gossip's packets over UDP. */
+/** Sends and receives gossip packets over UDP. */
 final class UdpDatagrams implements Datagrams {
     /**
-     * Also the longest packet that arrives whole: Vert.x reads into buffers of this size when it is set, and cuts at 2 KiB
-     * when it is not.
+     * Also the largest packet that arrives intact: Vert.x reads into buffers of this size if it is set, and otherwise
+     * truncates packets at 2 KiB.
      */
     private static final int RECEIVE_BUFFER_BYTES = 128 * 1024;
 
@@ -28,12 +28,12 @@ final class UdpDatagrams implements Datagrams {
         this.metrics = metrics;
     }
 
-    /** Binds; on the control loop. */
+    /** Binds the socket. Call on the control loop. */
     Future<DatagramSocket> listen(Vertx vertx, String host, int port) {
         DatagramSocket fresh =
                 vertx.createDatagramSocket(new DatagramSocketOptions().setReceiveBufferSize(RECEIVE_BUFFER_BYTES));
         fresh.handler(this::onPacket);
-        // An unreachable port comes back as an error of the socket; loss is what datagrams do.
+        // An unreachable port causes a socket error. It is ignored, because datagrams may be lost anyway.
         fresh.exceptionHandler(failure -> {});
         return fresh.listen(port, host).onSuccess(bound -> socket = bound);
     }

@@ -28,10 +28,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's sockets to its peers. Made first, so that its {@link #network()} and {@link #datagrams()} can be given to the
- * transport that then {@link #listen listens} through it.
+ * A node's peer sockets. Create this first, pass its {@link #network()} and {@link #datagrams()} to the transport, and
+ * then call {@link #listen}.
  *
- * <p>It must be kept as long as the node runs: Vert.x closes a client that nobody refers to, with all its connections.
+ * <p>Keep a reference while the node runs: Vert.x closes an unreferenced client and all its connections.
  */
 public final class VertxSockets {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.transport");
@@ -56,12 +56,12 @@ public final class VertxSockets {
         LOG.info("peer sockets use {}", vertx.isNativeTransportEnabled() ? "the native transport" : "Java NIO");
     }
 
-    /** Begins to make what encryption needs, beside whatever else a node does when it starts. */
+    /** Starts preparing TLS in the background, in parallel with the rest of startup. */
     public void prepareTls() {
         vertx.executeBlocking(this::tls, false);
     }
 
-    /** Looks names up as every program of this machine does (hosts file, DNS and what else it is set up for). */
+    /** Resolves names with the system resolver (hosts file, DNS and any other configured source). */
     public NameLookup names() {
         return (name, onFound) -> vertx.executeBlocking(() -> InetAddress.getAllByName(name), false)
                 .onComplete(result -> onFound.accept(result.succeeded() ? texts(result.result()) : List.of()));
@@ -71,7 +71,7 @@ public final class VertxSockets {
         return Arrays.stream(addresses).map(InetAddress::getHostAddress).toList();
     }
 
-    /** Dials IP addresses; a stream belongs to the loop that its dial was called on. */
+    /** Dials IP addresses. A stream belongs to the event loop that dialed it. */
     public Network network() {
         return this::dial;
     }
@@ -86,7 +86,7 @@ public final class VertxSockets {
                     .onComplete(result ->
                             onDialed.onDialed(result.succeeded() ? dialed(result.result(), encrypted) : null));
         } catch (IllegalStateException closed) {
-            // Links dial until they are closed themselves, which is after the sockets.
+            // Links are closed after the sockets, and keep dialing until then.
             failLater(onDialed);
         }
     }
@@ -103,7 +103,7 @@ public final class VertxSockets {
         return new SocketPipe(accepted, encrypts ? tls().accept(accepted) : PeerTls.Binding.PLAIN);
     }
 
-    /** Made when it is first needed: a node without a secret does without. */
+    /** Created lazily, because a node without a secret does not need it. */
     private synchronized PeerTls tls() {
         PeerTls made = tls;
         if (made == null) {
@@ -118,17 +118,17 @@ public final class VertxSockets {
     }
 
     /**
-     * Listens on TCP and UDP at one port; TCP connections are dealt to the loops in turn.
+     * Listens on one port for both TCP and UDP. TCP connections are assigned to the event loops round-robin.
      *
      * @param loops the shards' contexts, the control loop's first
-     * @param at where to listen
-     * @param anyPort take a free port instead of the address's
-     * @return where it listens, or the failure to bind
+     * @param at the address to bind
+     * @param anyPort use any free port instead of the address's
+     * @return the bound address, or the bind failure
      */
     public CompletionStage<PeerAddress> listen(
             WireTransport transport, List<Context> loops, PeerAddress at, boolean anyPort) {
         if (transport.encrypts()) {
-            // Now, and not on a loop when the first peer connects: it takes a while.
+            // This is slow, so it must not run on an event loop when the first peer connects.
             tls();
         }
         return bind(transport, loops, at.host(), anyPort ? 0 : at.port(), anyPort ? ANY_PORT_TRIES : 1)
@@ -136,8 +136,8 @@ public final class VertxSockets {
     }
 
     /**
-     * UDP first: it finds the free port. Loops share a TCP port only by its number, so it has to be known before the first
-     * of them listens.
+     * Binds UDP first to find a free port. Event loops can share a TCP port only by its number, so the number must be
+     * known before the first of them listens.
      */
     private Future<PeerAddress> bind(WireTransport transport, List<Context> loops, String host, int port, int tries) {
         return on(loops.get(0), () -> datagrams.listen(vertx, host, port)).compose(udp -> {
@@ -172,7 +172,7 @@ public final class VertxSockets {
         });
     }
 
-    /** Vert.x gives a server or socket to the context that makes it. */
+    /** Runs an action on a context, because Vert.x assigns a server or socket to the context that creates it. */
     private static <T> Future<T> on(Context loop, Supplier<Future<T>> action) {
         Promise<T> promise = Promise.promise();
         loop.runOnContext(ignored -> action.get().onComplete(promise));

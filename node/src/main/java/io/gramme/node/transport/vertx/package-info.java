@@ -1,8 +1,10 @@
 /**
- * TCP and UDP sockets by Vert.x for {@code transport.wire}, and nothing of the protocol.
+ * Vert.x TCP and UDP sockets for {@code transport.wire}. This package contains no protocol logic.
  *
- * <p>Invariant: a socket's events arrive on the loop that opened or accepted it. Thread rule: pipes and datagrams belong
- * to one loop; {@link io.gramme.node.transport.vertx.VertxSockets} is made, listens and closes on any thread.
+ * <p>Invariant: a socket's events arrive on the event loop that opened or accepted it.
+ *
+ * <p>Thread rule: pipes and datagrams are confined to one event loop;
+ * {@link io.gramme.node.transport.vertx.VertxSockets} may be created, bound and closed on any thread.
  */
 @NullMarked
 package io.gramme.node.transport.vertx;

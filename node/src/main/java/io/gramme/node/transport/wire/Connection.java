@@ -6,16 +6,15 @@ import io.gramme.node.transport.wire.PeerLog.Trouble;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One byte stream with a peer, from its hello to its end: a dialed one carries this node's requests, an accepted one the
- * peer's.
+ * One connection to a peer, from handshake to close. A dialed connection carries this node's requests, and an accepted
+ * one carries the peer's. Confined to its shard's event loop.
  *
- * <p>Small frames of one loop turn are collected and leave in one write when the turn ends; while the pipe is full they
- * wait. A dialer's requests are then refused by {@link #hasRoom}; an acceptor stops reading until its replies are gone,
- * and ends the connection when they pile up to twice the bound. Only acceptors stop reading, so two nodes never wait for
- * each other.
+ * <p>The small frames of one event loop turn are batched into a single write, and wait while the pipe is full. A dialer
+ * then refuses new requests through {@link #hasRoom}. An acceptor stops reading until its replies are sent, and closes
+ * the connection if they reach twice the limit. Only acceptors stop reading, so two nodes cannot deadlock.
  */
 final class Connection implements Pipe.Events {
-    /** Whoever opened or accepted the connection; told on its loop. */
+    /** The component that opened or accepted the connection. Called on the connection's event loop. */
     interface Owner {
         void onOpen(Connection connection);
 
@@ -28,7 +27,7 @@ final class Connection implements Pipe.Events {
         void onClosed(Connection connection);
     }
 
-    /** A range of bytes, valid during the call that hands it over. */
+    /** A byte range that is valid only during the call that receives it. */
     record Body(byte[] bytes, int offset, int length) {}
 
     private enum State {
@@ -66,7 +65,7 @@ final class Connection implements Pipe.Events {
         this.heardMillis = startedMillis;
     }
 
-    /** Starts reading, and says hello when dialed. */
+    /** Starts reading and, on a dialed connection, sends the hello. */
     void start() {
         pipe.open(this);
         if (dialed) {
@@ -78,7 +77,7 @@ final class Connection implements Pipe.Events {
         return shard;
     }
 
-    /** The peer's proved hello and how the connection was agreed; once open. */
+    /** The peer's authenticated hello and the negotiated parameters. Valid once the connection is open. */
     Handshake handshake() {
         return handshake;
     }
@@ -93,14 +92,14 @@ final class Connection implements Pipe.Events {
 
     // Sending
 
-    /** Whether another message of that many bytes may be sent. */
+    /** Whether the send buffers have space for a message of this length. */
     boolean hasRoom(int length) {
         return length + FrameKind.REQUEST_FIELDS > FrameKind.MAX_BODY
                 ? large.hasRoom(length + FrameKind.REQUEST_FIELDS)
                 : batch.length() < shard.config().batchBytes();
     }
 
-    /** Sends a request, one way when the id is 0. The caller has asked {@link #hasRoom}. */
+    /** Sends a request, one-way if the id is 0. The caller must have checked {@link #hasRoom}. */
     void sendRequest(long id, int budgetMillis, byte[] message, int length) {
         if (length + FrameKind.REQUEST_FIELDS > FrameKind.MAX_BODY) {
             byte[] body = new byte[FrameKind.REQUEST_FIELDS + length];
@@ -119,7 +118,7 @@ final class Connection implements Pipe.Events {
         scheduleFlush();
     }
 
-    /** Answers a request, or only ends its service when the id is 0. Does nothing once closed. */
+    /** Replies to a request, or only counts it as served if the id is 0. Sends nothing after the close. */
     void sendReply(long id, byte[] message, int length) {
         served--;
         if (state != State.OPEN || id == 0) {
@@ -150,7 +149,7 @@ final class Connection implements Pipe.Events {
     private void limitBacklog() {
         int limit = shard.config().batchBytes();
         if (batch.length() > 2 * limit) {
-            fail(Trouble.NOT_READING, "does not read what it is sent");
+            fail(Trouble.NOT_READING, "the peer is not reading from it");
         } else if (batch.length() > limit && !paused && !dialed) {
             paused = true;
             pipe.pause();
@@ -243,7 +242,7 @@ final class Connection implements Pipe.Events {
             }
             case FrameKind.PING -> sendEmpty(FrameKind.PONG);
             case FrameKind.PONG -> {
-                // Having been heard is all it is for.
+                // Receiving the frame has already reset the idle timer.
             }
             default -> onWhole(bytes, offset, length);
         }
@@ -265,7 +264,7 @@ final class Connection implements Pipe.Events {
             long id = FrameBatch.readLong(bytes, offset + 1);
             owner.onReply(this, id, body(bytes, offset, length, FrameKind.REPLY_FIELDS));
         } else {
-            throw new BrokenStream("frame of kind " + kind + " and " + length + " bytes");
+            throw new BrokenStream("unexpected frame of kind " + kind + " and " + length + " bytes");
         }
     }
 
@@ -273,7 +272,7 @@ final class Connection implements Pipe.Events {
         return new Body(bytes, offset + fields, length - fields);
     }
 
-    /** A large request that has no room is refused; a large reply's request is ended by its own deadline. */
+    /** Refuses a large request that exceeds the reassembly budget. For a dropped reply, the request times out. */
     private void onNoRoom(byte[] bytes, int offset, int length) {
         if (!dialed && length >= FrameKind.REQUEST_FIELDS && bytes[offset] == FrameKind.REQUEST) {
             served++;
@@ -282,7 +281,7 @@ final class Connection implements Pipe.Events {
         }
     }
 
-    // Hello, keep-alive, end
+    // Handshake, keep-alive and close
 
     private void follow(Handshake.Step step) {
         if (step instanceof Handshake.Step.Send send) {
@@ -313,7 +312,7 @@ final class Connection implements Pipe.Events {
         reader.accept(FrameKind.MAX_BODY);
         shard.metrics().connectionOpened();
         if (shard.encrypts() && pipe.binding().length == 0) {
-            shard.log().warn(Trouble.PLAIN, remote(), "not encrypted: the node there runs a release that cannot");
+            shard.log().warn(Trouble.PLAIN, remote(), "not encrypted: the peer's release does not support TLS");
         }
         owner.onOpen(this);
     }
@@ -323,7 +322,7 @@ final class Connection implements Pipe.Events {
         shard.metrics().helloRefused(verdict.text());
         wrongKind = verdict == Verdict.NOT_ENCRYPTED;
         if (!wrongKind || !dialed) {
-            String who = failure.tell() ? "refused: " : "refuses us: ";
+            String who = failure.tell() ? "refused: " : "the peer refused the connection: ";
             String why = verdict == Verdict.WRONG_VERSION ? shard.tooOld() : verdict.meaning();
             shard.log().warn(Trouble.HELLO_REFUSED, remote(), who + verdict.text() + ", " + why);
         }
@@ -336,14 +335,14 @@ final class Connection implements Pipe.Events {
         close();
     }
 
-    /** Called now and then: ends what is silent for too long, and asks for a sign before that. */
+    /** Called periodically. Pings an idle connection, and closes one that stays idle for too long. */
     void check(long nowMillis) {
         TransportConfig.Times times = shard.config().times();
         long silence = nowMillis - heardMillis;
         if (state == State.HELLO && nowMillis - startedMillis > times.handshake()) {
-            fail(Trouble.IDLE, "said no hello in time");
+            fail(Trouble.IDLE, "handshake timed out");
         } else if (state == State.OPEN && silence > times.idle()) {
-            fail(Trouble.IDLE, "silent for " + silence + " ms");
+            fail(Trouble.IDLE, "nothing received for " + silence + " ms");
         } else if (state == State.OPEN && silence > times.pingAfter() && !pinged) {
             pinged = true;
             sendEmpty(FrameKind.PING);
@@ -374,8 +373,8 @@ final class Connection implements Pipe.Events {
     }
 
     /**
-     * Whether the peer ended it for being encrypted, or for not being so: it refused it in so many words, or closed it
-     * before TLS was agreed and without a word, as one does that does not know TLS.
+     * Whether the peer closed the connection over an encryption mismatch. Either it refused explicitly, or it closed
+     * silently before the TLS handshake completed, as a release without TLS does.
      */
     boolean wasWrongKind() {
         return wrongKind;

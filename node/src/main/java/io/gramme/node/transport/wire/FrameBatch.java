@@ -6,12 +6,12 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
-/** Frames of one loop turn, one behind the other, to be sent in one write. Not safe for several threads. */
+/** Collects the frames of one event loop turn for a single write. Not thread-safe. */
 final class FrameBatch {
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final int INITIAL_BYTES = 8 * 1024;
-    /** A buffer that grew past this is not kept for the next turn. */
+    /** A buffer that has grown beyond this size is discarded after the turn. */
     private static final int KEPT_BYTES = 256 * 1024;
 
     private final CRC32C crc = new CRC32C();
@@ -19,7 +19,7 @@ final class FrameBatch {
     private int length;
     private int frameStart;
 
-    /** Begins a frame whose body will have at most that many bytes, its kind included. */
+    /** Begins a frame with a body of at most {@code maxBody} bytes, including the kind. */
     FrameBatch begin(byte kind, int maxBody) {
         int needed = length + FrameKind.HEADER_BYTES + maxBody;
         if (needed > bytes.length) {
@@ -49,7 +49,7 @@ final class FrameBatch {
         return this;
     }
 
-    /** Ends the frame: its length and checksum are written. */
+    /** Ends the frame by writing its length and checksum. */
     void end() {
         int body = frameStart + FrameKind.HEADER_BYTES;
         crc.reset();

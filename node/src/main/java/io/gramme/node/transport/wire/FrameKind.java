@@ -2,13 +2,13 @@ package io.gramme.node.transport.wire;
 
 import io.gramme.node.transport.WireLimits;
 
-/** What a frame carries: the first byte of its body. Frozen. */
+/** The frame types, stored in the first byte of the body. The values must never change. */
 final class FrameKind {
-    /** Bytes before the body: its length and its CRC32C. */
+    /** The header size: the body's length and CRC32C. */
     static final int HEADER_BYTES = 8;
-    /** Largest body. */
+    /** The maximum body size. */
     static final int MAX_BODY = WireLimits.MAX_FRAME_BYTES - HEADER_BYTES;
-    /** Largest body before the peer has proved itself. */
+    /** The maximum body size before the peer is authenticated. */
     static final int MAX_HELLO_BODY = 512;
 
     /** Dialer's hello and challenge. */
@@ -17,19 +17,19 @@ final class FrameKind {
     static final byte CHALLENGE = 2;
     /** Dialer's proof. */
     static final byte PROOF = 3;
-    /** The connection is open. */
+    /** The connection is accepted. */
     static final byte WELCOME = 4;
-    /** It is not: a verdict's code, then the end. */
+    /** The connection is refused: carries a verdict code and is followed by a close. */
     static final byte REFUSED = 5;
-    /** id (8; 0 when nobody waits for a reply), budget in ms (4), message. */
+    /** id (8; 0 for a one-way request), budget in ms (4), message. */
     static final byte REQUEST = 16;
     /** id (8), message: a reply or a refusal. */
     static final byte REPLY = 17;
     /** stream (4), total length (4), the next part of a body too large for one frame. */
     static final byte CHUNK = 18;
-    /** Are you there. */
+    /** A keep-alive probe. */
     static final byte PING = 19;
-    /** I am. */
+    /** The reply to a keep-alive probe. */
     static final byte PONG = 20;
 
     static final int REQUEST_FIELDS = 1 + 8 + 4;

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * Cuts a byte stream into frames. Every byte is copied once, into a buffer that holds at most one frame and a read
- * beyond; frames are handed out in place. Not safe for several threads.
+ * Splits a byte stream into frames. Each byte is copied once, into a buffer that holds at most one frame plus one read,
+ * and frames are delivered in place. Not thread-safe.
  */
 final class FrameReader {
     private static final int INITIAL_BYTES = 16 * 1024;
@@ -16,20 +16,20 @@ final class FrameReader {
     private int end;
     private int maxBody;
 
-    /** @param maxBody largest body to accept, until {@link #accept} says another */
+    /** @param maxBody the maximum body size, until {@link #accept} changes it */
     FrameReader(int maxBody) {
         this.maxBody = maxBody;
     }
 
-    /** Accepts bodies up to a length from the next frame on. */
+    /** Sets the maximum body size, starting with the next frame. */
     void accept(int maxBody) {
         this.maxBody = maxBody;
     }
 
     /**
-     * Takes in bytes and hands out the frames that they complete.
+     * Consumes bytes and delivers the frames that they complete.
      *
-     * @throws BrokenStream when a length or a checksum is wrong: nothing after it can be trusted
+     * @throws BrokenStream if a length or checksum is invalid; the rest of the stream cannot be trusted
      */
     void feed(Pipe.Incoming bytes, Sink sink) throws BrokenStream {
         int taken = 0;
@@ -73,7 +73,7 @@ final class FrameReader {
             crc.reset();
             crc.update(buffer, body, length);
             if ((int) crc.getValue() != FrameBatch.readInt(buffer, start + 4)) {
-                throw new BrokenStream("checksum of a frame is wrong");
+                throw new BrokenStream("frame checksum mismatch");
             }
             start = body + length;
             if (!sink.onFrame(buffer, body, length)) {
@@ -87,14 +87,14 @@ final class FrameReader {
         return true;
     }
 
-    /** Takes one frame's body in place: kind first. The range is valid during the call. */
+    /** Receives one frame's body in place, starting with its kind. The range is valid only during the call. */
     @FunctionalInterface
     interface Sink {
-        /** @return whether to go on; after {@code false} the rest of the stream is dropped */
+        /** @return whether to continue; {@code false} drops the rest of the stream */
         boolean onFrame(byte[] bytes, int offset, int length) throws BrokenStream;
     }
 
-    /** The stream is not what a peer sends. */
+    /** The stream violates the peer protocol. */
     static final class BrokenStream extends Exception {
         private static final long serialVersionUID = 1L;
 

@@ -14,36 +14,35 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One side of the mutual hello, as a state machine: frames in, steps out.
+ * One side of the mutual authentication handshake, as a state machine that turns frames into steps.
  *
- * <p>The dialer sends HELLO; the acceptor answers CHALLENGE with its own hello and a proof; the dialer, content with it,
- * sends PROOF; the acceptor, content with that, sends WELCOME. A proof is the HMAC of (role, both hellos, the stream's
- * {@link Pipe#binding()}), which hold both challenges, under a key that both know: it proves the secret, and ties what
- * each says of itself to this one connection. The role keeps a proof from being played back at its maker. Where one side
- * knows no cluster id yet, keys that need none are used.
+ * <p>The dialer sends HELLO. The acceptor replies with CHALLENGE, which holds its own hello and a proof. The dialer
+ * verifies it and sends PROOF; the acceptor verifies that and sends WELCOME. A proof is an HMAC, under a shared key, of
+ * the role, both hellos with their challenges, and the stream's {@link Pipe#binding()}. It demonstrates knowledge of
+ * the secret and binds both hellos to this connection. The role prevents reflection attacks. If either side has no
+ * cluster id yet, keys that do not depend on it are used.
  *
- * <p>The binding is what lets certificates be made by whoever likes: somebody in between who ends the encryption on both
- * sides shows the dialer another certificate than the acceptor's, and so the acceptor's proof is not the one that the
- * dialer works out. The versions that each side speaks are covered as well: two nodes that can encrypt and have a secret
- * refuse a plain stream between them, whoever brought it about.
+ * <p>The channel binding makes self-signed certificates safe. A man in the middle that terminates TLS must present its
+ * own certificate to the dialer, so the acceptor's proof fails to verify. The proof also covers the supported protocol
+ * versions, which prevents a downgrade: two nodes that support encryption and have a secret refuse a plaintext stream.
  */
 final class Handshake {
     private static final int PROOF_BYTES = 32;
     private static final byte[] ACCEPTOR = {'A'};
     private static final byte[] DIALER = {'D'};
 
-    /** What to do next. */
+    /** The next action for the connection. */
     sealed interface Step {
-        /** Send a frame; {@code opens}: the connection is open with it. */
+        /** Send a frame. If {@code opens}, the connection is then open. */
         record Send(byte kind, byte[] body, boolean opens) implements Step {}
 
-        /** Ask the policy about the proved peer, then call {@link Handshake#onVerdict}. */
+        /** Pass the authenticated peer to the policy, then call {@link Handshake#onVerdict}. */
         record Judge(Hello peer) implements Step {}
 
         /** The connection is open. */
         record Open() implements Step {}
 
-        /** Close it; {@code tell}: send REFUSED with the verdict's code first. */
+        /** Close the connection. If {@code tell}, first send REFUSED with the verdict's code. */
         record Fail(Verdict verdict, boolean tell) implements Step {}
     }
 
@@ -84,14 +83,14 @@ final class Handshake {
     }
 
     /**
-     * What a node brings to it.
+     * This node's handshake parameters.
      *
-     * @param oldest version that it still speaks
-     * @param newest version that it speaks
+     * @param oldest the oldest supported protocol version
+     * @param newest the newest supported protocol version
      */
     record Side(ClusterSecret secret, Hello hello, byte[] challenge, int oldest, int newest) {}
 
-    /** @param wanted the node that must answer, or {@code null} for whoever does */
+    /** @param wanted the expected node, or {@code null} to accept any */
     static Handshake dial(Side side, @Nullable NodeId wanted) {
         return new Handshake(side, true, wanted);
     }
@@ -105,33 +104,33 @@ final class Handshake {
         return new Step.Send(FrameKind.HELLO, ownBytes, false);
     }
 
-    /** What the peer said; only after a {@link Step.Judge}. */
+    /** The peer's hello. Available only after a {@link Step.Judge}. */
     Hello peer() {
         Hello known = peer;
         Invariants.check(known != null, "no peer yet, state %s", state);
         return Objects.requireNonNull(known);
     }
 
-    /** The newest version that both speak; once the peer has said hello. */
+    /** The newest protocol version that both sides support. Valid once the peer's hello has arrived. */
     int version() {
         return version;
     }
 
-    /** Whether one of the two does not know its cluster id yet. */
+    /** Whether either side has no cluster id yet. */
     boolean isUnfounded() {
         return own.hello().cluster() == null || peer().cluster() == null;
     }
 
-    /** The cluster that this side said it belongs to. */
+    /** The cluster id that this side sent in its hello. */
     @Nullable
     ClusterId ownCluster() {
         return own.hello().cluster();
     }
 
     /**
-     * Takes a frame: kind first.
+     * Handles a frame, which starts with its kind.
      *
-     * @param streamBinding of the stream that it came over
+     * @param streamBinding the channel binding of the stream on which it arrived
      */
     Step onFrame(byte[] streamBinding, byte[] bytes, int offset, int length) throws BrokenStream {
         binding = streamBinding;
@@ -157,7 +156,7 @@ final class Handshake {
             state = State.OVER;
             return new Step.Open();
         }
-        throw new BrokenStream("frame of kind " + kind + " in " + state);
+        throw new BrokenStream("unexpected frame of kind " + kind + " in " + state);
     }
 
     private Step onHello(byte[] bytes, int from, int count) throws BrokenStream {
@@ -226,7 +225,7 @@ final class Handshake {
         return new Step.Judge(peer);
     }
 
-    /** Takes the policy's word on the peer of the last {@link Step.Judge}. */
+    /** Handles the policy's verdict on the peer of the last {@link Step.Judge}. */
     Step onVerdict(Verdict verdict) {
         Invariants.check(state == State.AWAIT_VERDICT, "verdict in %s", state);
         if (verdict != Verdict.ACCEPTED) {
@@ -269,7 +268,7 @@ final class Handshake {
         return null;
     }
 
-    /** The keys that could serve with a cluster id on both sides, and without. */
+    /** The candidate keys, covering peers both with and without a cluster id. */
     private List<byte[]> keysFor(@Nullable ClusterId cluster) {
         List<byte[]> keys = new ArrayList<>(secret.helloKeys(cluster));
         if (cluster != null && !secret.isSet()) {

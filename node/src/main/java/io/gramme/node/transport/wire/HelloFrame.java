@@ -15,15 +15,15 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * One side's hello on the wire: magic, the versions it speaks, what it says of itself, its challenge, and the ids of the
- * keys it could prove (a key's id is a hash that tells nothing else about it). Fixed width, big-endian.
+ * The wire form of one side's hello: magic, supported protocol versions, {@link Hello}, challenge, and the ids of its
+ * keys. A key id is a hash that reveals nothing else about the key. Fields are fixed-width and big-endian.
  */
 record HelloFrame(int minVersion, int maxVersion, Hello hello, byte[] challenge, List<Long> keyIds) {
     static final int MAGIC = 0x47524d31;
     static final int CHALLENGE_BYTES = 16;
-    /** Version 1 knows plain streams alone. */
+    /** Version 1 supports only plaintext streams. */
     static final int OLDEST = 1;
-    /** From version 2 on a stream is encrypted where there is a secret. Its hello has the shape of version 1. */
+    /** From version 2, streams are encrypted if there is a secret. The hello has the same layout as in version 1. */
     static final int ENCRYPTED = 2;
 
     private static final int FIXED_BYTES = 4 + 1 + 1 + 16 + 16 + 8 * 8 + CHALLENGE_BYTES + 1;
@@ -50,7 +50,7 @@ record HelloFrame(int minVersion, int maxVersion, Hello hello, byte[] challenge,
         return out.array();
     }
 
-    /** Reads a hello that fills the range up to {@code tail} more bytes. */
+    /** Decodes a hello that fills the range except for {@code tail} trailing bytes. */
     static HelloFrame decode(byte[] bytes, int offset, int length, int tail) throws BrokenStream {
         ByteBuffer in = ByteBuffer.wrap(bytes, offset, length);
         try {
@@ -60,7 +60,7 @@ record HelloFrame(int minVersion, int maxVersion, Hello hello, byte[] challenge,
             int minVersion = in.get() & 0xff;
             int maxVersion = in.get() & 0xff;
             if (minVersion > ENCRYPTED || maxVersion < OLDEST) {
-                // The rest may have another shape.
+                // The remaining fields may have a different layout.
                 return new HelloFrame(minVersion, maxVersion, NOBODY, new byte[CHALLENGE_BYTES], List.of());
             }
             Hello hello = readHello(in);
@@ -98,13 +98,13 @@ record HelloFrame(int minVersion, int maxVersion, Hello hello, byte[] challenge,
         return new Hello(cluster, process, disk, ring, in.getLong());
     }
 
-    /** The newest version that two nodes can speak, or 0 when there is none. */
+    /** Returns the newest version that both nodes support, or 0 if there is none. */
     static int common(HelloFrame one, HelloFrame other) {
         int newest = Math.min(one.maxVersion, other.maxVersion);
         return newest >= Math.max(one.minVersion, other.minVersion) ? newest : 0;
     }
 
-    /** Whether the last {@code proof.length} bytes of the range are the proof. Takes equal time whatever differs. */
+    /** Whether the range ends with the proof. The comparison takes constant time. */
     static boolean endsWith(byte[] bytes, int offset, int length, byte[] proof) {
         if (length < proof.length) {
             return false;

@@ -14,15 +14,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Host names between one loop's transport and its sockets, which take IP addresses alone. Peers are known by name for as
- * long as they live, and come back at other addresses: see {@link NameBook} for when a name is looked up again.
+ * Resolves host names between a transport and its sockets, which accept only IP addresses. Peers keep their names but
+ * may return at other addresses; {@link NameBook} decides when a name is resolved again. Confined to one event loop.
  */
 public final class HostNames {
-    /** Whoever waits for a name that nothing is known of gives up after this. */
+    /** How long to wait for the lookup of a name without cached addresses. */
     private static final int PATIENCE_MILLIS = 2_000;
 
     private static final int MOST_WAITING = 256;
-    /** Of a name's addresses, in one dial; the next dial begins with others. */
+    /** The maximum number of addresses tried in one dial. The next dial starts with other ones. */
     private static final int MOST_TRIED = 4;
 
     private final NameLookup lookup;
@@ -47,14 +47,14 @@ public final class HostNames {
         }
     }
 
-    /** @param timers the loop's own */
+    /** @param timers the event loop's timers */
     public HostNames(NameLookup lookup, Clock clock, Timers timers) {
         this.lookup = lookup;
         this.clock = clock;
         this.timers = timers;
     }
 
-    /** The same network for peers that are known by name. */
+    /** Wraps a network so that it accepts host names. */
     public Network network(Network sockets) {
         return new Network() {
             @Override
@@ -75,7 +75,7 @@ public final class HostNames {
         };
     }
 
-    /** The same datagrams for peers that are known by name; they go to the address that was reached last. */
+    /** Wraps datagrams so that they accept host names. Packets go to the address that was last reached. */
     public Datagrams datagrams(Datagrams sockets) {
         return new Datagrams() {
             @Override
@@ -98,12 +98,12 @@ public final class HostNames {
         };
     }
 
-    /** Digits alone are a name, as the id of a container may be. */
+    /** A host of only digits counts as a name, because it may be a container id. */
     private static boolean isAddress(String host) {
         return NameBook.isAddress(host) && (host.contains(".") || host.contains(":"));
     }
 
-    /** Who answered last under the name is in doubt. Whether another address is tried first from now on. */
+    /** Demotes the name's last used address, and returns whether another address is now tried first. */
     private boolean doubted(String name) {
         List<String> known = book.addresses(name);
         if (!known.isEmpty()) {
@@ -113,7 +113,7 @@ public final class HostNames {
         return known.size() > 1;
     }
 
-    /** Hands over what is known, at once; else what a lookup finds, or nothing when that takes too long. */
+    /** Delivers cached addresses immediately; otherwise the lookup's result, or an empty list on timeout. */
     private void resolve(String name, Consumer<List<String>> onKnown) {
         refresh(name);
         List<String> known = book.addresses(name);
@@ -125,7 +125,7 @@ public final class HostNames {
         timers.schedule(joins(name, waiter) ? PATIENCE_MILLIS : 0, () -> waiter.tell(List.of()));
     }
 
-    /** Waits for the lookup under way, if there is one and not everybody waits already. */
+    /** Joins the lookup in progress, if there is one and its waiting list is not full. */
     private boolean joins(String name, Waiter waiter) {
         if (!book.isLookedUp(name)) {
             return false;

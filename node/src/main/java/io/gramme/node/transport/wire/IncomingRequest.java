@@ -7,7 +7,7 @@ import io.gramme.node.transport.Reply;
 import io.gramme.node.transport.Transport.Responder;
 import io.gramme.ring.NodeId;
 
-/** A request being served on one shard, that came in over a connection of the same or another. */
+/** A request that one shard is serving. Its connection may belong to another shard. */
 final class IncomingRequest implements Responder {
     private final ShardTransport shard;
     private final Connection connection;
@@ -17,7 +17,7 @@ final class IncomingRequest implements Responder {
     private final long deadlineNanos;
     private boolean answered;
 
-    /** @param shard the one that serves it */
+    /** @param shard the serving shard */
     IncomingRequest(ShardTransport shard, Connection connection, long id, long arrivedNanos, long deadlineNanos) {
         this.shard = shard;
         this.connection = connection;
@@ -54,7 +54,7 @@ final class IncomingRequest implements Responder {
 
     private void answer(Message message) {
         Invariants.check(
-                !answered, "second answer %s to a request", message.getClass().getSimpleName());
+                !answered, "second reply %s to a request", message.getClass().getSimpleName());
         answered = true;
         shard.answer(connection, id, message);
     }

@@ -8,17 +8,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bodies too large for one frame, both ways, on one connection. Going out they wait in line and are sent a few chunks a
- * turn between small frames; coming in they are put together within the shard's budget.
+ * Chunks and reassembles a connection's messages that are too large for one frame. Outgoing messages are queued and
+ * sent a few chunks per event loop turn, between small frames. Incoming ones are reassembled within the shard's memory
+ * budget.
  */
 final class LargeMessages {
-    /** Chunk bytes sent in one turn, so that small frames do not wait long behind them. */
+    /** Limits the chunk bytes per turn, so that small frames are not delayed for long. */
     static final int BYTES_PER_TURN = 256 * 1024;
 
     private static final int CHUNK_BYTES = FrameKind.MAX_BODY - FrameKind.CHUNK_FIELDS;
     private static final int MAX_STREAMS = 64;
 
-    /** Bytes being put together on one shard, over all its connections. */
+    /** A shard's reassembly memory, shared by all its connections. */
     static final class Budget {
         private int left;
 
@@ -43,7 +44,7 @@ final class LargeMessages {
         }
     }
 
-    /** A body in the making; {@code bytes} is null when it had no room and is only counted through. */
+    /** A partly received body. {@code bytes} is null if it exceeded the budget and its chunks are being skipped. */
     private static final class Assembly {
         final int total;
         final byte @Nullable [] bytes;
@@ -68,7 +69,7 @@ final class LargeMessages {
         this.outgoingLimit = outgoingLimit;
     }
 
-    /** Puts a whole body in line, kind first; {@code false} when too much waits already. */
+    /** Queues a whole body, which starts with its kind. Returns {@code false} if the queue is full. */
     boolean offer(byte[] body) {
         if (outgoingBytes + body.length > outgoingLimit) {
             return false;
@@ -82,7 +83,7 @@ final class LargeMessages {
         return !outgoing.isEmpty();
     }
 
-    /** Whether a body of that length would be taken. */
+    /** Whether the queue has space for a body of this length. */
     boolean hasRoom(int length) {
         return outgoingBytes + length <= outgoingLimit;
     }
@@ -110,10 +111,10 @@ final class LargeMessages {
     }
 
     /**
-     * Takes the body of a CHUNK frame.
+     * Handles the body of a CHUNK frame.
      *
-     * @param onNoRoom given the first part of a body that had no room, at its first chunk
-     * @return the body that it completes, or {@code null}
+     * @param onNoRoom receives the first chunk of a body that exceeds the budget
+     * @return the body that this chunk completes, or {@code null}
      */
     byte @Nullable [] onChunk(byte[] bytes, int offset, int length, NoRoom onNoRoom) throws FrameReader.BrokenStream {
         if (length <= FrameKind.CHUNK_FIELDS) {
@@ -131,7 +132,7 @@ final class LargeMessages {
             }
         }
         if (assembly.total != total || count > total - assembly.received) {
-            throw new FrameReader.BrokenStream("chunk beyond its message");
+            throw new FrameReader.BrokenStream("chunk does not fit its message");
         }
         if (assembly.bytes != null) {
             System.arraycopy(bytes, from, assembly.bytes, assembly.received, count);
@@ -157,7 +158,7 @@ final class LargeMessages {
         return assembly;
     }
 
-    /** The connection is over: gives back what its unfinished bodies hold. */
+    /** Releases the memory of unfinished bodies when the connection closes. */
     void drop() {
         incoming.values().forEach(assembly -> budget.give(assembly.bytes == null ? 0 : assembly.total));
         incoming.clear();
@@ -165,7 +166,7 @@ final class LargeMessages {
         outgoingBytes = 0;
     }
 
-    /** Told of a body that will not be put together; the range holds its first bytes. */
+    /** Notified of a body that will not be reassembled. The range holds its first bytes. */
     @FunctionalInterface
     interface NoRoom {
         void onNoRoom(byte[] bytes, int offset, int length);

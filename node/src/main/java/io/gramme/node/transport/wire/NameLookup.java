@@ -3,13 +3,14 @@ package io.gramme.node.transport.wire;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Asks the name service. */
+/** Resolves host names. */
 @FunctionalInterface
 public interface NameLookup {
     /**
-     * Looks a host name up, without holding up the loop that asks; answers once, on that loop, never inside the call.
+     * Resolves a host name without blocking. Calls back once on the caller's event loop, never synchronously.
      *
-     * @param onFound takes IP addresses, the best first; none when the name is unknown or the service does not answer
+     * @param onFound receives the IP addresses, best first; empty if the name is unknown or the resolver does not
+     *     respond
      */
     void lookUp(String name, Consumer<List<String>> onFound);
 }

@@ -6,17 +6,17 @@ import org.jspecify.annotations.Nullable;
 /** Opens byte streams for one shard. */
 public interface Network {
     /**
-     * Connects; answers once, on the shard's loop, never inside the call, within the connect timeout, for each address of a
-     * host name.
+     * Connects to an address. Calls back once on the shard's event loop, never synchronously, within one connect
+     * timeout per address of the host name.
      *
-     * @param encrypted begin with TLS: what is written waits until the peer has agreed to it, and a peer that does not know
-     *     it closes the stream
+     * @param encrypted start with TLS. Writes wait for the TLS handshake, and a peer without TLS support closes the
+     *     stream
      */
     void dial(PeerAddress address, boolean encrypted, OnDialed onDialed);
 
     /**
-     * The connection with whoever answered there broke, or it was not who was looked for: a host name is looked up again
-     * before it is dialed for long.
+     * Reports that the connection to this address broke or reached the wrong node, so that its host name is resolved
+     * again soon.
      *
      * @return whether the next dial goes to another address of the same name
      */
@@ -24,10 +24,10 @@ public interface Network {
         return false;
     }
 
-    /** Told how a dial ended. */
+    /** Receives the result of a dial. */
     @FunctionalInterface
     interface OnDialed {
-        /** @param pipe the open stream, or {@code null} when there is none */
+        /** @param pipe the open stream, or {@code null} if the dial failed */
         void onDialed(@Nullable Pipe pipe);
     }
 }

@@ -7,10 +7,10 @@ import io.gramme.node.transport.HelloPolicy;
 import java.util.function.Supplier;
 
 /**
- * What the shards of a node's transport share; each usable from any thread but the policy.
+ * The dependencies that all shards of a node's transport share. All but the policy are thread-safe.
  *
- * @param policy asked on the control loop
- * @param challenges 16 unpredictable bytes at each call
+ * @param policy called on the control loop
+ * @param challenges supplies 16 unpredictable bytes per call
  */
 public record NodePorts(
         Clock clock,

@@ -16,10 +16,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One shard's way to one peer: dials on the first request, and again with growing, jittered waits while it is used.
+ * One shard's outbound link to one peer. It dials on the first request, and reconnects with exponential backoff and
+ * jitter while it is in use. Confined to the shard's event loop.
  *
- * <p>Requests wait for the first dial. Once a dial failed or a connection broke, they fail as unreachable at once until
- * there is a connection again: whoever asks has other peers to turn to.
+ * <p>Requests wait for the first dial. After a failed dial or a broken connection, they fail immediately as unreachable
+ * until the link reconnects, so that callers can try other peers.
  */
 final class PeerLink implements Connection.Owner, PendingRequests.Owner {
     private static final int MAX_WAITING = 256;
@@ -32,7 +33,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         CLOSED
     }
 
-    /** Longest pause between dials of an address: there are few, and whoever asks one waits for it. */
+    /** The maximum backoff for links dialed by address. They are few, and their callers are waiting for them. */
     private static final int SEED_BACKOFF_MAX_MILLIS = 400;
 
     private record Waiting(Pending pending, Request message, long deadlineMillis) {}
@@ -50,7 +51,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
     private int dials;
     private long usedMillis;
 
-    /** @param node who must answer there, or {@code null} for whoever does */
+    /** @param node the expected node, or {@code null} to accept any */
     PeerLink(ShardTransport shard, PeerAddress address, @Nullable NodeId node) {
         this.shard = shard;
         this.address = address;
@@ -124,7 +125,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         return pending;
     }
 
-    /** Sends one way, where there is a connection; else only sees to it that there will be one. */
+    /** Sends a one-way request if the link is connected. Otherwise drops it and starts connecting. */
     void send(Request message) {
         usedMillis = shard.nowMillis();
         if (state == State.OPEN && allows(openConnection(), message)) {
@@ -161,8 +162,8 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
     }
 
     /**
-     * Dials at once: requests wait for that, and are not refused for what failed before it. A dial under way may have begun
-     * when nobody was there, and take its time to fail.
+     * Redials immediately, and lets requests wait for that dial despite earlier failures. It also replaces a dial in
+     * progress, which may have started while the peer was down and could take long to fail.
      */
     void isBack() {
         boolean pausing = state == State.BACKING_OFF;
@@ -193,7 +194,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
     @Override
     public void onOpen(Connection open) {
         if (node == null && shard.isSelf(open.handshake().peer()) && network().doubt(address)) {
-            // One name for all seeds: this node is one of them, and looks for another.
+            // All seeds share one host name, which resolved to this node. Try another address.
             giveUp(open);
             return;
         }
@@ -223,7 +224,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
 
     @Override
     public void onRequest(Connection from, long id, int budgetMillis, Connection.Body message) {
-        throw new IllegalStateException("a dialed connection takes no requests");
+        throw new IllegalStateException("request received on a dialed connection");
     }
 
     @Override
@@ -245,16 +246,16 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         }
     }
 
-    /** Whether a peer that did not take the stream is offered one of the other kind at once. */
+    /** Whether to redial immediately with the other stream kind after the peer rejected this one. */
     private boolean turns(Connection closed) {
         if (mayBePlain()) {
             return kind.turn();
         }
-        shard.log().warn(Trouble.HELLO_REFUSED, closed.remote(), "closed it when it began with TLS; " + shard.tooOld());
+        shard.log().warn(Trouble.HELLO_REFUSED, closed.remote(), "closed the connection during the TLS handshake; " + shard.tooOld());
         return false;
     }
 
-    /** Another node than the one that was looked for answers here: the next request goes where the name leads by then. */
+    /** Disconnects from an unexpected node, so that the next request uses the name's address at that time. */
     void onMistaken() {
         if (state == State.OPEN) {
             network().doubt(address);
@@ -289,7 +290,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
             return;
         }
         state = State.BACKING_OFF;
-        // Founders start together and look for each other: who was there first must not pause while the others come.
+        // Initial members start together, so the first one must keep retrying quickly.
         int longest = node == null ? Math.min(SEED_BACKOFF_MAX_MILLIS, times.backoffMax()) : times.backoffMax();
         long wait = Math.min(longest, (long) times.backoffMin() << Math.min(failures - 1, 16));
         long half = wait / 2;
@@ -305,7 +306,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         return inFlight == 0 && now - usedMillis > shard.config().times().unused();
     }
 
-    /** Called now and then: gives up a connection, or the search for one, that nobody used for long. */
+    /** Called periodically. Closes a long-unused connection, and returns whether the link is idle and unused. */
     boolean restIfUnused(long nowMillis) {
         if (state == State.IDLE && isUnused(nowMillis)) {
             return true;
@@ -319,14 +320,14 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         return false;
     }
 
-    /** Makes a connection again that was made without a cluster id on this side. */
+    /** Reopens a connection that was opened before this node had a cluster id. */
     void onFounded() {
         if (connection != null && connection.handshake().ownCluster() == null) {
             connection.close();
         }
     }
 
-    /** Ends it: the peer left or moved. What is under way is lost. */
+    /** Closes the link because the peer left or moved. In-flight requests are lost. */
     void close() {
         boolean wasOpen = state == State.OPEN;
         state = State.CLOSED;

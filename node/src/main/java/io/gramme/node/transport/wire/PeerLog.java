@@ -6,12 +6,12 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Says what is wrong with peers, each kind of trouble at most once in ten seconds. Belongs to one loop. */
+/** Logs problems with peers, each kind at most once every ten seconds. Confined to one event loop. */
 final class PeerLog {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.transport");
     private static final long QUIET_MILLIS = 10_000;
 
-    /** Troubles, a closed set: the map has an entry for each at most. */
+    /** The kinds of problems. The set is closed, which bounds the map. */
     enum Trouble {
         BROKEN_STREAM,
         HELLO_REFUSED,
@@ -39,7 +39,7 @@ final class PeerLog {
             return;
         }
         said.put(trouble, new Said(now, 0));
-        String more = last != null && last.unsaid > 0 ? " (and " + last.unsaid + " like it before)" : "";
+        String more = last != null && last.unsaid > 0 ? " (" + last.unsaid + " similar messages suppressed)" : "";
         LOG.warn("peer {}: {}{}", remote, what, more);
     }
 }

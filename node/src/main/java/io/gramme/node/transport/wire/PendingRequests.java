@@ -8,29 +8,29 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of one shard that wait for their outcome: a table of slots, and a timing wheel of coarse ticks instead of
- * a timer for each. Adding, finding and removing cost a few array accesses and allocate one small object.
+ * Tracks one shard's in-flight requests in a slot table. A timing wheel with coarse ticks replaces per-request timers.
+ * Adding, finding and removing a request cost a few array accesses and one small allocation.
  *
- * <p>An id names its slot in the low bits and a count of the slot's uses above, so that a late reply to an id that is
- * over finds nothing. Not safe for several threads.
+ * <p>A request id holds its slot in the low bits and a use count above them, so a late reply to a finished request
+ * matches nothing. Not thread-safe.
  */
 final class PendingRequests {
-    /** Length of a tick. */
+    /** The resolution of the timing wheel. */
     static final int TICK_MILLIS = 10;
 
     private static final int SLOT_BITS = 17;
-    /** Most requests under way on one shard. */
+    /** The maximum number of in-flight requests per shard. */
     static final int MAX = 1 << SLOT_BITS;
 
     private static final int WHEEL = 512;
     private static final int NONE = -1;
 
-    /** Whose place a request takes; a link. */
+    /** The link whose in-flight limit a request counts against. */
     interface Owner {
         void onOver(Pending pending);
     }
 
-    /** A request under way. */
+    /** An in-flight request. */
     static final class Pending {
         final long id;
         final OnOutcome onOutcome;
@@ -69,7 +69,7 @@ final class PendingRequests {
         return count;
     }
 
-    /** Adds a request that times out at a moment; {@code null} when the table is full. */
+    /** Adds a request with a timeout, or returns {@code null} if the table is full. */
     @Nullable
     Pending add(long nowMillis, int budgetMillis, OnOutcome onOutcome, Owner owner) {
         if (count == 0) {
@@ -123,7 +123,7 @@ final class PendingRequests {
         return slots[pending.slot] == pending;
     }
 
-    /** Ends the request of that id, if it still waits. */
+    /** Completes the request with this id if it is still pending. */
     boolean complete(long id, Outcome outcome) {
         int slot = (int) id & (MAX - 1);
         Pending pending = slot < used ? slots[slot] : null;
@@ -150,7 +150,7 @@ final class PendingRequests {
         count--;
     }
 
-    /** Ends every request whose time has come, in the order of their deadlines' ticks. */
+    /** Times out all overdue requests, in the order of their deadline ticks. */
     void expire(long nowMillis) {
         long until = nowMillis / TICK_MILLIS;
         if (count == 0) {
@@ -175,14 +175,13 @@ final class PendingRequests {
                 expired[due++] = at(slot).id;
             }
         }
-        // Outcomes may add and end requests, so the list is complete before the first of them; the oldest come last in
-        // it.
+        // Callbacks may add and complete requests, so collect the ids first. The oldest are last in the list.
         while (due > 0) {
             complete(expired[--due], Failure.TimedOut.TIMED_OUT);
         }
     }
 
-    /** Ends all requests that free their place at that owner, oldest slot first. */
+    /** Completes all requests of this owner, in slot order. */
     void completeAll(Owner owner, Outcome outcome) {
         for (int slot = 0; slot < used; slot++) {
             Pending pending = slots[slot];

@@ -1,49 +1,49 @@
 package io.gramme.node.transport.wire;
 
-/** One byte stream to a peer, on one loop. No call blocks or throws for a fault of the network. */
+/** A byte stream to a peer. No call blocks, or throws because of a network fault. Confined to one event loop. */
 public interface Pipe {
-    /** Starts reading. Called once, at once. */
+    /** Starts reading. Call once, immediately after the pipe is created. */
     void open(Events events);
 
     /** Queues a copy of the bytes for sending. Ignored after {@link #close()}. */
     void write(byte[] bytes, int length);
 
-    /** Whether more waits to be sent than the pipe likes; {@link Events#onDrained()} follows. */
+    /** Whether the write queue is over its limit. If so, {@link Events#onDrained()} follows. */
     boolean isFull();
 
-    /** Stops reading, so that the peer's sends stop too. */
+    /** Stops reading, which applies backpressure to the peer. */
     void pause();
 
     void resume();
 
-    /** Closes it, after what was written; {@link Events#onClosed()} follows. */
+    /** Closes the stream after the queued writes. {@link Events#onClosed()} follows. */
     void close();
 
-    /** The other end, for logs. */
+    /** The remote address, for logs. */
     String remote();
 
     /**
-     * What the two ends of an encrypted stream see alike, and nobody can who sits in between: the SHA-256 of the certificate
-     * that the acceptor presented ("tls-server-end-point", RFC 5929). Empty for a plain stream, and until TLS is agreed,
-     * which it is before the first byte arrives.
+     * The channel binding, which a man in the middle cannot reproduce: the SHA-256 of the acceptor's certificate
+     * ("tls-server-end-point", RFC 5929). Empty for a plaintext stream and until the TLS handshake completes, which
+     * happens before the first byte arrives.
      */
     byte[] binding();
 
-    /** What a pipe tells, on its loop. */
+    /** A pipe's events, delivered on its event loop. */
     interface Events {
         void onBytes(Incoming bytes);
 
-        /** The stream cannot go on, for a reason that is not the network's; {@link #onClosed()} follows. */
+        /** The stream failed for a reason other than the network. {@link #onClosed()} follows. */
         void onBroken(String reason);
 
-        /** {@link #isFull()} has turned false. */
+        /** {@link #isFull()} has become false. */
         void onDrained();
 
-        /** The stream ended, whoever ended it. The last event. */
+        /** Either side has closed the stream. This is the last event. */
         void onClosed();
     }
 
-    /** Bytes that arrived; valid during the event. */
+    /** Received bytes, valid only during the event. */
     interface Incoming {
         int length();
 

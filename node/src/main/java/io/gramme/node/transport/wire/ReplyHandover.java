@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Replies made on one shard for connections of others: handed over once a turn, one task for each shard. */
+/** Passes replies to the shards that own their connections, batched into one task per shard and event loop turn. */
 final class ReplyHandover {
     private record Encoded(Connection connection, long id, byte[] message) {}
 

@@ -6,9 +6,9 @@ import io.gramme.node.runtime.Timers;
 import io.gramme.node.transport.MessageCodec;
 
 /**
- * What one shard's transport stands on, all of it that shard's own.
+ * The dependencies of one shard's transport, all owned by that shard.
  *
- * @param jitter spreads reconnects
+ * @param jitter randomizes reconnect delays
  */
 public record ShardPorts(
         SerialExecutor executor, Timers timers, Network network, MessageCodec codec, Randomness jitter) {}

@@ -30,7 +30,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One shard's transport: its links, its connections, the requests that wait, and the handlers of what comes in. */
+/**
+ * One shard's transport: its links, connections, in-flight requests and request handlers. Confined to the shard's event
+ * loop.
+ */
 final class ShardTransport implements Transport, Connection.Owner {
     private static final int CHECK_MILLIS = 500;
     private static final int MAX_ADDRESS_LINKS = 64;
@@ -70,7 +73,7 @@ final class ShardTransport implements Transport, Connection.Owner {
         ports.timers().schedule(CHECK_MILLIS, this::check);
     }
 
-    // What links and connections stand on
+    // Dependencies of links and connections
 
     ShardPorts ports() {
         return ports;
@@ -92,17 +95,17 @@ final class ShardTransport implements Transport, Connection.Owner {
         return assemblyBudget;
     }
 
-    /** An encoded refusal, for when there is no room to make one. */
+    /** A pre-encoded refusal for use under overload. */
     byte[] overloadedRefusal() {
         return overloadedRefusal;
     }
 
-    /** Whether streams between nodes that can encrypt them have to be. */
+    /** Whether streams to peers that support encryption must be encrypted. */
     boolean encrypts() {
         return node.ports().secret().isSet() && newestVersion >= HelloFrame.ENCRYPTED;
     }
 
-    /** Of the protocol; peers that speak only older ones are refused. */
+    /** The oldest accepted protocol version. */
     int oldestVersion() {
         return oldestVersion;
     }
@@ -111,7 +114,7 @@ final class ShardTransport implements Transport, Connection.Owner {
         return node.ports().clock().monotonicMillis();
     }
 
-    /** Asks the policy on the control loop, and answers on this one. */
+    /** Consults the policy on the control loop and delivers the verdict on this shard's event loop. */
     void judge(Hello peer, Consumer<Verdict> onVerdict) {
         node.control().execute(() -> {
             Verdict verdict = node.ports().policy().judge(peer);
@@ -119,7 +122,7 @@ final class ShardTransport implements Transport, Connection.Owner {
         });
     }
 
-    // Asking
+    // Outgoing requests
 
     @Override
     public void request(NodeId peer, Request message, int budgetMillis, OnOutcome onOutcome) {
@@ -135,7 +138,7 @@ final class ShardTransport implements Transport, Connection.Owner {
     @Override
     public void requestAt(PeerAddress address, Request message, int budgetMillis, OnOutcome onOutcome) {
         checkBudget(budgetMillis);
-        Invariants.check(message.allowedUnfounded(), "%s to an address", message.getClass());
+        Invariants.check(message.allowedUnfounded(), "%s must not be sent to an address", message.getClass());
         PeerLink link = addressLinks.get(address);
         if (link == null && addressLinks.size() < MAX_ADDRESS_LINKS && !closed) {
             link = new PeerLink(this, address, null);
@@ -172,14 +175,14 @@ final class ShardTransport implements Transport, Connection.Owner {
         }
     }
 
-    /** Whether a peer is this very process. */
+    /** Whether the peer is this process itself. */
     boolean isSelf(Hello peer) {
         return peer.process().equals(hello.process());
     }
 
     private static void checkBudget(int budgetMillis) {
         Invariants.check(
-                budgetMillis > 0 && budgetMillis <= WireLimits.MAX_BUDGET_MILLIS, "budget of %d ms", budgetMillis);
+                budgetMillis > 0 && budgetMillis <= WireLimits.MAX_BUDGET_MILLIS, "invalid budget of %d ms", budgetMillis);
     }
 
     private @Nullable PeerLink link(NodeId peer) {
@@ -240,30 +243,30 @@ final class ShardTransport implements Transport, Connection.Owner {
             }
             return message instanceof Refusal refusal
                     ? new Failure.Refused(refusal)
-                    : malformed(connection, "a request as a reply");
+                    : malformed(connection, "received a request in place of a reply");
         } catch (MalformedMessage malformed) {
             return malformed(connection, String.valueOf(malformed.getMessage()));
         }
     }
 
-    /** An answer that cannot be read: what the peer did is unknown. */
+    /** Records a malformed message. If it was a reply, the request's effect is unknown. */
     private Failure malformed(Connection connection, String what) {
         metrics().messageMalformed();
         log.warn(Trouble.MALFORMED_MESSAGE, connection.remote(), what);
         return Failure.Lost.LOST;
     }
 
-    // Serving
+    // Incoming requests
 
     @Override
     public <M extends Request> void handle(Class<M> type, RequestHandler<M> handler) {
         Invariants.check(handlers.put(type, handler) == null, "second handler of %s", type);
     }
 
-    /** Takes a stream that a peer opened; on this shard's loop. */
+    /** Accepts an inbound stream. Call on this shard's event loop. */
     void accept(Pipe pipe) {
         if (closed || accepted >= config().connections()) {
-            log.warn(Trouble.TOO_MANY_CONNECTIONS, pipe.remote(), "connection closed: " + accepted + " are open");
+            log.warn(Trouble.TOO_MANY_CONNECTIONS, pipe.remote(), "connection closed: " + accepted + " connections are already open");
             pipe.close();
             return;
         }
@@ -316,7 +319,7 @@ final class ShardTransport implements Transport, Connection.Owner {
         }
     }
 
-    /** The way through another loop's queue may have taken what was left of the budget. */
+    /** Rechecks the deadline, which may have passed while the request was queued for another event loop. */
     private void serveHopped(Request request, IncomingRequest incoming) {
         if (incoming.deadlineNanos() - node.ports().clock().monotonicNanos() <= 0) {
             incoming.refuse(new NotServed(Reason.EXPIRED));
@@ -336,13 +339,13 @@ final class ShardTransport implements Transport, Connection.Owner {
         }
     }
 
-    /** Handlers are kept under the class they take. */
+    /** The cast is safe because handlers are keyed by their request class. */
     @SuppressWarnings("unchecked")
     private static <M extends Request> void call(RequestHandler<M> handler, Request request, Responder responder) {
         handler.onRequest((M) request, responder);
     }
 
-    /** Sends an answer from this shard over a connection of this or another. */
+    /** Sends a reply from this shard over a connection that may belong to another shard. */
     void answer(Connection connection, long id, Message message) {
         if (connection.shard() != this) {
             handover.add(
@@ -365,7 +368,7 @@ final class ShardTransport implements Transport, Connection.Owner {
         connections.remove(connection);
     }
 
-    // What the node tells
+    // Updates from the node
 
     void onDirectory(PeerDirectory newer) {
         directory = newer;
@@ -390,7 +393,7 @@ final class ShardTransport implements Transport, Connection.Owner {
             links.values().forEach(PeerLink::onFounded);
             addressLinks.values().forEach(PeerLink::onFounded);
             for (Connection connection : List.copyOf(connections)) {
-                // One whose handshake is still under way too: it would open as one between strangers, and stay that.
+                // This includes handshakes in progress, which would stay restricted to bootstrap messages.
                 if (connection.handshake().ownCluster() == null) {
                     connection.close();
                 }
@@ -398,18 +401,18 @@ final class ShardTransport implements Transport, Connection.Owner {
         }
     }
 
-    /** Before it starts: behaves as a release that knew no newer version of the protocol. */
+    /** Emulates a release that supports no newer protocol version. Call before starting. */
     void speakUpTo(int version) {
         newestVersion = version;
     }
 
-    /** Open connections with older peers end with the next {@link #check()}. */
+    /** Requires encryption. The next {@link #check()} closes open connections to older peers. */
     void encryptedOnly(String release) {
         oldestVersion = HelloFrame.ENCRYPTED;
-        tooOld = "a node of this cluster has to speak TLS with its peers, as release " + release + " does: upgrade it";
+        tooOld = "this cluster requires TLS between nodes; upgrade the older node to release " + release + " or later";
     }
 
-    /** What to do about a peer with which this node has no version of the protocol in common. */
+    /** The advice to log for a peer that shares no protocol version with this node. */
     String tooOld() {
         return tooOld;
     }

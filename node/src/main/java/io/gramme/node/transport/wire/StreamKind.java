@@ -1,12 +1,12 @@
 package io.gramme.node.transport.wire;
 
 /**
- * Whether a link dials its peer encrypted or plain. It begins encrypted. Nodes that know only plain streams close one that
- * begins with TLS: then the link tries the other kind, and stays with what the peer took. A peer may have been upgraded, or
- * taken back, whenever it is dialed again, and is tried the other way as soon as it does not take this one.
+ * Tracks whether a link dials its peer with TLS or in plaintext, starting with TLS. A release without TLS closes such a
+ * stream; the link then tries the other kind and keeps whichever the peer accepts. It switches again at the next
+ * rejection, because the peer may have been upgraded or rolled back.
  *
- * <p>Nothing here has to be right for the connection to be safe: two nodes that can encrypt refuse a plain stream in their
- * {@link Handshake}, whoever made one of them try it.
+ * <p>Security does not depend on this choice: two nodes that support encryption always refuse a plaintext stream in
+ * their {@link Handshake}.
  */
 final class StreamKind {
     private boolean plain;
@@ -16,15 +16,15 @@ final class StreamKind {
         return plain;
     }
 
-    /** The peer took it. */
+    /** Records that the peer accepted the stream. */
     void onOpen() {
         turned = false;
     }
 
     /**
-     * The peer did not take it: the next dial is of the other kind.
+     * Switches to the other kind after the peer rejected the stream.
      *
-     * @return whether to dial at once; a peer that takes neither is dialed as one that is away
+     * @return whether to redial immediately; a peer that rejects both kinds gets the normal backoff
      */
     boolean turn() {
         plain = !plain;

@@ -3,15 +3,15 @@ package io.gramme.node.transport.wire;
 import io.gramme.node.transport.WireLimits;
 
 /**
- * The transport's bounds and times, for each shard.
+ * The transport's per-shard limits and timeouts.
  *
- * @param linkInFlight requests under way to one peer; more are {@code Overloaded}
- * @param batchBytes bytes of small frames that wait for one peer; more requests are {@code Overloaded}, and a peer that
- *     leaves twice as many replies unread is cut off
- * @param largeBytes bytes of large messages that wait for one peer
- * @param assemblyBytes bytes of large messages being put together, over all peers
+ * @param linkInFlight in-flight requests to one peer; further ones are {@code Overloaded}
+ * @param batchBytes bytes of small frames queued for one peer. Further requests are {@code Overloaded}, and a peer that
+ *     leaves twice as many reply bytes unread is disconnected
+ * @param largeBytes bytes of large messages queued for one peer
+ * @param assemblyBytes bytes of large messages being reassembled, across all peers
  * @param connections inbound connections
- * @param times keep-alive and retry
+ * @param times keep-alive and retry timing
  */
 public record TransportConfig(
         int linkInFlight, int batchBytes, int largeBytes, int assemblyBytes, int connections, Times times) {
@@ -24,22 +24,22 @@ public record TransportConfig(
         }
     }
 
-    /** The same with another bound of inbound connections. */
+    /** Returns a copy that allows at most this many inbound connections. */
     public TransportConfig withConnections(int most) {
         return new TransportConfig(
                 linkInFlight, batchBytes, largeBytes, assemblyBytes, Math.min(connections, most), times);
     }
 
     /**
-     * All in milliseconds.
+     * Timeouts and delays, in milliseconds.
      *
-     * @param connect a dial that takes longer failed
-     * @param handshake a connection that is not open by then is closed
-     * @param pingAfter silence after which a peer is asked for a sign
-     * @param idle silence after which a connection is given up
-     * @param unused a link that carried nothing for so long is closed and not made again until it is wanted
-     * @param backoffMin first wait before another dial; doubles up to
-     * @param backoffMax longest wait; each wait is drawn from its upper half
+     * @param connect the dial timeout
+     * @param handshake the time after which a connection that is not yet open is closed
+     * @param pingAfter the idle time after which the peer is pinged
+     * @param idle the idle time after which the connection is closed
+     * @param unused the time without requests after which a link is closed until it is needed again
+     * @param backoffMin the first reconnect delay, which doubles after each failure
+     * @param backoffMax the longest reconnect delay; each actual delay is drawn from the upper half of the current one
      */
     public record Times(
             int connect, int handshake, int pingAfter, int idle, int unused, int backoffMin, int backoffMax) {}

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** A node's transport over whatever {@link Network} its shards were given. */
+/** A node's transport over the {@link Network} that its shards are given. */
 public final class WireTransport implements NodeTransport {
     private final NodePorts ports;
     private final SealedDatagrams datagrams;
@@ -29,27 +29,27 @@ public final class WireTransport implements NodeTransport {
         }
     }
 
-    /** Starts the keep-alive of every shard. After the handlers are set, before peers may connect. */
+    /** Starts every shard's keep-alive. Call after registering the handlers and before peers can connect. */
     public void start() {
         onEach(ShardTransport::start);
     }
 
-    /** Whether peers encrypt what they send here. */
+    /** Whether peers encrypt their connections to this node. */
     public boolean encrypts() {
         return transports.get(Shards.CONTROL).encrypts();
     }
 
-    /** See {@link ShardTransport#speakUpTo}; for tests of clusters with nodes of older releases. */
+    /** See {@link ShardTransport#speakUpTo}. For tests of clusters with older releases. */
     void speakUpTo(int version) {
         transports.forEach(shard -> shard.speakUpTo(version));
     }
 
-    /** Takes a stream that a peer opened; on that shard's loop. */
+    /** Accepts an inbound stream. Call on that shard's event loop. */
     public void accept(int shard, Pipe pipe) {
         transports.get(shard).accept(pipe);
     }
 
-    /** Ends every connection; what is under way is lost. */
+    /** Closes all connections. In-flight requests are lost. */
     public void close() {
         onEach(ShardTransport::close);
     }

@@ -1,13 +1,16 @@
 /**
- * The protocol between two nodes over any byte stream: frames, hello, requests and replies, chunks, keep-alive, links
- * that reconnect. Sockets enter through {@link io.gramme.node.transport.wire.Network} and
- * {@link io.gramme.node.transport.wire.Pipe}, so a simulator can run it over streams of its own.
+ * The peer protocol over any byte stream: framing, handshake, requests and replies, chunking, keep-alive and
+ * reconnects. Sockets are abstracted by {@link io.gramme.node.transport.wire.Network} and
+ * {@link io.gramme.node.transport.wire.Pipe}, so the simulator can supply its own streams.
  *
- * <p>Frame: length of the body (4 bytes), CRC32C of the body (4), body = kind (1) and what the kind carries. All numbers
- * big-endian. The length is checked before a byte of the body is kept. Invariants: nothing of a peer is decoded before
- * its hello is proved; every buffer has a bound in {@link io.gramme.node.transport.wire.TransportConfig}. Thread rule: a
- * connection, a link and a {@link io.gramme.node.transport.wire.ShardTransport} belong to one shard's loop; another
- * shard reaches them through its executor.
+ * <p>A frame consists of the body's length (4 bytes), its CRC32C (4) and the body: a kind (1) followed by that kind's
+ * payload. All numbers are big-endian. The length is checked before any of the body is buffered.
+ *
+ * <p>Invariants: no message from a peer is decoded before the peer is authenticated;
+ * {@link io.gramme.node.transport.wire.TransportConfig} bounds every buffer.
+ *
+ * <p>Thread rule: connections, links and a {@link io.gramme.node.transport.wire.ShardTransport} are confined to one
+ * shard's event loop; other shards reach them through its executor.
  */
 @NullMarked
 package io.gramme.node.transport.wire;
