@@ -4,8 +4,8 @@
  *
  * <p>Invariants: no task starves another, every queue is bounded, and the rate never falls to zero.
  *
- * <p>Thread rule: the budget and the tasks are confined to the control loop. Each event loop requests budget through
- * its own port and receives the grants on that loop.
+ * <p>Thread rule: the budget and the tasks are confined to the control loop, which is the event loop of shard 0. Each
+ * shard requests budget through its own port and receives the grants on its own loop.
  */
 @NullMarked
 package io.gramme.node.background;

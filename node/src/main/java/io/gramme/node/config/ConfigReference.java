@@ -36,7 +36,7 @@ public final class ConfigReference {
             | `allow` | list of `read`, `write`, `admin` | The token's permissions. |
             | `buckets` | list of names | Buckets that the token may access; all if omitted. |
             | `requests` | a rate, such as `100/s` | Maximum requests per second on this node; unlimited if omitted. |
-            | `bytes` | a rate, such as `10MiB/s` | Maximum request and response body bytes per second on this node; unlimited if omitted. |
+            | `bytes` | a rate, such as `10MiB/s` | Maximum body bytes per second on this node, both ways; unlimited if omitted. |
             """;
 
     private ConfigReference() {}

@@ -1,26 +1,26 @@
 package io.gramme.node.storage;
 
-/** A forward walk over index entries in key order. Not safe for several threads; must be closed. */
+/** Iterates over index entries in key order. Not thread-safe; must be closed. */
 public interface IndexCursor extends AutoCloseable {
-    /** What {@link #next()} came to. */
+    /** The result of {@link #next()}. */
     enum Step {
         /** An entry; {@link #key()} and {@link #entry()} are valid until the next call. */
         ENTRY,
-        /** Nothing is left. */
+        /** There are no more entries. */
         END,
-        /** The next entries cannot be read; {@link #damage()} says why. The cursor stays where it is. */
+        /** The next entries are unreadable; {@link #damage()} has the reason. The cursor does not advance. */
         DAMAGED
     }
 
-    /** Moves to the next entry. After {@code END} or {@code DAMAGED} it keeps answering the same. */
+    /** Moves to the next entry. After {@code END} or {@code DAMAGED}, it keeps returning the same result. */
     Step next();
 
-    /** The current key; not to be written to. */
+    /** The current key, which must not be modified. */
     byte[] key();
 
     IndexEntry entry();
 
-    /** What stopped the cursor; only after {@code DAMAGED}. */
+    /** The damage that stopped the cursor. Valid only after {@code DAMAGED}. */
     IndexDamage damage();
 
     @Override

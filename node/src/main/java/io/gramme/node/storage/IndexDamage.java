@@ -1,13 +1,13 @@
 package io.gramme.node.storage;
 
 /**
- * A part of an index run that cannot be read. The keys it held are unknown until the run is rebuilt from the log.
+ * An unreadable part of a sorted run. Its keys are unknown until the run is rebuilt from the log.
  *
- * @param run name of the run
- * @param page number of the page inside the run, or -1 when the whole run is meant
- * @param reason what was found, for the log
+ * @param run the name of the sorted run
+ * @param page the page number within the run, or -1 for the whole run
+ * @param reason a description for the log
  */
 public record IndexDamage(String run, int page, String reason) {
-    /** The page number that stands for the whole run. */
+    /** The page number that denotes the whole sorted run. */
     public static final int WHOLE_RUN = -1;
 }

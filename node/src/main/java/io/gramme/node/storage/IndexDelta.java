@@ -6,17 +6,19 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest part of a group's index: a sorted map on the heap that only grows, because a removal is an entry too.
+ * The newest part of a group's index: a sorted map on the heap, comparable to a memtable. It only grows, because a
+ * removal is also an entry.
  *
- * <p>A B+ tree of 64-way nodes. Key and entry share one array ({@link IndexEntry#BYTES} of entry, then the key), and a
- * changed entry overwrites the old one in place; the first eight bytes of each key lie in its node too, so that a search
- * follows a pointer at the end of its way and not at every comparison. A key costs its bytes, 53 more, and about 18 for its
- * place, where {@code TreeMap} costs about 180 more. Rejected: a skip list (one object a level and key). Owned by its
- * shard's loop until frozen, then immutable and readable from any thread it is handed to.
+ * <p>It is a B+ tree with a fan-out of 64. Each entry ({@link IndexEntry#BYTES}) shares one array with its key, and an
+ * update overwrites the entry in place. Nodes also hold the first eight bytes of each key, so most comparisons need not
+ * follow a pointer. A key costs its length plus 53 bytes, and about 18 for its slot, compared with about 180 in a
+ * {@code TreeMap}. A skip list would need one object per key and level.
+ *
+ * <p>Confined to the shard's event loop until frozen; then immutable and readable from any thread it is handed to.
  */
 final class IndexDelta {
     private static final int FAN_OUT = 64;
-    /** Heap bytes of a record beside its own: array header, slot and prefix at two thirds' occupancy, padding. */
+    /** Heap overhead per record: array header, slot and prefix at two-thirds occupancy, and padding. */
     private static final int OVERHEAD = 16 + 6 + 12 + 4;
 
     private Node root = new Node(null);
@@ -52,12 +54,12 @@ final class IndexDelta {
         return entries;
     }
 
-    /** Heap it takes, in bytes; an estimate within a tenth. */
+    /** The heap usage in bytes, estimated to within 10 %. */
     long bytes() {
         return bytes;
     }
 
-    /** From now on nothing is written here. */
+    /** Makes this delta immutable. */
     void freeze() {
         frozen = true;
     }
@@ -110,7 +112,7 @@ final class IndexDelta {
         return IndexEntry.decode(ByteBuffer.wrap(record), 0);
     }
 
-    /** A leaf ({@code children} null) or an inner node, whose records are the least ones below each child. */
+    /** A leaf ({@code children} is null), or an inner node that holds the smallest record of each child. */
     private static final class Node {
         final byte[][] records = new byte[FAN_OUT][];
         /** The first eight bytes of each record's key, as {@link IndexKey#first8}. */
@@ -162,7 +164,9 @@ final class IndexDelta {
             count++;
         }
 
-        /** Moves the upper half to a new sibling; all stays here when the next insert is at the end (ascending load). */
+        /**
+         * Moves the upper half to a new sibling. For an insert at the end (ascending load), moves only the last record.
+         */
         Node split(int insertAt) {
             int keep = insertAt == FAN_OUT ? FAN_OUT - 1 : FAN_OUT / 2;
             Node right = new Node(children == null ? null : new Node[FAN_OUT]);
@@ -181,7 +185,7 @@ final class IndexDelta {
         }
     }
 
-    /** Finds its place anew by its last key whenever the tree has changed its shape. */
+    /** Seeks again from its last key whenever the tree's structure has changed. */
     private final class Cursor implements IndexCursor {
         private final byte @Nullable [] to;
         private byte[] bound;
@@ -234,12 +238,12 @@ final class IndexDelta {
 
         @Override
         public byte[] key() {
-            return Invariants.present(key, "the cursor is at no entry");
+            return Invariants.present(key, "the cursor is not at an entry");
         }
 
         @Override
         public IndexEntry entry() {
-            return Invariants.present(entry, "the cursor is at no entry");
+            return Invariants.present(entry, "the cursor is not at an entry");
         }
 
         @Override

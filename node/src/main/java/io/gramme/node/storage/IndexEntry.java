@@ -4,17 +4,17 @@ import io.gramme.node.runtime.Invariants;
 import java.nio.ByteBuffer;
 
 /**
- * What the index keeps for a key: where its newest frame lies and the frame's header; or that the key was removed, and
- * where the removal's frame lies (it must outlive older frames of the key).
+ * The index entry for a key: the location of its newest frame and the record's header. For a removed key it locates the
+ * removal frame, which must outlive the key's older frames.
  *
- * @param segment number of the log segment
- * @param offset of the frame in the segment, in bytes
- * @param length of the frame in bytes
- * @param header of the record; all zero for a removal
+ * @param segment the number of the log segment
+ * @param offset the frame's byte offset in the segment
+ * @param length the frame's length in bytes
+ * @param header the record's header; all zero for a removal
  * @param removed whether the key was removed
  */
 public record IndexEntry(int segment, int offset, int length, Header header, boolean removed) {
-    /** Bytes of an encoded entry, always. */
+    /** The fixed size of an encoded entry. */
     public static final int BYTES = 37;
 
     private static final Header NO_HEADER = new Header(0, 0, 0, 0);
@@ -33,7 +33,7 @@ public record IndexEntry(int segment, int offset, int length, Header header, boo
         return new IndexEntry(segment, offset, length, header, false);
     }
 
-    /** An entry of a key that was removed by the frame at that place. */
+    /** An entry for a key that was removed by the frame at this location. */
     public static IndexEntry removal(int segment, int offset, int length) {
         return new IndexEntry(segment, offset, length, NO_HEADER, true);
     }
@@ -43,7 +43,7 @@ public record IndexEntry(int segment, int offset, int length, Header header, boo
         return segment == frameSegment && offset == frameOffset;
     }
 
-    /** The same entry after its frame was copied elsewhere. */
+    /** Returns this entry with a new location, after its frame was copied. */
     public IndexEntry movedTo(int newSegment, int newOffset) {
         return new IndexEntry(newSegment, newOffset, length, header, removed);
     }

@@ -7,15 +7,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The index of one disk group: a sorted delta on the heap over immutable runs on disk, newest first wins.
+ * The index of one group, a small LSM tree: a sorted delta on the heap over immutable sorted runs on disk. The newest
+ * entry of a key wins. At most one flush and one merge are in progress.
  *
- * <p>Everything here happens on the loop of the group's shard; {@link RunBuild}s made here run elsewhere and come back.
- * At most one flush and one merge are under way. The group names runs but never the durable truth: the engine writes
- * {@link #runs()} into the manifest, and deletes what {@link #install} returned only when that manifest is durable.
+ * <p>The group does not decide which runs are durable. The engine writes {@link #runs()} to the manifest and deletes
+ * the runs returned by {@link #install} only once that manifest is durable.
  *
- * <p>Life of a flush: {@link #freeze} at a log position; {@link RunBuild#step} until done; {@link #install}; manifest
- * with {@link #runs()} and that position. A crash anywhere before the manifest leaves the old runs, and the log from the
- * old position.
+ * <p>A flush calls {@link #freeze} at a log position, then {@link RunBuild#step} until it is done, then
+ * {@link #install}, and finally writes a manifest with {@link #runs()} and that position. After a crash before that
+ * manifest, recovery uses the old runs and replays the log from the old position.
+ *
+ * <p>Confined to the shard's event loop. A {@link RunBuild} runs on another executor and is then handed back.
  */
 public final class IndexGroup implements AutoCloseable {
     private final RunStore store;
@@ -33,8 +35,8 @@ public final class IndexGroup implements AutoCloseable {
     }
 
     /**
-     * Opens the runs that a manifest names and deletes all others. A damaged run is opened too: what it may hold is
-     * answered as damaged, and {@link #unreadableRuns} lists it.
+     * Opens the sorted runs that a manifest lists and deletes all others. A damaged run is opened too: lookups that may
+     * concern it report the damage, and {@link #unreadableRuns} lists it.
      *
      * @param names the manifest's runs, oldest first
      */
@@ -53,7 +55,7 @@ public final class IndexGroup implements AutoCloseable {
         return group;
     }
 
-    /** What is newest for a key. */
+    /** Looks up the newest entry of a key. */
     public IndexLookup get(byte[] key) {
         IndexEntry entry = delta.get(key);
         if (entry == null && frozen != null) {
@@ -77,9 +79,9 @@ public final class IndexGroup implements AutoCloseable {
     }
 
     /**
-     * Walks live entries from a bound (inclusive) to a bound (exclusive; {@code null}: the end). A key that does not
-     * change meanwhile is seen exactly once, whatever is flushed and merged; one that changes is seen at most once, in
-     * an old or a new state. The cursor keeps files open until it is closed.
+     * Scans the live entries from {@code from} (inclusive) to {@code to} (exclusive, or {@code null} for the end). A
+     * key that does not change during the scan is returned exactly once, regardless of flushes and merges. A key that
+     * changes is returned at most once, in its old or new state. The cursor keeps files open until it is closed.
      */
     public IndexCursor scan(byte[] from, byte @Nullable [] to) {
         List<IndexCursor> newestFirst = new ArrayList<>();
@@ -93,24 +95,24 @@ public final class IndexGroup implements AutoCloseable {
         return new MergedIndexCursor(newestFirst, true);
     }
 
-    /** Heap that the delta takes, a frozen one included; in bytes. */
+    /** The heap usage of the delta and any frozen delta, in bytes. */
     public long deltaBytes() {
         return delta.bytes() + (frozen == null ? 0 : frozen.bytes());
     }
 
-    /** Entries in the delta, without a frozen one. */
+    /** The number of entries in the delta, excluding a frozen one. */
     public int deltaEntries() {
         return delta.entries();
     }
 
-    /** Whether a flush can begin: something to flush, and none under way. */
+    /** Whether a flush can start: the delta is not empty and no flush is in progress. */
     public boolean canFreeze() {
         return frozen == null && delta.entries() > 0;
     }
 
-    /** Sets the delta aside to become a run; new entries go to a new one. */
+    /** Freezes the delta for a flush and starts a new delta for later entries. */
     public RunBuild freeze() {
-        Invariants.check(canFreeze(), "nothing to freeze, or a flush is under way");
+        Invariants.check(canFreeze(), "nothing to freeze, or a flush is in progress");
         frozen = delta;
         frozen.freeze();
         delta = new IndexDelta();
@@ -118,17 +120,17 @@ public final class IndexGroup implements AutoCloseable {
         return flush;
     }
 
-    /** Builds the frozen delta again after {@link #abandon}. */
+    /** Restarts the flush of the frozen delta after {@link #abandon}. */
     public RunBuild freezeAgain() {
-        Invariants.check(flush == null, "a flush is under way");
+        Invariants.check(flush == null, "a flush is in progress");
         flush = RunBuild.ofDelta(store, nextName(), Invariants.present(frozen, "no abandoned flush"));
         return flush;
     }
 
     /**
-     * A merge that the sizes of the runs call for, or {@code null}. One at a time.
+     * Plans a merge if the run sizes require one and none is in progress; otherwise returns {@code null}.
      *
-     * @param gate asked only when the oldest run takes part; otherwise every removal stays
+     * @param gate consulted only if the merge includes the oldest run; otherwise all removals are kept
      */
     public @Nullable RunBuild planMerge(RunBuild.RemovalGate gate) {
         if (merge != null) {
@@ -140,10 +142,11 @@ public final class IndexGroup implements AutoCloseable {
     }
 
     /**
-     * A merge that leaves out removals, when there are enough of them; otherwise {@code null}. One at a time.
+     * Plans a merge that drops removals, if there are enough of them and no merge is in progress; otherwise returns
+     * {@code null}.
      *
-     * @param oldestSegment no segment before it exists, so no removal that lies there is needed
-     * @param gate lets go at least those
+     * @param oldestSegment the oldest existing segment; removals located before it are no longer needed
+     * @param gate must allow at least those removals to be dropped
      */
     public @Nullable RunBuild planMergeOfRemovals(int oldestSegment, RunBuild.RemovalGate gate) {
         if (merge != null) {
@@ -162,7 +165,7 @@ public final class IndexGroup implements AutoCloseable {
         return runs.stream().map(shared -> shared.run.removals()).toList();
     }
 
-    /** A merge of all runs into one, or {@code null} when there are fewer than two or a merge is under way. */
+    /** Plans a merge of all runs, or returns {@code null} if there are fewer than two or a merge is in progress. */
     public @Nullable RunBuild planFullMerge(RunBuild.RemovalGate gate) {
         return merge != null || runs.size() < 2 ? null : planMerge(new MergePolicy.Range(0, runs.size() - 1), gate);
     }
@@ -174,9 +177,9 @@ public final class IndexGroup implements AutoCloseable {
     }
 
     /**
-     * Puts a finished run in the place of what it was built from.
+     * Replaces a build's inputs with the finished run.
      *
-     * @return the runs that are no longer part of the index; delete them when a manifest without them is durable
+     * @return the runs that are no longer part of the index; delete them once a manifest without them is durable
      */
     public List<String> install(RunBuild build) {
         Invariants.check(build.isDone(), "run %s is not finished", build.name());
@@ -204,8 +207,8 @@ public final class IndexGroup implements AutoCloseable {
     }
 
     /**
-     * Forgets a build that failed, was cancelled or is no longer wanted. A flush's entries stay; see
-     * {@link #freezeAgain}. Files that it left are deleted when the group is next opened.
+     * Discards a failed, cancelled or obsolete build. A flush's entries are kept; see {@link #freezeAgain}. Leftover
+     * files are deleted when the group is next opened.
      */
     public void abandon(RunBuild build) {
         Invariants.check(build == flush || build == merge, "run %s was not planned here", build.name());
@@ -234,17 +237,17 @@ public final class IndexGroup implements AutoCloseable {
         return runs.stream().map(shared -> shared.run.name()).toList();
     }
 
-    /** Bytes of all runs. */
+    /** The total size of all runs in bytes. */
     public long runBytes() {
         return runs.stream().mapToLong(shared -> shared.run.bytes()).sum();
     }
 
-    /** Entries of all runs, removals and overwritten ones among them. */
+    /** The number of entries in all runs, including removals and overwritten entries. */
     public long runEntries() {
         return runs.stream().mapToLong(shared -> shared.run.entries()).sum();
     }
 
-    /** Runs that cannot be read at all; the engine rebuilds the group from the log. */
+    /** The runs that are entirely unreadable, which make the engine rebuild the group from the log. */
     public List<IndexDamage> unreadableRuns() {
         List<IndexDamage> damages = new ArrayList<>();
         for (SharedRun shared : runs) {
@@ -256,12 +259,12 @@ public final class IndexGroup implements AutoCloseable {
         return damages;
     }
 
-    /** A pass over every page of the runs of now, for the scrub. */
+    /** Starts a scrub of every page of the current runs. */
     public RunScrub scrub() {
         return new RunScrub(store, runs());
     }
 
-    /** Lets go of all runs; open cursors keep theirs until they are closed. */
+    /** Releases all runs. Open cursors keep theirs until they are closed. */
     @Override
     public void close() {
         runs.forEach(SharedRun::release);

@@ -8,15 +8,15 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * The bytes under which the index files a key: space 1, partition 2, leaf 2, hash 8, bucket length 1, bucket, name; all
- * big-endian. Their unsigned order is the scan order. Keys are plain arrays because millions of them sit in deltas.
+ * The binary keys of the index, big-endian: space (1 byte), partition (2), leaf (2), hash (8), bucket length (1),
+ * bucket, name. Their unsigned order is the scan order. They are plain arrays because deltas hold millions of them.
  *
- * <p>The layout is frozen: every index run on every disk depends on it.
+ * <p>The layout must not change, because every sorted run on disk depends on it.
  */
 public final class IndexKey {
-    /** Bytes before the bucket's length. */
+    /** The number of bytes before the bucket length. */
     public static final int PREFIX_BYTES = 13;
-    /** Longest index key in bytes. */
+    /** The maximum length of an index key in bytes. */
     public static final int MAX_BYTES = PREFIX_BYTES + 1 + Key.MAX_BUCKET_BYTES + Key.MAX_KEY_BYTES;
 
     private static final int PARTITION_AT = 1;
@@ -43,9 +43,9 @@ public final class IndexKey {
     }
 
     /**
-     * Where a partition begins, which is where the one before it ends.
+     * The inclusive lower bound of a partition, which is also the exclusive upper bound of the previous one.
      *
-     * @param partition 0..4 096; one more than the last is the end of the last
+     * @param partition 0..4096; the last partition plus one gives the end of the last partition
      */
     public static byte[] partitionBound(Space space, int partition) {
         byte[] bytes = new byte[LEAF_AT];
@@ -54,7 +54,7 @@ public final class IndexKey {
         return bytes;
     }
 
-    /** Where a leaf begins, which is where the one before it ends; one more than the last leaf ends the last. */
+    /** The inclusive lower bound of a leaf. The last leaf plus one gives the end of the last leaf. */
     public static byte[] leafBound(Space space, int partition, int leaf) {
         byte[] bytes = new byte[HASH_AT];
         bytes[0] = (byte) space.code();
@@ -63,7 +63,7 @@ public final class IndexKey {
         return bytes;
     }
 
-    /** Where the keys of a hash begin. */
+    /** The inclusive lower bound of the keys with this hash. */
     public static byte[] hashBound(Partitions partitions, Space space, long hash) {
         byte[] bytes = new byte[PREFIX_BYTES];
         bytes[0] = (byte) space.code();
@@ -74,10 +74,10 @@ public final class IndexKey {
     }
 
     /**
-     * The first eight bytes of a key, shorter ones with zeros behind, as a number whose signed order is their unsigned
-     * order: where two numbers differ the keys stand in the same order, where they are equal the rest decides.
+     * The first eight bytes of a key, zero-padded, as a long whose signed order matches the keys' unsigned order. If
+     * two prefixes are equal, the remaining bytes decide.
      *
-     * @param at where the key begins in the array, which it ends with
+     * @param at the key's offset in the array; the key extends to the array's end
      */
     static long first8(byte[] bytes, int at) {
         if (bytes.length - at >= Long.BYTES) {
@@ -90,7 +90,7 @@ public final class IndexKey {
         return value ^ Long.MIN_VALUE;
     }
 
-    /** The bound that lies directly after a key: a scan from it resumes strictly after the key. */
+    /** The smallest bound above a key, from which a scan resumes strictly after that key. */
     public static byte[] after(byte[] indexKey) {
         return Arrays.copyOf(indexKey, indexKey.length + 1);
     }
@@ -113,7 +113,7 @@ public final class IndexKey {
         return (long) BIG_ENDIAN_LONG.get(indexKey, HASH_AT);
     }
 
-    /** The bucket and name, as a key; its hash is computed anew. */
+    /** Extracts the bucket and name as a key, recomputing its hash. */
     public static Key key(byte[] indexKey) {
         int bucketEnd = PREFIX_BYTES + 1 + (indexKey[PREFIX_BYTES] & 0xff);
         return Key.of(
@@ -121,7 +121,7 @@ public final class IndexKey {
                 Arrays.copyOfRange(indexKey, bucketEnd, indexKey.length));
     }
 
-    /** Scan order. */
+    /** Compares in scan order. */
     public static int compare(byte[] left, byte[] right) {
         return Arrays.compareUnsigned(left, right);
     }

@@ -3,36 +3,36 @@ package io.gramme.node.storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable sorted run of index entries on disk, opened for one thread. It stays readable while open, even if its
- * files are deleted.
+ * An immutable sorted run of index entries on disk. It remains readable while open, even if its files are deleted. Each
+ * instance is confined to one thread.
  */
 public interface IndexRun extends AutoCloseable {
-    /** The name under which it was built, without directory. */
+    /** The run's name, without its directory. */
     String name();
 
-    /** Entries, removals among them; 0 when the run cannot be read. */
+    /** The number of entries including removals, or 0 if the run is unreadable. */
     long entries();
 
-    /** Bytes of its files. */
+    /** The size of the run's files in bytes. */
     long bytes();
 
-    /** The removals among its entries; none when the run cannot be read, or was written before they were counted. */
+    /** The run's removal counts. Empty if the run is unreadable or its format predates these counts. */
     RunRemovals removals();
 
-    /** Looks a key up; damage of a page that may hold it is {@link IndexLookup.Damaged}. */
+    /** Looks up a key. Returns {@link IndexLookup.Damaged} if a page that may hold it is damaged. */
     IndexLookup get(byte[] key);
 
-    /** Walks the entries, removals among them, from a bound (inclusive) to a bound (exclusive; {@code null}: the end). */
+    /** Scans entries and removals from {@code from} (inclusive) to {@code to} (exclusive; {@code null} for the end). */
     IndexCursor scan(byte[] from, byte @Nullable [] to);
 
-    /** Number of pages that {@link #verify} takes. */
+    /** The number of pages that {@link #verify} accepts. */
     int pages();
 
-    /** Reads one page from the disk and compares its checksum; {@code null} when it is sound. */
+    /** Reads one page from disk and verifies its checksum. Returns {@code null} if the page is intact. */
     @Nullable
     IndexDamage verify(int page);
 
-    /** Unmaps the files at once. Reading afterwards is a broken invariant. */
+    /** Unmaps the files immediately. A later read is a broken invariant. */
     @Override
     void close();
 }

@@ -3,15 +3,15 @@ package io.gramme.node.storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When a group has more than {@code mostRuns} runs, which to merge: the newest ones from that run on which is smallest in
- * proportion to all that is newer. A run is thus rewritten when what came after it has grown to about its own size, and
- * the number of runs is fixed, so what a miss costs is too.
+ * Chooses the sorted runs to merge when a group has more than {@code mostRuns}. It finds the run that is smallest
+ * relative to all newer runs together, and merges it with them. A run is therefore rewritten when the newer data has
+ * grown to about its size. The number of runs is bounded, and so is the cost of a miss.
  *
- * <p>How often a byte is rewritten after 16, 64, 256 and 1 000 flushes of like size with 6 runs (simulated, see
- * {@code MergePolicyTest}): 0.8, 1.8, 3.3, 5.6. Rejected: tiers of four runs of like size, the cheapest neighbours merged
- * beyond 6: 1.4, 3.0, 5.8, 13.
+ * <p>With 6 runs, a byte is rewritten 0.8, 1.8, 3.3 and 5.6 times after 16, 64, 256 and 1,000 equal flushes (simulated
+ * in {@code MergePolicyTest}). Size tiers of four runs, with the cheapest neighbours merged beyond 6 runs, give 1.4,
+ * 3.0, 5.8 and 13.
  *
- * @param mostRuns runs that a group may keep; 1 or more
+ * @param mostRuns the maximum number of runs per group, at least 1
  */
 public record MergePolicy(int mostRuns) {
     /** At most six runs. */
@@ -21,17 +21,17 @@ public record MergePolicy(int mostRuns) {
 
     public MergePolicy {
         if (mostRuns < 1) {
-            throw new IllegalArgumentException(mostRuns + " runs, wanted 1 or more");
+            throw new IllegalArgumentException(mostRuns + " runs, expected at least 1");
         }
     }
 
     /**
-     * A merge that removals call for: from the oldest run to the last one that has removals to leave out, when those are
-     * at least one in {@value #REMOVALS_WORTH_A_MERGE} of all entries. So no entry is rewritten more often than that for
-     * each removal that goes, and a group keeps little of what was removed however long nothing else happens to it.
+     * Chooses a merge that drops removals, from the oldest run to the newest that has droppable ones, if they make up
+     * at least one in {@value #REMOVALS_WORTH_A_MERGE} of all entries. This bounds the entries rewritten per dropped
+     * removal, and it ensures that an idle group retains few removals.
      *
-     * @param entries of the runs, oldest first
-     * @param removable removals of each that a merge from the oldest run on leaves out
+     * @param entries the number of entries in each run, oldest first
+     * @param removable the number of removals in each run that a merge including the oldest run would drop
      */
     @Nullable
     Range chooseForRemovals(long[] entries, long[] removable) {
@@ -46,12 +46,12 @@ public record MergePolicy(int mostRuns) {
         return gone == 0 || gone * REMOVALS_WORTH_A_MERGE < all ? null : new Range(0, last);
     }
 
-    /** Neighbouring runs from {@code first} to {@code last}, both included, counted from the oldest. */
+    /** Adjacent runs from {@code first} to {@code last} inclusive, counted from the oldest. */
     record Range(int first, int last) {}
 
     /**
-     * @param sizes bytes of the runs, oldest first
-     * @return what to merge, or {@code null} if nothing needs it
+     * @param sizes the size of each run in bytes, oldest first
+     * @return the runs to merge, or {@code null} if no merge is needed
      */
     @Nullable
     Range choose(long[] sizes) {

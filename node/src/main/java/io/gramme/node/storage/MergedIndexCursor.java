@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Several cursors as one: for each key the entry of the newest source that has it. Damage in any source stops it, since
- * a newer entry might be what cannot be read. A linear choice among the sources: there are at most a handful.
+ * Merges several cursors, returning each key's entry from the newest source that has it. Damage in any source stops the
+ * cursor, because the unreadable part may hold a newer entry. There are few sources, so they are searched linearly.
  */
 final class MergedIndexCursor implements IndexCursor {
     private final List<IndexCursor> newestFirst;
@@ -17,7 +17,7 @@ final class MergedIndexCursor implements IndexCursor {
     private @Nullable IndexDamage damage;
     private boolean started;
 
-    /** @param liveOnly whether removals are passed over */
+    /** @param liveOnly whether to skip removals */
     MergedIndexCursor(List<IndexCursor> newestFirst, boolean liveOnly) {
         this.newestFirst = newestFirst;
         this.liveOnly = liveOnly;
@@ -71,7 +71,7 @@ final class MergedIndexCursor implements IndexCursor {
         }
     }
 
-    /** The newest source among those with the least key; -1 when all are at their end. */
+    /** The newest of the sources with the smallest key, or -1 if all are exhausted. */
     private int least() {
         int best = -1;
         for (int source = 0; source < newestFirst.size(); source++) {
@@ -89,19 +89,19 @@ final class MergedIndexCursor implements IndexCursor {
 
     @Override
     public byte[] key() {
-        Invariants.check(current >= 0, "the cursor is at no entry");
+        Invariants.check(current >= 0, "the cursor is not at an entry");
         return newestFirst.get(current).key();
     }
 
     @Override
     public IndexEntry entry() {
-        Invariants.check(current >= 0, "the cursor is at no entry");
+        Invariants.check(current >= 0, "the cursor is not at an entry");
         return newestFirst.get(current).entry();
     }
 
     @Override
     public IndexDamage damage() {
-        return Invariants.present(damage, "the cursor met no damage");
+        return Invariants.present(damage, "the cursor found no damage");
     }
 
     @Override

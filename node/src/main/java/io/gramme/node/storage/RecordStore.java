@@ -27,11 +27,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One shard's records over the byte store: decoding, the one merge that every write from elsewhere goes through, and the
- * ledger that keeps purged keys dead. Coordination, replication, hints, repair, transfer and purge all store through it.
+ * One shard's records, on top of the byte store. It decodes records, merges those that arrive from other nodes, and
+ * applies the purge ledger so that purged keys are not resurrected. Coordination, replication, hints, repair, transfer
+ * and purge all store through it.
  *
- * <p>Invariants: what arrives is merged, never put over what is there; a record that cannot be read is never taken for a
- * missing one. Everything happens on the shard's loop.
+ * <p>Invariants: an incoming record is merged with the local one and never overwrites it. An unreadable record is never
+ * treated as missing.
+ *
+ * <p>Confined to the shard's event loop.
  */
 public final class RecordStore {
     private final Storage storage;
@@ -42,19 +45,19 @@ public final class RecordStore {
     private Predicate<Key> takesLive = key -> true;
     private IntConsumer onDiscarded = versions -> {};
 
-    /** What has been purged of a key; {@code null} when nothing is remembered. */
+    /** Looks up a key in the purge ledger, returning {@code null} if it has no entry. */
     @FunctionalInterface
     public interface LedgerLookup {
         @Nullable
         LedgerEntry entry(Key key);
 
-        /** No purge has ever happened. */
+        /** An empty ledger. */
         LedgerLookup NONE = key -> null;
     }
 
     /**
-     * @param identity whose actors these are in this run
-     * @param treeKey the cluster's key for version hashes, fixed at founding
+     * @param identity identifies the actors of this process
+     * @param treeKey the cluster's key for version hashes, fixed at bootstrap
      */
     public RecordStore(Storage storage, ActorIdentity identity, SipHash treeKey, LedgerLookup ledger) {
         this.storage = storage;
@@ -63,68 +66,68 @@ public final class RecordStore {
         this.ledger = ledger;
     }
 
-    /** Told when an arrival ends a marker; set once, before use. */
+    /** Sets the listener for actor markers that an incoming record invalidates. Call it once, before use. */
     public void onMarkerEnded(Runnable listener) {
         onMarkerEnded = listener;
     }
 
     /**
-     * Which keys the live space takes records of; set once, before use. Whoever asked for a record while this node owned its
-     * partition may get the answer when it does not any more.
+     * Sets the filter for keys that the live space accepts. It is needed because a requested record may arrive after
+     * this node has stopped owning the partition. Call it once, before use.
      */
     public void takesLive(Predicate<Key> takes) {
         takesLive = takes;
     }
 
-    /** Told how many concurrent versions last-writer-wins dropped in a merge of live records; set once, before use. */
+    /** Sets the listener for versions that LWW discards in merges of live records. Call it once, before use. */
     public void onDiscarded(IntConsumer listener) {
         onDiscarded = listener;
     }
 
-    /** What the store has of a key. */
+    /** The result of looking up a key. */
     public sealed interface Lookup {}
 
     /** A record, with the payload it was decoded from. */
     public record Held(StoredRecord stored, Entry entry) implements Lookup {}
 
-    /** Nothing. */
+    /** The store has no record for the key. */
     public record Missing() implements Lookup {
         public static final Missing MISSING = new Missing();
     }
 
-    /** Something, or nothing: the disk does not say. */
+    /** The read failed, so it is unknown whether a record exists. */
     public record Broken(String reason) implements Lookup {}
 
-    /** What became of a record that arrived. */
+    /** The result of merging an incoming record. */
     public sealed interface Received {}
 
-    /** It changed what is here; the durability callback follows. */
+    /** The local record changed. The durability callback follows. */
     public record Merged(KeyRecord record) implements Received {}
 
     /**
-     * What is here covers it already.
+     * The local record already covers the incoming one.
      *
-     * @param durability what has been reached, or {@code null}: the durability callback follows
+     * @param durability the durability already reached, or {@code null} if the durability callback follows
      */
     public record AlreadyHeld(KeyRecord record, @Nullable Durability durability) implements Received {}
 
-    /** A purge took all of it away; nothing is stored and nothing needs to be. */
+    /** All of the record's versions were purged, so nothing needs to be stored. */
     public record Dead() implements Received {
         public static final Dead DEAD = new Dead();
     }
 
-    /** No room; nothing was changed. */
+    /** The store rejected the reservation. Nothing was changed. */
     public record NoRoom(RefusalReason reason) implements Received {}
 
-    /** What is here cannot be read, so nothing can be merged into it, or is not to be here at all; nothing was changed. */
+    /** The local record is unreadable, or this node does not hold the partition. Nothing was changed. */
     public record NotReadable(String reason) implements Received {}
 
-    /** The byte store beneath, for scans and headers. */
+    /** The underlying byte store, for scans and headers. */
     public Storage storage() {
         return storage;
     }
 
-    /** Whose actors these are. */
+    /** The actor identity of this process. */
     public ActorIdentity identity() {
         return identity;
     }
@@ -139,16 +142,17 @@ public final class RecordStore {
     }
 
     /**
-     * What a key that was purged still counts as: V and no siblings, for reads and for writes that begin on nothing.
+     * The record that represents a purged key in reads and in writes that find no local record: its context, without
+     * siblings.
      *
-     * @return {@code null} when no purge of it is remembered
+     * @return {@code null} if the ledger has no purge of this key
      */
     public @Nullable KeyRecord purged(Key key) {
         LedgerEntry entry = ledger.entry(key);
         return entry == null || entry.kind() != LedgerEntry.Kind.PURGED ? null : entry.asRecord();
     }
 
-    /** A record about to be stored by its coordinator, without the actors that a trim took out of the key's clock. */
+    /** Removes previously trimmed actors from a record that its coordinator is about to store. */
     public StoredRecord trimmed(Key key, StoredRecord stored) {
         LedgerEntry entry = ledger.entry(key);
         if (entry == null || entry.kind() != LedgerEntry.Kind.TRIMMED) {
@@ -157,7 +161,7 @@ public final class RecordStore {
         return new StoredRecord(stored.marker(), entry.trim(stored.record()));
     }
 
-    /** Decodes what a cursor or a read returned. */
+    /** Decodes an entry from a cursor or a read. */
     public static Lookup decode(Entry entry) {
         try {
             return new Held(RecordCodec.decodeStored(entry.payload()), entry);
@@ -176,7 +180,7 @@ public final class RecordStore {
         storage.write(room, space, key, entryOf(stored), onDurable);
     }
 
-    /** A stored record as the byte store keeps it. */
+    /** Encodes a stored record and its header for the byte store. */
     public Entry entryOf(StoredRecord stored) {
         HeaderValues values = stored.record().headerValues(treeKey);
         int flags = (values.onlyTombstones() ? Header.TOMBSTONE : 0) | (values.lww() ? Header.LWW : 0);
@@ -190,17 +194,17 @@ public final class RecordStore {
         return new Entry(header, RecordCodec.encodeStored(stored));
     }
 
-    /** Room for a record of this size, marker included. */
+    /** Reserves space for this record and its marker. */
     public ReserveOutcome reserve(WriteKind kind, KeyRecord record) {
         return storage.reserve(kind, (int) Math.min(Integer.MAX_VALUE, RecordCodec.sizeBound(record) + 20));
     }
 
     /**
-     * Merges what came from elsewhere into what is here. Clears the marker where the arrival shows that this node forgot
-     * something, and counts the ledger as a record of its own.
+     * Merges an incoming record with the local record and the key's purge ledger entry. Clears the actor marker if the
+     * incoming record shows that this node has lost writes.
      *
-     * @param onDurable called on this loop once the result is safe, for {@link Merged} and for {@link AlreadyHeld} without
-     *     durability; never otherwise
+     * @param onDurable called on this loop once the result is durable, only for {@link Merged} and for
+     *     {@link AlreadyHeld} without a durability
      */
     public Received receive(WriteKind kind, Space space, Key key, KeyRecord incoming, OnDurable onDurable) {
         if (space == Space.LIVE && !takesLive.test(key)) {
@@ -209,12 +213,12 @@ public final class RecordStore {
         return merge(kind, space, key, incoming, onDurable);
     }
 
-    /** As {@link #receive}, into the live space, of what this node itself had put aside. */
+    /** Like {@link #receive}, for a record that this node had set aside and now returns to the live space. */
     public Received reinstate(Key key, KeyRecord own) {
         return merge(WriteKind.RELIEF, Space.LIVE, key, own, durability -> {});
     }
 
-    @SuppressWarnings("ReferenceEquality") // receive returns the very record when nothing is new
+    @SuppressWarnings("ReferenceEquality") // receive returns the same instance if nothing changed
     private Received merge(WriteKind kind, Space space, Key key, KeyRecord incoming, OnDurable onDurable) {
         Lookup lookup = lookup(space, key);
         if (lookup instanceof Broken broken) {
@@ -243,8 +247,9 @@ public final class RecordStore {
     }
 
     /**
-     * Whether the record's hash was made with this cluster's key. One that was restored into a cluster founded since was not:
-     * it would differ from its equal for ever, so it is stored again.
+     * Whether the stored version hash was computed with this cluster's key. It was not if the record was restored into
+     * a newly bootstrapped cluster. Such a record is stored again, because it would otherwise always differ from
+     * identical copies.
      */
     public boolean isHashed(Held held) {
         return held.entry().header().versionHash() == versionHash(held.stored().record());

@@ -7,33 +7,33 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds one run out of a frozen delta or out of neighbouring runs, a few entries at a time.
+ * Incrementally builds one sorted run from a frozen delta or from adjacent runs.
  *
- * <p>Made by {@link IndexGroup} on its loop; then driven by one background executor, step by step, as slowly as the
- * caller wants; and when it is done handed back to {@link IndexGroup#install} or {@link IndexGroup#abandon} on the loop.
- * It opens its inputs for itself, so nothing is shared with the loop but immutable things.
+ * <p>{@link IndexGroup} creates it on the shard's loop. One background executor then calls {@link #step} at any pace
+ * and hands it back to {@link IndexGroup#install} or {@link IndexGroup#abandon} on the loop. The build opens its own
+ * inputs, so it shares only immutable state with the loop.
  */
 public final class RunBuild {
-    /** What a step came to. */
+    /** The result of a step. */
     public sealed interface Progress {}
 
-    /** There is more to do. {@code bytes} written so far. */
+    /** The build is unfinished and has written {@code bytes} so far. */
     public record Working(long bytes) implements Progress {}
 
-    /** The run is complete and durable, but no manifest names it yet. */
+    /** The run is complete and durable, but no manifest lists it yet. */
     public record Done() implements Progress {}
 
-    /** An input cannot be read: nothing was replaced, nothing is lost beyond what was. */
+    /** An input is unreadable. Nothing was replaced, so no further data is lost. */
     public record InputDamaged(IndexDamage damage) implements Progress {}
 
     /**
-     * The disk refused. If it was an fsync, the node must stop.
+     * A disk operation failed. If it was an fsync, the node must stop.
      *
-     * @param freeBytes what was free then, before the space of the unfinished run was given back
+     * @param freeBytes the free space at the time of the failure, before the unfinished run was deleted
      */
     public record DiskFailed(IOException cause, long freeBytes) implements Progress {}
 
-    /** Decides, off the loop, which removals may go when they reach the oldest run. Immutable. */
+    /** Decides which removals a merge that includes the oldest run may drop. Immutable; called off the loop. */
     @FunctionalInterface
     public interface RemovalGate {
         /** Keeps every removal. */
@@ -73,8 +73,8 @@ public final class RunBuild {
     }
 
     /**
-     * Takes at most that many entries further. The last step also makes the run durable (two fsyncs and one of the
-     * directory). After an end it keeps answering the same.
+     * Processes up to {@code mostEntries} entries. The last step also makes the run durable, with two file fsyncs and
+     * one directory fsync. Once the build has ended, it keeps returning the same result.
      */
     public Progress step(int mostEntries) {
         if (ended != null) {
@@ -94,12 +94,12 @@ public final class RunBuild {
         }
     }
 
-    /** The name of the run that is built. */
+    /** The name of the new run. */
     public String name() {
         return name;
     }
 
-    /** The runs that it replaces, oldest first; empty for a delta. */
+    /** The runs that the new run replaces, oldest first; empty for a flush. */
     public List<String> inputs() {
         return inputs;
     }
@@ -117,7 +117,7 @@ public final class RunBuild {
         }
     }
 
-    /** Gives up between two steps, on the executor that drives it. */
+    /** Cancels the build. Call it between steps, on the executor that drives the build. */
     public void cancel() {
         if (ended == null) {
             ended = new DiskFailed(new IOException("build of run " + name + " was cancelled"), freeBytes());
@@ -129,7 +129,7 @@ public final class RunBuild {
         return ended instanceof Done;
     }
 
-    /** The finished run, opened for the group's loop; {@code null} if nothing was left to write. */
+    /** The finished run, opened for the group's loop; {@code null} if there was nothing to write. */
     @Nullable
     IndexRun built() {
         Invariants.check(isDone(), "run %s is not built", name);
@@ -203,7 +203,7 @@ public final class RunBuild {
         }
     }
 
-    /** Gives the space back at once; what a failing disk keeps is deleted when the group is next opened. */
+    /** Frees the space immediately. If the deletion fails, the files are deleted when the group is next opened. */
     private void deleteUnfinished() {
         if (built != null) {
             return;

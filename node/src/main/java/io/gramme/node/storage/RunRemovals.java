@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 
 /**
- * How many removals an index run holds, by the segment in which their frames lie: what a merge could leave out, and what
- * keeps it from that. Immutable; 8 bytes for each segment named.
+ * The number of removals in a sorted run, per log segment that holds their frames. It shows how many removals a merge
+ * could drop and which segments prevent that. Immutable; takes 8 bytes per segment.
  */
 public final class RunRemovals {
     /** A run without removals. */
@@ -22,18 +22,18 @@ public final class RunRemovals {
         this.counts = counts;
     }
 
-    /** Counts while a run is written. */
+    /** Counts removals while a run is written. */
     public static final class Counter {
         private final TreeMap<Integer, Integer> bySegment = new TreeMap<>();
 
-        /** Takes note of an entry, of whatever kind. */
+        /** Counts the entry if it is a removal. */
         public void add(IndexEntry entry) {
             if (entry.removed()) {
                 bySegment.merge(entry.segment(), 1, Integer::sum);
             }
         }
 
-        /** What was counted. */
+        /** The counts so far. */
         public RunRemovals removals() {
             int[] segments = new int[bySegment.size()];
             int[] counts = new int[segments.length];
@@ -46,7 +46,7 @@ public final class RunRemovals {
         }
     }
 
-    /** Removals whose frames lie in segments that are so. */
+    /** The number of removals whose frames are in matching segments. */
     public long in(IntPredicate segment) {
         long sum = 0;
         for (int i = 0; i < segments.length; i++) {
@@ -55,12 +55,12 @@ public final class RunRemovals {
         return sum;
     }
 
-    /** Bytes of {@link #encode}. */
+    /** The encoded length in bytes. */
     public int bytes() {
         return Integer.BYTES + 2 * Integer.BYTES * segments.length;
     }
 
-    /** Number of segments, then segment and count of each, ascending. */
+    /** Writes the number of segments, then each segment and its count in ascending order. */
     public void encode(ByteBuffer into) {
         into.putInt(segments.length);
         for (int i = 0; i < segments.length; i++) {
@@ -68,7 +68,7 @@ public final class RunRemovals {
         }
     }
 
-    /** Reads what {@link #encode} wrote; for bytes whose checksum was compared. */
+    /** Reads the output of {@link #encode}. The caller must have verified the checksum. */
     public static RunRemovals decode(ByteBuffer from) {
         int size = from.getInt();
         Invariants.check(size >= 0 && size <= from.remaining() / 8, "removals in %s segments", size);

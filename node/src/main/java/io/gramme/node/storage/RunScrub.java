@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads every page of some runs from the disk and compares checksums, a few pages at a time. One thread at a time. */
+/** Incrementally reads every page of some sorted runs from disk and verifies its checksum. Not thread-safe. */
 public final class RunScrub implements AutoCloseable {
     private static final int MOST_DAMAGES = 1_000;
 
@@ -21,10 +21,10 @@ public final class RunScrub implements AutoCloseable {
     }
 
     /**
-     * Checks at most that many pages further. A run that was deleted meanwhile shows as missing: the caller compares
-     * with {@link IndexGroup#runs()}.
+     * Verifies up to {@code mostPages} pages. A run that was deleted in the meantime is reported as missing, so the
+     * caller should compare with {@link IndexGroup#runs()}.
      *
-     * @return whether pages are left
+     * @return whether pages remain
      */
     public boolean step(int mostPages) {
         for (int i = 0; i < mostPages && runAt < names.size(); i++) {
@@ -42,7 +42,7 @@ public final class RunScrub implements AutoCloseable {
         return runAt < names.size();
     }
 
-    /** What was found so far; the first 1 000. */
+    /** The damage found so far, limited to the first 1,000 findings. */
     public List<IndexDamage> damages() {
         return List.copyOf(damages);
     }

@@ -3,29 +3,29 @@ package io.gramme.node.storage;
 import java.io.IOException;
 import java.util.List;
 
-/** Where a group's runs live: one directory. Calls may come from any thread, one at a time per run. */
+/** The directory that holds a group's sorted runs. Callable from any thread, but one at a time for each run. */
 public interface RunStore {
-    /** Names of all runs that have a file here, complete or not, sorted. */
+    /** The sorted names of all runs that have a file here, including incomplete ones. */
     List<String> list() throws IOException;
 
     /**
-     * Opens a run for one thread. A run that is missing or damaged as a whole is returned too: every question to it is
-     * answered with the damage.
+     * Opens a run for one thread. A missing or entirely damaged run is returned too, and reports the damage on every
+     * access.
      */
     IndexRun open(String name);
 
     /** Begins a run. Fails if the name is in use. */
     Writer create(String name, long mostEntries) throws IOException;
 
-    /** Deletes a run's files, whatever there is of them. Durable only after the directory is next forced. */
+    /** Deletes any files of a run. The deletion is durable only after the directory's next fsync. */
     void delete(String name) throws IOException;
 
-    /** What the disk has free. */
+    /** The free disk space in bytes. */
     long freeBytes() throws IOException;
 
-    /** Builds one run. One thread at a time. */
+    /** Writes one run. Not thread-safe. */
     interface Writer extends AutoCloseable {
-        /** Adds an entry; keys come in strictly ascending order. */
+        /** Adds an entry. Keys must be strictly ascending. */
         void add(byte[] key, IndexEntry entry) throws IOException;
 
         /** Bytes written so far. */
@@ -34,7 +34,7 @@ public interface RunStore {
         /** Makes the run complete and durable under its name: fsync, rename, fsync of the directory. */
         void finish() throws IOException;
 
-        /** Gives up what is unfinished; leftovers are deleted when the group is next opened. */
+        /** Abandons an unfinished run. Leftover files are deleted when the group is next opened. */
         @Override
         void close();
     }

@@ -3,7 +3,10 @@ package io.gramme.node.storage;
 import io.gramme.node.runtime.Invariants;
 import org.jspecify.annotations.Nullable;
 
-/** A run with a count of who uses it: the group, and each open cursor. The last one out unmaps it. One loop's. */
+/**
+ * A sorted run that is reference-counted by the group and its open cursors, and unmapped on the last release. Confined
+ * to the shard's event loop.
+ */
 final class SharedRun {
     final IndexRun run;
     private int users = 1;

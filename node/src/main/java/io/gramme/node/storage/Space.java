@@ -1,14 +1,14 @@
 package io.gramme.node.storage;
 
-/** The key spaces of a node's store. They share the log, the fsync, the index and the compaction. Codes are frozen. */
+/** The key spaces of a node's store, which share the log, the index and compaction. The codes must not change. */
 public enum Space {
-    /** What this node owns and answers reads from. The only space with anti-entropy trees. */
+    /** The records that this node owns and serves. Only this space has Merkle trees. */
     LIVE(0, "live"),
     /** Records kept for owners that could not be reached (hinted handoff). */
     HINT(1, "hint"),
     /** Data of partitions that this node no longer owns, until cleanup. */
     RETIRED(2, "retired"),
-    /** What purges took away, kept so that late copies stay dead. */
+    /** The purge ledger, which prevents delayed copies from resurrecting purged keys. */
     LEDGER(3, "ledger");
 
     private final int code;
@@ -20,9 +20,9 @@ public enum Space {
     }
 
     /**
-     * The space of a code.
+     * The space with this code.
      *
-     * @throws IllegalArgumentException when no space has it
+     * @throws IllegalArgumentException if the code is unknown
      */
     public static Space ofCode(int code) {
         return switch (code) {
@@ -39,7 +39,7 @@ public enum Space {
         return code;
     }
 
-    /** As the API shows it; frozen. */
+    /** The name in the API. Must not change. */
     public String text() {
         return text;
     }

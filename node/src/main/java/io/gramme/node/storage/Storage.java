@@ -4,11 +4,13 @@ import io.gramme.ring.Key;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's durable store. Payloads are opaque bytes; the caller encodes records.
+ * A node's durable byte store. Payloads are opaque; the caller encodes the records.
  *
- * <p>Reads see the newest applied record at once, synced or not; whoever must not act on an unsynced record waits for its
- * durability callback. Every call for a key is made on the loop of the shard that owns the key's group (partition mod
- * 16), and callbacks arrive on that loop.
+ * <p>Reads see the newest applied record immediately, even before it is synced. A caller that must not act on an
+ * unsynced record waits for its durability callback.
+ *
+ * <p>Every call for a key is made on the event loop of the shard that owns the key's index group (partition mod 16),
+ * and callbacks run on that loop.
  */
 public interface Storage {
     /** The newest applied record of a key in a space. */
@@ -18,85 +20,85 @@ public interface Storage {
     HeaderOutcome header(Space space, Key key);
 
     /**
-     * Sets log space and queue room aside, before anything that must not be taken back (a dot) is made. Use it or
-     * release it.
+     * Reserves log space and queue capacity before an irreversible step, such as issuing a dot. The caller must use or
+     * release the reservation.
      *
-     * @param kind what the room is for: ordinary writes are refused above the disk watermark, relief is not
-     * @param payloadBytes largest payload that will be written with it
+     * @param kind the purpose of the write; above the disk watermark only relief writes are accepted
+     * @param payloadBytes the largest payload that will be written with the reservation
      */
     ReserveOutcome reserve(WriteKind kind, int payloadBytes);
 
-    /** What the disk has free and what it wants to have free, for people who are told that it is full. */
+    /** Describes the free and the required disk space, for disk-full error messages. */
     default String room() {
         return "the disk is full";
     }
 
-    /** Gives an unused reservation back. */
+    /** Releases an unused reservation. */
     void release(Reservation reservation);
 
     /**
-     * Applies a record at once and logs it; consumes the reservation.
+     * Applies a record immediately and appends it to the log. Consumes the reservation.
      *
-     * @param onDurable called on the calling shard's loop after the fsync; never called if the node stops before. Under
-     *     {@code sync: interval} it is called early, and {@link Durability#isDurable()} says so
+     * @param onDurable called on the shard's loop after the fsync, unless the node stops first. With {@code sync:
+     *     interval} it is called before the fsync, and {@link Durability#isDurable()} is false
      */
     void write(Reservation reservation, Space space, Key key, Entry entry, OnDurable onDurable);
 
     /**
-     * How safe the newest applied record of a key is.
+     * Reports the durability of a key's newest applied record.
      *
-     * @param onDurable called as for {@link #write} once it is safe, only when {@code null} is returned
-     * @return what has been reached already, or {@code null} while a write of this key is on its way to the disk
+     * @param onDurable called as for {@link #write}, but only if this method returns {@code null}
+     * @return the durability already reached, or {@code null} while a write of this key is in flight
      */
     @Nullable
     Durability settled(Space space, Key key, OnDurable onDurable);
 
     /**
-     * Makes everything durable that was written through this port before, under {@code sync: interval} too: for whoever says
-     * elsewhere on the disk that it is done.
+     * Fsyncs all earlier writes through this port, even with {@code sync: interval}. Call it before recording in
+     * another file that those writes are complete.
      *
-     * @param onForced called on the calling shard's loop, later; never called if the node stops before
+     * @param onForced called later on the shard's loop, unless the node stops first
      */
     void force(Runnable onForced);
 
-    /** The fsync that a callback of this port is told of, while it runs; {@code null} where there was none. */
+    /** During a durability callback, the fsync that triggered it; {@code null} if there was none. */
     default @Nullable Fsync fsync() {
         return null;
     }
 
-    /** When it ran, on the monotonic clock. */
+    /** The start and end of an fsync, on the monotonic clock. */
     record Fsync(long beganNanos, long endedNanos) {}
 
-    /** Removes a key from a space at once and logs the removal; consumes the reservation. */
+    /** Removes a key from a space immediately and logs the removal. Consumes the reservation. */
     void remove(Reservation reservation, Space space, Key key, OnDurable onDurable);
 
     /**
-     * The keys of one partition in a space, in (leaf, hash, bucket, key) order, from a position on. The cursor sees each
-     * key that stays unchanged exactly once; it must be closed.
+     * Scans one partition of a space in (leaf, hash, bucket, key) order. Each key that does not change during the scan
+     * is returned exactly once. The cursor must be closed.
      *
-     * @param after resume strictly after this key; {@code null} starts at the beginning
+     * @param after the key after which to resume, or {@code null} to start at the beginning
      */
     Cursor scan(Space space, int partition, @Nullable Key after);
 
     /**
-     * As {@link #scan}, from a place on the ring on.
+     * Like {@link #scan}, but starts at a ring position.
      *
-     * @param fromHash of the partition; keys of that hash are included
+     * @param fromHash a hash within the partition; keys with this hash are included
      */
     Cursor scanFrom(Space space, int partition, long fromHash);
 
     /** The keys of one anti-entropy leaf of a partition (LIVE space), in (hash, bucket, key) order. */
     Cursor scanLeaf(int partition, int leaf);
 
-    /** Why a reservation may be wanted. */
+    /** The purpose of a reservation. */
     enum WriteKind {
         /** A client's or a peer's new data. */
         ORDINARY,
-        /** Deletes, purges, repair: allowed above the disk watermark because they end in less data. */
+        /** Deletes, purges and repair, which are allowed above the disk watermark because they reduce data. */
         RELIEF
     }
 
-    /** Room set aside by {@link #reserve}. */
+    /** Capacity reserved by {@link #reserve}. */
     interface Reservation {}
 
     /** Called once, on the shard's loop. */
@@ -105,7 +107,7 @@ public interface Storage {
         void onDurable(Durability durability);
     }
 
-    /** How safe the acknowledged write is. */
+    /** The durability of an acknowledged write. */
     enum Durability {
         /** fsynced. */
         DURABLE,
@@ -117,16 +119,16 @@ public interface Storage {
         }
     }
 
-    /** A key's record, its absence, or the disk's failure to say. */
+    /** A key's record, its absence, or a read failure. */
     sealed interface ReadOutcome {}
 
     /** The newest applied record. */
     record Found(Entry entry) implements ReadOutcome {}
 
-    /** What is stored under a key: the header for the index, the payload for the log. The array is not copied. */
+    /** The stored form of a key: a header for the index and a payload for the log. The array is not copied. */
     record Entry(Header header, byte[] payload) {}
 
-    /** A key's header, its absence, or the disk's failure to say. */
+    /** A key's header, its absence, or a read failure. */
     sealed interface HeaderOutcome {}
 
     /** The newest applied header and the payload's length in bytes. */
@@ -137,38 +139,36 @@ public interface Storage {
         public static final Absent ABSENT = new Absent();
     }
 
-    /** The record exists or may exist but cannot be read. Never a not-found. */
+    /** The record may exist but is unreadable. Must never be treated as not-found. */
     record Unreadable(String reason) implements ReadOutcome, HeaderOutcome {}
 
-    /** Room, or the reason why there is none. */
+    /** A reservation, or the reason why it was rejected. */
     sealed interface ReserveOutcome {}
 
-    /** Room was set aside. */
     record Reserved(Reservation reservation) implements ReserveOutcome {}
 
-    /** No room. */
     record Refused(RefusalReason reason) implements ReserveOutcome {}
 
-    /** Why there is no room. */
+    /** The reason why a reservation was rejected. */
     enum RefusalReason {
         /** Above the disk watermark, or the disk refused the allocation. */
         DISK_FULL,
-        /** Too many writes wait for the disk. */
+        /** Too many writes are waiting for the disk. */
         OVERLOADED,
-        /** The payload is larger than any record may be. */
+        /** The payload exceeds the maximum record size. */
         TOO_LARGE,
         /** The store is closing or has failed. */
         STOPPED
     }
 
-    /** A forward scan. Not safe for several threads. */
+    /** A forward scan. Not thread-safe. */
     interface Cursor extends AutoCloseable {
-        /** Moves to the next key; {@code false} at the end, or where {@link #interruption()} says why. */
+        /** Moves to the next key. Returns {@code false} at the end or after an {@link #interruption()}. */
         boolean next();
 
         /**
-         * Why the scan stopped before its end, or {@code null}. Ask when {@link #next()} has returned {@code false}: keys
-         * after the damage are unknown, not absent.
+         * The reason why the scan stopped early, or {@code null}. Check it after {@link #next()} returns {@code false},
+         * because keys beyond the damage are unknown rather than absent.
          */
         default @Nullable Unreadable interruption() {
             return null;
@@ -181,7 +181,7 @@ public interface Storage {
         /** Payload length in bytes. */
         int payloadBytes();
 
-        /** Reads the current key's payload: {@link Found}, or {@link Unreadable}, or {@link Absent} if it went since. */
+        /** Reads the current payload: {@link Found}, {@link Unreadable}, or {@link Absent} if the key was removed. */
         ReadOutcome read();
 
         @Override

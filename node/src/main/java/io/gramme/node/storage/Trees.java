@@ -3,35 +3,36 @@ package io.gramme.node.storage;
 import io.gramme.node.tree.PartitionTree;
 import org.jspecify.annotations.Nullable;
 
-/** The anti-entropy trees of a shard's partitions over the LIVE space. On the shard's loop. */
+/** The Merkle trees of a shard's partitions, covering the LIVE space. Confined to the shard's event loop. */
 public interface Trees {
     /**
-     * A partition's tree as of the last commit, or {@code null} while the partition has never held a key. It changes with
-     * every commit; copy what an exchange needs to keep.
+     * A partition's Merkle tree as of the last commit, or {@code null} if the partition has never held a key. Every
+     * commit updates it, so an exchange must copy any values that it needs to keep.
      */
     @Nullable
     PartitionTree tree(int partition);
 
-    /** Sums one leaf anew from the committed keys, and puts it right where it says something else. */
+    /** Recomputes one leaf from the committed keys and corrects it if it differs. */
     Checked checkLeaf(int partition, int leaf);
 
     /**
-     * The first leaf from one on in which the index has a committed key or the tree says that it has; {@code end} when there is
-     * none before. An index that cannot be read there may have one. In a sparse partition most leaves need no look.
+     * The first leaf at or after {@code leaf} that has a committed key according to the index or the tree, or
+     * {@code end} if there is none. A leaf whose index is unreadable counts as occupied. This lets callers skip most
+     * leaves of a sparse partition.
      *
      * @param end exclusive
      */
     int nextOccupied(int partition, int leaf, int end);
 
-    /** Sums root and branches anew from the leaves, and puts them right; {@code false} when they were not. */
+    /** Recomputes the root and branches from the leaves. Returns {@code false} if they had to be corrected. */
     boolean checkInside(int partition);
 
-    /** What a look at a leaf found. */
+    /** The result of checking a leaf. */
     enum Checked {
         RIGHT,
-        /** It said something else than the store holds; now it does not. */
+        /** The leaf differed from the store and was corrected. */
         CORRECTED,
-        /** The index cannot be read there; nothing was changed. */
+        /** The leaf's part of the index is unreadable. Nothing was changed. */
         UNREADABLE
     }
 }

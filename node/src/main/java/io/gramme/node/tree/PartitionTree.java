@@ -4,53 +4,56 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * What one replica of a partition holds, as a two-level tree of keyed sums: {@code fanOut} branches of {@code fanOut}
- * leaves. Each node has the sum mod 2^64 of {@link TreeKey#hash} over its keys, and their count.
+ * The Merkle tree of one partition replica. It has two levels below the root: {@code fanOut} branches with
+ * {@code fanOut} leaves each. Every node holds the number of its keys and the sum mod 2^64 of their
+ * {@link TreeKey#hash}.
  *
- * <p>Adding and removing are exact inverses, so the tree follows each change of the index at the cost of one or two
- * hashes and three additions; root and branches are kept, not computed. The nodes lie in a slot of a {@link TreeArena}:
- * root, branches, leaves, 12 bytes each. Applying a change twice shows as a wrong count (a plain XOR would cancel).
+ * <p>Adding and removing a key are exact inverses, so each index change updates the leaf, its branch and the root with
+ * one or two hashes and three additions. A change that is applied twice shows as a wrong count, whereas with XOR it
+ * would cancel out. The nodes take 12 bytes each in a slot of a {@link TreeArena}: root, branches, leaves.
+ *
+ * <p>Confined to the shard's event loop.
  */
 public final class PartitionTree {
     private final ByteBuffer nodes;
     private final int fanOut;
     private final TreeKey key;
 
-    /** @param nodes of {@link #bytes} bytes, this tree's alone */
+    /** @param nodes a buffer of {@link #bytes} bytes that only this tree uses */
     PartitionTree(ByteBuffer nodes, int fanOut, TreeKey key) {
         this.nodes = nodes;
         this.fanOut = fanOut;
         this.key = key;
     }
 
-    /** A tree of its own memory, outside any arena: to rebuild into, or to compare with. */
+    /** Creates a tree outside any arena, for a rebuild or a comparison. */
     public static PartitionTree standalone(int fanOut, TreeKey key) {
         return new PartitionTree(ByteBuffer.allocateDirect(bytes(fanOut)), fanOut, key);
     }
 
-    /** Bytes of a tree: 49 932 for 64 branches, 12 684 for 32. */
+    /** The size of a tree in bytes: 49,932 for 64 branches and 12,684 for 32. */
     public static int bytes(int fanOut) {
         return (1 + fanOut + fanOut * fanOut) * Sums.NODE_BYTES;
     }
 
-    /** Counts a key in. */
+    /** Adds a key. */
     public void add(int leaf, long keyHash, long versionHash) {
         change(leaf, key.hash(keyHash, versionHash), 1);
     }
 
-    /** Takes a key out that was counted in with that version hash. */
+    /** Removes a key that was added with this version hash. */
     public void remove(int leaf, long keyHash, long versionHash) {
         change(leaf, -key.hash(keyHash, versionHash), -1);
     }
 
-    /** A key that is there goes from one version hash to another. */
+    /** Changes the version hash of an existing key. */
     public void replace(int leaf, long keyHash, long oldVersionHash, long newVersionHash) {
         if (oldVersionHash != newVersionHash) {
             change(leaf, key.hash(keyHash, newVersionHash) - key.hash(keyHash, oldVersionHash), 0);
         }
     }
 
-    /** Keys counted in; none where a tree that has drifted says fewer than none, until it is put right. */
+    /** The number of keys. A tree that has drifted to a negative count reports 0 until it is corrected. */
     public int count() {
         return Math.max(0, nodes.getInt(Long.BYTES));
     }
@@ -59,7 +62,7 @@ public final class PartitionTree {
         return nodes.getInt(Long.BYTES) == 0 && nodes.getLong(0) == 0;
     }
 
-    /** Branches, and leaves of each branch. */
+    /** The number of branches, and of leaves per branch. */
     public int fanOut() {
         return fanOut;
     }
@@ -91,7 +94,7 @@ public final class PartitionTree {
     }
 
     /**
-     * The first leaf from one on that is not empty; {@code end} when all before it are.
+     * The first non-empty leaf at or after {@code leaf}, or {@code end} if there is none.
      *
      * @param end exclusive, at most the number of leaves
      */
@@ -107,10 +110,10 @@ public final class PartitionTree {
         return nodes.getLong(at) == 0 && nodes.getInt(at + Long.BYTES) == 0;
     }
 
-    /** Leaves in which the two trees differ, ascending; empty when they hold the same. */
+    /** The leaves in which the two trees differ, in ascending order. */
     public int[] differingLeaves(PartitionTree other) {
         if (other.fanOut != fanOut) {
-            throw new IllegalArgumentException("fan-out " + fanOut + " against " + other.fanOut);
+            throw new IllegalArgumentException("fan-out " + fanOut + " does not match " + other.fanOut);
         }
         return Arrays.stream(branches().differences(other.branches()))
                 .flatMap(branch -> Arrays.stream(leaves(branch).differences(other.leaves(branch)))
@@ -118,7 +121,7 @@ public final class PartitionTree {
                 .toArray();
     }
 
-    /** Whether root and branches are the sums of the leaves: {@code false} is a damaged or miscounted tree. */
+    /** Whether the root and branches equal the sums of the leaves. If not, the tree is damaged or miscounted. */
     public boolean isConsistent() {
         long rootSum = 0;
         int rootCount = 0;
@@ -145,11 +148,11 @@ public final class PartitionTree {
     }
 
     /**
-     * Puts a leaf right, and root and branch by as much.
+     * Corrects a leaf and adjusts its branch and the root by the same amount.
      *
-     * @param sum what the leaf's keys add up to
-     * @param count how many there are
-     * @return whether the leaf said so already
+     * @param sum the correct sum of the leaf's keys
+     * @param count the correct number of keys
+     * @return whether the leaf was already correct
      */
     public boolean correct(int leaf, long sum, int count) {
         requireBelow(leaf, fanOut * fanOut);
@@ -163,7 +166,7 @@ public final class PartitionTree {
         return false;
     }
 
-    /** Sums root and branches anew from the leaves; {@code false} when they were not right. */
+    /** Recomputes the root and branches from the leaves. Returns {@code false} if they had to be corrected. */
     public boolean correctInside() {
         if (isConsistent()) {
             return true;
@@ -189,7 +192,7 @@ public final class PartitionTree {
         into.put(nodes.duplicate().clear());
     }
 
-    /** Takes what {@link #save} wrote; the caller has checked it against a checksum. */
+    /** Loads the output of {@link #save}. The caller must have verified its checksum. */
     public void load(ByteBuffer from) {
         nodes.duplicate().clear().put(from.slice(from.position(), nodes.capacity()));
         from.position(from.position() + nodes.capacity());
@@ -217,7 +220,7 @@ public final class PartitionTree {
 
     private static void requireBelow(int number, int bound) {
         if (number < 0 || number >= bound) {
-            throw new IllegalArgumentException(number + ", wanted 0.." + (bound - 1));
+            throw new IllegalArgumentException(number + ", expected 0.." + (bound - 1));
         }
     }
 }

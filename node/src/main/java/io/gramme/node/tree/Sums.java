@@ -4,11 +4,11 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Sums and counts of sibling nodes of a tree, as an exchange sends them: the root alone, the branches, or the leaves of
- * one branch. Immutable; the arrays are shared, nobody writes to them.
+ * The sums and counts of some Merkle tree nodes, as an exchange sends them: the root, all branches, or the leaves of
+ * one branch. The arrays are shared and must not be modified.
  *
- * @param sums keyed sums mod 2^64
- * @param counts how many keys each sum covers, mod 2^32; catches what is applied twice
+ * @param sums the keyed sums mod 2^64
+ * @param counts the number of keys in each sum, mod 2^32, which reveals a change that was applied twice
  */
 public record Sums(long[] sums, int[] counts) {
     /** Encoded bytes of one node. */
@@ -27,7 +27,7 @@ public record Sums(long[] sums, int[] counts) {
     /** Positions at which the other side differs, ascending. Both sides must have the same number of nodes. */
     public int[] differences(Sums other) {
         if (other.size() != size()) {
-            throw new IllegalArgumentException(size() + " nodes against " + other.size());
+            throw new IllegalArgumentException(size() + " nodes cannot be compared with " + other.size());
         }
         int[] found = new int[size()];
         int count = 0;

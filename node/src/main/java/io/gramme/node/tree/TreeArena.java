@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The trees of the partitions that a shard's group holds, in off-heap memory that is taken in chunks of up to 16 trees
- * and reused when a partition goes. One loop's.
+ * Holds the Merkle trees of one index group's partitions in off-heap memory. Memory is allocated in chunks of up to 16
+ * trees and reused when a tree is dropped. Confined to the shard's event loop.
  */
 public final class TreeArena {
     private static final int MOST_PER_CHUNK = 16;
@@ -22,8 +22,8 @@ public final class TreeArena {
     private final Deque<ByteBuffer> free = new ArrayDeque<>();
 
     /**
-     * @param fanOut branches of a tree, and leaves of a branch
-     * @param mostTrees bound on partitions held at once
+     * @param fanOut the number of branches per tree, and of leaves per branch
+     * @param mostTrees the maximum number of trees held at a time
      */
     public TreeArena(int fanOut, int mostTrees, TreeKey key) {
         this.fanOut = fanOut;
@@ -31,7 +31,7 @@ public final class TreeArena {
         this.key = key;
     }
 
-    /** A partition's tree; an empty one is made when there is none. */
+    /** Returns a partition's tree, creating an empty one if necessary. */
     public PartitionTree tree(int partition) {
         Slot slot = trees.get(partition);
         if (slot == null) {
@@ -47,7 +47,7 @@ public final class TreeArena {
         return slot == null ? null : slot.tree;
     }
 
-    /** Forgets a partition's tree; nobody may use it any more. */
+    /** Releases a partition's tree, which must not be used afterwards. */
     public void drop(int partition) {
         Slot slot = trees.remove(partition);
         if (slot != null) {
@@ -60,7 +60,7 @@ public final class TreeArena {
         return List.copyOf(trees.keySet());
     }
 
-    /** Off-heap bytes taken. */
+    /** The off-heap bytes allocated. */
     public long bytes() {
         return (long) (trees.size() + free.size()) * PartitionTree.bytes(fanOut);
     }

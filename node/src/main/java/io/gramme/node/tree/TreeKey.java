@@ -1,14 +1,15 @@
 package io.gramme.node.tree;
 
 /**
- * The cluster's 128-bit secret for tree sums. SipHash-2-4 (Aumasson and Bernstein, 2012) under it makes a set of keys
- * whose sums cancel out infeasible to choose; a plain sum would let a client hide differences from anti-entropy.
+ * The cluster's 128-bit secret key for Merkle tree sums. Keyed hashing with SipHash-2-4 (Aumasson and Bernstein, 2012)
+ * makes it infeasible to choose keys whose sums cancel out. An unkeyed sum would let a client hide differences from
+ * anti-entropy.
  *
- * @param first little-endian first half, as in the paper
+ * @param first the first half of the key, little-endian as in the paper
  * @param second the second half
  */
 public record TreeKey(long first, long second) {
-    /** SipHash-2-4 of the 16 bytes that are both numbers, little-endian. */
+    /** The SipHash-2-4 of both numbers, as 16 little-endian bytes. */
     public long hash(long keyHash, long versionHash) {
         long v0 = first ^ 0x736f6d6570736575L;
         long v1 = second ^ 0x646f72616e646f6dL;

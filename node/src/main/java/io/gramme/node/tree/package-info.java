@@ -1,9 +1,11 @@
 /**
- * The anti-entropy trees: per partition replica, keyed sums and counts over (key hash, version hash), kept incrementally,
- * off heap, compared by root, branches and leaves. Pure: JDK only.
+ * The Merkle trees for anti-entropy. Each partition replica has an off-heap tree of keyed sums and counts over its (key
+ * hash, version hash) pairs. Trees are updated incrementally and compared by root, branches and leaves. The package is
+ * pure and depends only on the JDK.
  *
- * <p>Invariant: a tree is a function of the set of (key hash, version hash) pairs alone, whatever the order of changes.
- * Thread rule: a tree belongs to the loop of its shard.
+ * <p>Invariant: a tree depends only on its set of pairs, not on the order of changes.
+ *
+ * <p>Thread rule: a tree is confined to its shard's event loop.
  */
 @NullMarked
 package io.gramme.node.tree;

@@ -14,13 +14,13 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Which parts make up a snapshot of a cluster. Every part has a copy beside its list of files, so each folder says what it
- * is one of.
+ * Lists the parts of a cluster snapshot. Every part stores a copy beside its file list, so each snapshot directory
+ * identifies the snapshot that it belongs to.
  *
- * @param id the same in all parts, and in no other snapshot
- * @param node whose part this one is
- * @param takenMillis wall clock
- * @param parts one for each member of the ring
+ * @param id the same in all parts, and unique among snapshots
+ * @param node the node that took this part
+ * @param takenMillis the wall-clock time of the snapshot
+ * @param parts one per ring member
  */
 public record ClusterManifest(String id, String node, long takenMillis, List<Part> parts) {
     private static final String FILE = "CLUSTER";
@@ -28,10 +28,10 @@ public record ClusterManifest(String id, String node, long takenMillis, List<Par
     private static final int MOST_PARTS = 4096;
 
     /**
-     * A member's part.
+     * One member's part.
      *
-     * @param node its name in the ring
-     * @param problem why it is missing or does not fit the others, empty when it is complete
+     * @param node the member's name in the ring
+     * @param problem the reason why the part is missing or inconsistent with the others; empty if it is complete
      */
     public record Part(String node, String problem) {
         public boolean isComplete() {
@@ -43,7 +43,7 @@ public record ClusterManifest(String id, String node, long takenMillis, List<Par
         parts = List.copyOf(parts);
     }
 
-    /** Who has no complete part in it, each with the reason. */
+    /** Lists the members without a complete part, each with the reason. */
     public String missing() {
         return parts.stream()
                 .filter(part -> !part.isComplete())
@@ -51,7 +51,7 @@ public record ClusterManifest(String id, String node, long takenMillis, List<Par
                 .collect(Collectors.joining(", "));
     }
 
-    /** Whether every member's part is. */
+    /** Whether every member's part is complete. */
     public boolean isComplete() {
         return !parts.isEmpty() && parts.stream().allMatch(Part::isComplete);
     }
@@ -75,10 +75,10 @@ public record ClusterManifest(String id, String node, long takenMillis, List<Par
     }
 
     /**
-     * Of a snapshot folder.
+     * Reads the cluster manifest of a snapshot directory.
      *
-     * @return empty when it is no part of a cluster's
-     * @throws IOException when it cannot be read
+     * @return empty if the directory is not part of a cluster snapshot
+     * @throws IOException if the manifest cannot be read
      */
     public static Optional<ClusterManifest> read(Files files, String directory) throws IOException {
         Optional<byte[]> bytes = new DurableCell(files, directory, FILE).read();
@@ -95,7 +95,7 @@ public record ClusterManifest(String id, String node, long takenMillis, List<Par
         long takenMillis = in.readLong();
         int count = in.readInt();
         if (count < 0 || count > MOST_PARTS) {
-            throw new IOException(directory + "/" + FILE + " names " + count + " parts");
+            throw new IOException(directory + "/" + FILE + " lists " + count + " parts");
         }
         List<Part> parts = new ArrayList<>();
         for (int i = 0; i < count; i++) {

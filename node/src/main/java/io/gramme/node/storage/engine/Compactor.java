@@ -10,11 +10,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets the space of overwritten and removed records back: moves what a mostly dead segment still holds to the log's end
- * and deletes the segment when no restart can need it. On the background executor; one segment at a time.
+ * Reclaims the space of overwritten and removed records. It copies the live frames of a mostly dead segment to the end
+ * of the log, and deletes the segment once no recovery can need it.
  *
- * <p>A segment goes only when a durable manifest lies, for every group, past everything that made its frames dead: a
- * crash before that replays those changes, and until then the frames are what the index points to.
+ * <p>A segment is deleted only when every group's position in a durable manifest is past all writes that made its
+ * frames dead. Until then, a crash would leave an index that still points to those frames.
+ *
+ * <p>Confined to the background executor. Processes one segment at a time.
  */
 final class Compactor {
     private static final int CHUNK_BYTES = 256 << 10;
@@ -34,7 +36,7 @@ final class Compactor {
         this.choice = new SegmentChoice(context);
     }
 
-    /** Something may have changed: deletes what can go, and looks for the next segment to relocate. */
+    /** Deletes obsolete segments and looks for the next one to relocate. Called after any relevant change. */
     void consider() {
         if (context.isHalted()) {
             return;
@@ -88,7 +90,7 @@ final class Compactor {
         }
     }
 
-    /** Nothing more is to be done for now: tells whoever asked before what is durable by now. */
+    /** Called when compaction is idle. Notifies the requests whose position a durable manifest has reached. */
     private void settled() {
         long least = context.manifest().current().leastPosition();
         for (Request request : List.copyOf(requests)) {
@@ -102,7 +104,7 @@ final class Compactor {
         }
     }
 
-    /** A person's wish for a compaction of everything before now. On the background executor. */
+    /** An operator's request to compact everything written so far. Confined to the background executor. */
     final class Request {
         private final Engine.CompactionListener listener;
         private int shardsDue;
@@ -113,7 +115,7 @@ final class Compactor {
             this.shardsDue = shards;
         }
 
-        /** A shard's groups have been asked for a manifest that lies past that position. */
+        /** Records that a shard has asked its groups to advance the manifest to this position. */
         void asked(long end) {
             position = Math.min(position, end);
             if (--shardsDue == 0) {
@@ -136,7 +138,7 @@ final class Compactor {
         }
     }
 
-    /** Reads one segment and has the shards move what they still need, or let go of removals only. */
+    /** Reads one segment and has the shards either move their live frames or only release their removals. */
     private final class Relocation {
         private final SegmentCatalog.Segment segment;
         private final boolean removalsOnly;
@@ -231,7 +233,7 @@ final class Compactor {
         }
     }
 
-    /** Takes a segment from every shard, then from the disk. */
+    /** Removes a segment from every shard and then deletes its file. */
     private final class Deletion {
         private final SegmentCatalog.Segment segment;
         private int dropsDue = movers.size();

@@ -4,25 +4,25 @@ import io.gramme.node.runtime.DurableCell;
 import io.gramme.node.runtime.Files;
 
 /**
- * A small file of the data directory that goes into a snapshot with the data, a {@code DurableCell}: it is replaced as a
- * whole, so a copy has its old bytes or its new ones. What is not there is left out.
+ * A small file in the data directory that a snapshot includes with the data. It is a {@code DurableCell}, so a copy has
+ * either its old or its new content. A missing file is skipped.
  *
- * @param path in the data directory, and in the snapshot
- * @param when it is copied
+ * @param path the path in the data directory and in the snapshot
+ * @param when the point at which it is copied
  */
 public record Companion(String path, When when) {
-    /** @param root the data directory or a snapshot's: empty, or with a slash at its end */
+    /** @param root the data directory or a snapshot directory; empty or ending in a slash */
     DurableCell in(Files files, String root) {
         return new DurableCell(files, root + Files.parentOf(path), Files.nameOf(path));
     }
 
-    /** How a file's age has to stand to that of the data beside it. */
+    /** The required age of the copy relative to the snapshot's data. */
     public enum When {
-        /** No newer than the data: it says what the data holds. */
+        /** No newer than the data, because the file describes the data's contents. */
         BEFORE,
-        /** No older than the data: it says what the data may not be taken for. */
+        /** No older than the data, because the file restricts how the data may be used. */
         AFTER,
-        /** The same from the beginning to the end: data taken meanwhile belongs to it. Else the snapshot is given up. */
+        /** Must not change while the data is captured; otherwise the snapshot is aborted. */
         THROUGHOUT
     }
 }

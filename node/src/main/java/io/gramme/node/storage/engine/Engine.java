@@ -20,10 +20,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's store: the value log and the sixteen index groups, behind one {@link Storage} per shard.
+ * A node's storage engine: the value log and sixteen index groups, exposed as one {@link Storage} per shard.
  *
- * <p>Opened once per process and closed at its end; {@link #storage} belongs to the shard's loop, everything else says
- * its thread. What is in the data directory:
+ * <p>The engine is opened once per process and closed at shutdown. Each {@link #storage} is confined to its shard's
+ * event loop; the other methods document their threads. The data directory contains:
  *
  * <pre>
  * LOCK, MANIFEST, CLEAN (only between a clean stop and the next start), RESTORED (only until clearRestored)
@@ -72,11 +72,11 @@ public final class Engine {
     }
 
     /**
-     * Opens a data directory, recovering it if need be. Blocks for the disk; the loops must not run tasks of the engine
-     * before this returns.
+     * Opens a data directory and recovers it if necessary. Blocks on disk I/O. The event loops must not run engine
+     * tasks until it returns.
      *
-     * @throws IOException when the directory cannot be used: another process holds it, a newer version wrote it, its
-     *     partition count is another, or the disk fails
+     * @throws IOException if another process has locked the directory, a newer release wrote it, its partition count
+     *     differs, or the disk fails
      */
     public static Engine open(EngineSettings settings, EnginePorts ports) throws IOException {
         Files files = ports.files();
@@ -117,7 +117,7 @@ public final class Engine {
         files.forceDirectory("");
     }
 
-    /** Whether the last process stopped cleanly; from now on it has not. */
+    /** Returns whether the last process stopped cleanly, and deletes the marker. */
     private static boolean takeCleanMarker(Files files) throws IOException {
         if (!files.exists(CLEAN)) {
             return false;
@@ -158,19 +158,19 @@ public final class Engine {
         return shards.get(shard);
     }
 
-    /** For tests that look beneath. */
+    /** Visible for testing. */
     List<GroupStore> groups() {
         return recovered.groups();
     }
 
-    /** Entries of all index parts, removals and overwritten ones among them; where all loops are one. */
+    /** Counts all index entries, including removals and overwritten ones. Safe only if all loops share a thread. */
     public long indexEntries() {
         return recovered.groups().stream()
                 .mapToLong(group -> group.index().runEntries() + group.index().deltaEntries())
                 .sum();
     }
 
-    /** The trees of a shard's partitions, for its loop. */
+    /** The Merkle trees of a shard's partitions, confined to its loop. */
     public Trees trees(int shard) {
         return shards.get(shard);
     }
@@ -180,20 +180,21 @@ public final class Engine {
         return recovered.unclean();
     }
 
-    /** Where the log ended when this was opened; what is written since lies in later segments. */
+    /** The end of the log when the engine was opened. Later writes go to later segments. */
     public long openedEnd() {
         return recovered.end();
     }
 
     /**
-     * Whether this directory came from a snapshot and {@link #clearRestored} has not been called: the node ignores
-     * ownership markers, raises its generation and is untrusted until each partition had a round with its other owners.
+     * Whether this directory was restored from a snapshot and {@link #clearRestored} has not been called. The node must
+     * then ignore actor markers, raise its generation, and treat each partition as untrusted until it has been checked
+     * against its other owners.
      */
     public boolean wasRestored() {
         return restored;
     }
 
-    /** The generation was raised durably: the next start finds an ordinary directory. Blocks; before loops run. */
+    /** Clears the restore marker once the generation is durably raised. Blocks; call it before the loops run. */
     public void clearRestored() throws IOException {
         ports.files().delete(Restore.MARK);
         ports.files().forceDirectory("");
@@ -201,25 +202,25 @@ public final class Engine {
     }
 
     /**
-     * Takes a snapshot of everything that is durable now, while writes go on. It becomes the directory
-     * {@code snapshots/NAME}, and takes no space but for what is deleted later. From any thread.
+     * Snapshots all durable data into {@code snapshots/NAME} while writes continue. The snapshot uses disk space only
+     * for files that the engine deletes later. Callable from any thread.
      *
-     * @param name of letters, digits, dots and dashes; must not have been used
-     * @param companions small files that go with the data
+     * @param name an unused name of letters, digits, dots and dashes
+     * @param companions small files to include with the data
      */
     public void snapshot(String name, List<Companion> companions, SnapshotListener listener) {
         if (!name.matches("[A-Za-z0-9][A-Za-z0-9.-]{0,63}")) {
-            throw new IllegalArgumentException("'" + name + "' is no name for a snapshot");
+            throw new IllegalArgumentException("'" + name + "' is not a valid snapshot name");
         }
         ports.background().execute(() -> new Snapshot(context, name, List.copyOf(companions), listener).start());
     }
 
     /**
-     * A snapshot directory.
+     * Describes a snapshot directory.
      *
-     * @param directory inside the data directory
-     * @param complete whether its list is there and names files of those sizes; checksums are for the restore
-     * @param cluster the snapshot that it is a part of, {@code null} when it is none
+     * @param directory the path relative to the data directory
+     * @param complete whether its file list exists and the file sizes match; checksums are verified only on restore
+     * @param cluster the cluster snapshot that it is part of, or {@code null}
      */
     public record SnapshotSummary(
             String name,
@@ -229,35 +230,36 @@ public final class Engine {
             long bytes,
             @Nullable ClusterManifest cluster) {}
 
-    /** The snapshots of this directory, by name. Blocks for the disk: on the background executor. */
+    /** Lists the snapshots by name. Blocks on disk I/O, so call it on the background executor. */
     public List<SnapshotSummary> snapshots() {
         return Snapshot.list(ports.files());
     }
 
     /**
-     * Writes down what a snapshot is a part of. Blocks for the disk: on the background executor.
+     * Records the cluster snapshot that a local snapshot is part of. Blocks on disk I/O, so call it on the background
+     * executor.
      *
-     * @return {@code false} when there is no complete snapshot of that name
+     * @return {@code false} if there is no complete snapshot with that name
      */
     public boolean describe(String name, ClusterManifest cluster) {
         return Snapshot.describe(ports.files(), name, cluster);
     }
 
-    /** A small file that went with the data into a snapshot. */
+    /** A snapshot's copy of a companion file. */
     public DurableCell companion(String name, Companion companion) {
         return companion.in(ports.files(), Snapshot.DIRECTORY + "/" + name + "/");
     }
 
-    /** Told when a compaction has come to rest, on the background executor. */
+    /** Notified on the background executor when a compaction has finished. */
     @FunctionalInterface
     public interface CompactionListener {
-        /** What the log consists of now, the segment being written to left out. */
+        /** Reports the number and total size of the log's segments, excluding the active one. */
         void onSettled(int segments, long bytes);
     }
 
     /**
-     * Seals the log and writes all of the index out, so that no restart needs the log before now, and lets the compactor
-     * get back what is dead enough by then. From any thread.
+     * Seals the active segment and flushes the whole index, so that recovery needs none of the earlier log, and then
+     * lets the compactor reclaim the segments that are dead enough. Callable from any thread.
      */
     public void compact(CompactionListener listener) {
         Compactor.Request request = compactor.new Request(settings.shards(), listener);
@@ -274,21 +276,21 @@ public final class Engine {
         });
     }
 
-    /** Hears what became of a snapshot, on the background executor. */
+    /** Receives a snapshot's progress and result on the background executor. */
     public interface SnapshotListener {
-        /** So many of its files are linked and read. */
+        /** Reports how many files have been linked and read. */
         default void onFile(int done, int total) {}
 
-        /** It is complete and durable in that directory. */
+        /** The snapshot is complete and durable in this directory. */
         void onTaken(String directory);
 
-        /** It was given up; what lies there without a list is no snapshot and can be deleted. */
+        /** The snapshot was aborted. A directory without a file list is not a snapshot and can be deleted. */
         void onFailed(IOException fault);
     }
 
     /**
-     * Up to where the log is known to be forced: no loss of power takes that back. On the first shard's loop. Grows, across
-     * restarts too.
+     * The log position up to which data is known to be fsynced and survives a power failure. It never decreases, even
+     * across restarts. Call it on the first shard's loop.
      */
     public long syncedEnd() {
         boolean lazy = settings.log().sync() == SyncMode.INTERVAL;
@@ -296,8 +298,8 @@ public final class Engine {
     }
 
     /**
-     * Asks every group for a manifest that needs no log before now; for tests, and before a planned restart. From any
-     * thread; the work goes on after this returns.
+     * Asynchronously flushes every group, so that recovery needs none of the earlier log. Used in tests and before a
+     * planned restart. Callable from any thread.
      */
     public void flush() {
         for (int shard = 0; shard < settings.shards(); shard++) {
@@ -307,24 +309,24 @@ public final class Engine {
         }
     }
 
-    /** Tells the meter what the store holds now. From any thread; the work goes on after this returns. */
+    /** Asynchronously reports the store's current size to the metrics. Callable from any thread. */
     public void takeStock() {
         StockTaking.start(context, shards);
     }
 
     /**
-     * Reads all index runs and all sealed segments once and compares checksums; what is damaged is told as when a read
-     * meets it. From any thread; one at a time.
+     * Verifies the checksums of all sorted runs and sealed segments, and reports damage as a read would. Callable from
+     * any thread, but only one scrub may run at a time.
      *
-     * @param onEnd called on the background executor, unless the engine stops before
+     * @param onEnd called on the background executor, unless the engine stops first
      */
     public void scrub(Runnable onEnd) {
         ports.background().execute(() -> new Scrub(context, recovered.groups(), onEnd).start());
     }
 
     /**
-     * Stops cleanly: what was written before is committed and told, then the log is sealed and the directory marked. From
-     * any thread; {@code closed} runs on the background executor at the end. Writes are refused at once.
+     * Shuts down cleanly: rejects new writes, commits and acknowledges earlier ones, seals the log and marks the
+     * directory as clean. Callable from any thread; {@code closed} runs on the background executor at the end.
      */
     public void close(Runnable closed) {
         ports.background().execute(context::halt);
@@ -376,7 +378,7 @@ public final class Engine {
         }
     }
 
-    /** Tells shards and background what the writer did. */
+    /** Forwards the log writer's events to the shards and the background executor. */
     private final class Announcer implements LogListener {
         @Override
         public void onSegment(int segment, Files.ReadFile file) {

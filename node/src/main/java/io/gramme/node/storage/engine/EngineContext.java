@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What the parts of one engine share. Its own state is the background executor's; loops reach it through
- * {@code execute}.
+ * The state that an engine's components share. Its mutable state is confined to the background executor, to which the
+ * event loops submit tasks.
  */
 final class EngineContext {
     private static final long WHILE_MILLIS = 1_000;
@@ -62,7 +62,7 @@ final class EngineContext {
         return manifest;
     }
 
-    /** Figures of what is done on the background executor. */
+    /** The metrics for work on the background executor. */
     StorageMetrics backgroundMetrics() {
         return metrics;
     }
@@ -90,13 +90,13 @@ final class EngineContext {
         ports.pace().next(bytes, () -> ports.background().execute(step));
     }
 
-    /** Runs the next step at once, since heap waits for it; what may wait does so the longer. */
+    /** Runs the next step immediately, because it frees heap. Its bytes are charged, which delays other work. */
     void soon(long bytes, Runnable step) {
         ports.pace().took(bytes);
         ports.background().execute(step);
     }
 
-    /** From any of the engine's threads: a page cannot be read. Reported once; the group is rebuilt at the next start. */
+    /** Reports an unreadable page once and schedules the group's rebuild for the next start. Any engine thread. */
     void onIndexDamage(int group, IndexDamage damage) {
         ports.background().execute(() -> {
             if (reportedPages.size() < 10_000 && reportedPages.add(damage.run() + "/" + group + "/" + damage.page())) {
@@ -106,12 +106,12 @@ final class EngineContext {
         });
     }
 
-    /** Whether the disk has next to nothing free: then what could not be written is written later. */
+    /** Whether the disk is almost full, in which case a failed write is retried later. */
     boolean lacksRoom() {
         return lackedRoom(Long.MAX_VALUE);
     }
 
-    /** The same, or so it was when so much was free: what failed may have given its space back since. */
+    /** Whether the disk is almost full now or was with {@code freeBytes} free, before a failed write's cleanup. */
     boolean lackedRoom(long freeBytes) {
         try {
             Files.Space space = ports.files().space();
@@ -121,17 +121,17 @@ final class EngineContext {
         }
     }
 
-    /** Runs a task on the background executor when something may have changed. */
+    /** Runs a task on the background executor after a second's delay. */
     void afterAWhile(Runnable task) {
         ports.writerTimers().schedule(WHILE_MILLIS, () -> ports.background().execute(task));
     }
 
     void fatal(String what, IOException cause) {
         halted = true;
-        ports.fatal().onFatal(what + "; the node stops, look at the disk and start again", cause);
+        ports.fatal().onFatal(what + "; the node is stopping. Check the disk, then restart the node", cause);
     }
 
-    /** No further background step; background executor only. */
+    /** Stops all further background steps. Background executor only. */
     void halt() {
         halted = true;
     }
@@ -140,19 +140,19 @@ final class EngineContext {
         return halted;
     }
 
-    /** Makes a group's trees durable; background executor only. */
+    /** Makes a group's Merkle trees durable. Background executor only. */
     void saveTrees(int group, byte[] encoded) {
         try {
             GroupTrees.save(ports.files(), group, encoded);
         } catch (IOException fault) {
-            // Without them the next start sums the index up.
+            // Without the saved trees, the next start recomputes them from the index.
             if (!lacksRoom()) {
                 fatal("the trees of group " + group + " could not be saved", fault);
             }
         }
     }
 
-    /** Deletes runs that no durable manifest names; background executor only. */
+    /** Deletes sorted runs that no durable manifest lists. Background executor only. */
     void deleteRuns(GroupStore group, List<String> names) {
         whenNotHeld(() -> {
             try {
@@ -163,12 +163,12 @@ final class EngineContext {
         });
     }
 
-    /** Files that a snapshot may be about to link are not deleted meanwhile; background executor only. */
+    /** Defers file deletions, for example while a snapshot links files. Background executor only. */
     void hold() {
         holds++;
     }
 
-    /** Ends {@link #hold()} and does what waited for it. */
+    /** Releases a {@link #hold()} and runs the deferred deletions if it was the last. */
     void unhold() {
         holds--;
         if (holds == 0) {

@@ -4,9 +4,12 @@ import io.gramme.node.storage.IndexDamage;
 import io.gramme.node.storage.log.DiskRoom;
 import io.gramme.node.storage.log.LogDamage;
 
-/** What the engine found wrong. Callable from any of the engine's threads; after such a report the generation is raised. */
+/**
+ * Receives the engine's reports of damage, after which the node raises its generation. Called from any of the engine's
+ * threads.
+ */
 public interface EngineEvents {
-    /** Tells nobody. */
+    /** Ignores all events. */
     EngineEvents NONE = new EngineEvents() {
         @Override
         public void onLogDamage(LogDamage damage) {}
@@ -16,19 +19,19 @@ public interface EngineEvents {
     };
 
     /**
-     * A durable stretch of the log cannot be read. Which keys it held is unknown, so every partition is due for repair
-     * and its not-found is no vote until then.
+     * A durable range of the log is unreadable. The affected keys are unknown, so every partition needs repair, and
+     * until then this node's not-found does not count towards R.
      */
     void onLogDamage(LogDamage damage);
 
     /**
-     * A part of a group's index cannot be read: its keys answer as unreadable until the next start builds the group's
-     * index anew from the log. Reported once per page.
+     * Part of a group's index is unreadable. Its keys are reported as unreadable until the next start rebuilds the
+     * group's index from the log. Reported once per page.
      *
-     * @param group the partitions mod 16 that are touched
+     * @param group the affected index group (partition mod 16)
      */
     void onIndexDamage(int group, IndexDamage damage);
 
-    /** The disk filled up, or has room again. */
+    /** The disk has filled up, or has free space again. */
     default void onRoom(DiskRoom room) {}
 }

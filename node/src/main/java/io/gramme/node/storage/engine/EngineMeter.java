@@ -5,10 +5,10 @@ import io.gramme.node.runtime.Clock;
 import java.util.function.Supplier;
 
 /**
- * Where an engine's figures go.
+ * The engine's instrumentation.
  *
- * @param clock measures how long things take
- * @param metrics asked once for each thread that counts, since histograms are best recorded to by one
+ * @param clock measures durations
+ * @param metrics called once per recording thread, because histograms are fastest with a single writer
  */
 public record EngineMeter(Clock clock, Supplier<StorageMetrics> metrics) {
     /** Measures nothing. */

@@ -9,18 +9,18 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Everything an engine gets from outside.
+ * The engine's dependencies.
  *
  * @param files the data directory
- * @param shardLoops one loop per shard
- * @param writer the log writer's executor; blocks for fsyncs
- * @param writerTimers timers of the writer's executor
- * @param background the executor of flushes, merges and compaction; blocks for the disk
- * @param runStores opens the store of a directory's index runs; the directory exists
- * @param pace throttle of background work
- * @param events what the node wants to know
+ * @param shardLoops one event loop per shard
+ * @param writer the log writer's executor, which blocks on fsyncs
+ * @param writerTimers the timers of the writer's executor
+ * @param background the executor for flushes, merges and compaction, which blocks on disk I/O
+ * @param runStores opens the store of sorted runs in an existing directory
+ * @param pace throttles background work
+ * @param events receives reports of damage and disk space
  * @param fatal stops the node
- * @param meter where figures go
+ * @param meter receives metrics
  */
 public record EnginePorts(
         Files files,
@@ -37,7 +37,7 @@ public record EnginePorts(
         shardLoops = List.copyOf(shardLoops);
     }
 
-    /** Without figures. */
+    /** Creates ports without metrics. */
     public EnginePorts(
             Files files,
             List<SerialExecutor> shardLoops,

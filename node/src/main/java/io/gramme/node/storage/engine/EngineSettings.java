@@ -6,17 +6,17 @@ import io.gramme.node.tree.TreeKey;
 import io.gramme.ring.Partitions;
 
 /**
- * Sizes and thresholds of an engine.
+ * The engine's sizes and thresholds.
  *
- * @param partitions partitions and leaves, fixed at founding
- * @param treeKey secret of the anti-entropy trees, fixed at founding
- * @param shards event loops that share the groups: 1, 2, 4, 8 or 16
- * @param log sizes and limits of the value log
- * @param merge when index runs are merged
- * @param deltaBytes heap of one group's delta at which it is flushed
- * @param flushAgeBytes log bytes after which a group's oldest unflushed entry is flushed, however few there are
- * @param stepEntries index entries that a background step takes
- * @param liveRatio a sealed segment with a smaller part of its bytes live is compacted, 0..1
+ * @param partitions the partitions and leaves, fixed at bootstrap
+ * @param treeKey the secret key of the Merkle trees, fixed at bootstrap
+ * @param shards the number of event loops that share the groups: 1, 2, 4, 8 or 16
+ * @param log the sizes and limits of the value log
+ * @param merge the policy for merging sorted runs
+ * @param deltaBytes the heap size at which a group's delta is flushed
+ * @param flushAgeBytes the log growth after which a group is flushed even if its delta is small
+ * @param stepEntries the number of index entries processed per background step
+ * @param liveRatio the fraction of live bytes below which a sealed segment is compacted, 0..1
  */
 public record EngineSettings(
         Partitions partitions,
@@ -40,7 +40,7 @@ public record EngineSettings(
         }
     }
 
-    /** Settings for a node of production size. */
+    /** The default settings for a production node. */
     public static EngineSettings of(Partitions partitions, TreeKey treeKey, int shards) {
         return new EngineSettings(
                 partitions,
@@ -55,8 +55,8 @@ public record EngineSettings(
     }
 
     /**
-     * The same with sizes that a volume has room for: the log that a flush lets go, the deltas of all groups and one segment
-     * are small parts of it. Changes nothing from 4 GiB on.
+     * Scales the sizes down for a small volume, so that the unflushed log, the deltas of all groups and one segment are
+     * each a small part of it. Has no effect on volumes of 4 GiB or more.
      */
     public EngineSettings fitting(long volumeBytes) {
         LogSettings fit = log.fitting(volumeBytes, shards);

@@ -9,13 +9,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a group's delta becomes a run and when runs are merged, and sees it through: build in the background,
- * install on the loop, manifest, and only then delete what was replaced. On the group's loop.
+ * Schedules and drives one group's flushes and merges. Each builds a sorted run in the background, installs it on the
+ * loop, writes the manifest, and only then deletes the replaced runs. Confined to the group's event loop.
  */
 final class GroupMaintenance {
-    /** On a full disk a flush follows so soon: what was deleted is given back only behind one. */
+    /** The flush threshold on a full disk. It is low because deleted data is reclaimed only after a flush. */
     private static final long FULL_AGE_BYTES = 4 << 10;
-    /** But not more often than after so many looks at it: each is some fsyncs, and deletes wait for the same disk. */
+    /** The minimum number of disk checks between such flushes, whose fsyncs compete with client deletes. */
     private static final int FULL_LOOKS = 5;
 
     private final GroupStore group;
@@ -23,7 +23,7 @@ final class GroupMaintenance {
     private final EngineContext context;
     private GroupState installed;
     private int oldestSegment;
-    /** How far somebody asked the manifest to reach. */
+    /** The highest log position that the manifest has been asked to reach. */
     private long wanted;
 
     private int looks = FULL_LOOKS;
@@ -41,7 +41,7 @@ final class GroupMaintenance {
         this.oldestSegment = context.segments().oldest();
     }
 
-    /** After each commit of the shard and when a segment begins. */
+    /** Starts a flush if one is due. Called after each of the shard's commits and when a segment begins. */
     void check() {
         if (flushing || stopped) {
             return;
@@ -55,7 +55,7 @@ final class GroupMaintenance {
         }
     }
 
-    /** After each look at a disk that is full, which is every second. */
+    /** Called after each check that finds the disk full, which is once a second. */
     void onFull() {
         looks++;
         if (looks >= FULL_LOOKS && age() >= FULL_AGE_BYTES) {
@@ -73,7 +73,7 @@ final class GroupMaintenance {
                 - LogPosition.offset(installed.position());
     }
 
-    /** Makes the manifest's position reach a committed position, by a flush if there is anything to flush. */
+    /** Advances the group's manifest position to a committed position, flushing the delta if it is not empty. */
     void advanceTo(long position) {
         wanted = Math.max(wanted, position);
         if (flushing || stopped || installed.position() >= position) {
@@ -118,13 +118,13 @@ final class GroupMaintenance {
     }
 
     /**
-     * A run in the making.
+     * A build in progress.
      *
-     * @param flushed the group's state once it is installed; {@code null} for a merge
+     * @param flushed the group's state once the run is installed; {@code null} for a merge
      */
     private record Built(long beganNanos, @Nullable GroupState flushed) {}
 
-    /** On the background executor. */
+    /** Runs on the background executor. */
     private void step(RunBuild build, Built built, long bytesBefore) {
         if (context.isHalted()) {
             build.cancel();
@@ -150,7 +150,7 @@ final class GroupMaintenance {
         }
     }
 
-    /** There was no room for the run. Nothing was replaced, so it is only late. */
+    /** Retries a build that ran out of disk space. Nothing was replaced, so the work is only delayed. */
     private void again(RunBuild build, Built built) {
         if (stopped) {
             return;
@@ -164,7 +164,7 @@ final class GroupMaintenance {
         }
     }
 
-    /** A merge needs as much as it will give back. */
+    /** A merge temporarily needs as much free space as the runs that it replaces. */
     private boolean hasRoomToMerge() {
         DiskRoom room = log.room();
         return !room.isFull() || room.space().freeBytes() / 2 > group.index().runBytes();
@@ -195,7 +195,7 @@ final class GroupMaintenance {
         flushing = false;
         mergeIfDue();
         check();
-        // What was asked for while this flush ran, which had begun before; nothing else may come that would do it.
+        // Serve a request that arrived during this flush, because no later event may trigger it.
         if (log.committedEnd() > installed.position()) {
             advanceTo(wanted);
         }
@@ -206,7 +206,7 @@ final class GroupMaintenance {
         mergeIfDue();
     }
 
-    /** No segment before that one exists any more. */
+    /** Records that all segments before this one have been deleted. */
     void onOldestSegment(int segment) {
         oldestSegment = segment;
         mergeIfDue();
@@ -229,7 +229,7 @@ final class GroupMaintenance {
         }
     }
 
-    /** Nothing was replaced; the runs stay as they are until the next start rebuilds the group. */
+    /** Stops merging. The runs remain unchanged until the next start rebuilds the group. */
     private void onInputDamaged(RunBuild build, IndexDamage damage) {
         group.index().abandon(build);
         damaged = true;

@@ -3,13 +3,13 @@ package io.gramme.node.storage.engine;
 import java.util.List;
 
 /**
- * What the manifest says about a group. Immutable: {@code live} is not changed after construction.
+ * A group's entry in the manifest. Immutable: {@code live} is not modified after construction.
  *
  * @param group 0..15
- * @param runs names of the index runs, oldest first
- * @param position the runs hold everything that the log says about the group before this position
- * @param sequence greatest sequence given out when the runs were complete
- * @param live bytes still pointed to, at that position
+ * @param runs the names of the sorted runs, oldest first
+ * @param position the runs reflect all of the group's log frames before this position
+ * @param sequence the highest sequence number issued when the runs were complete
+ * @param live the bytes per segment that the index references at that position
  */
 record GroupState(int group, List<String> runs, long position, long sequence, LiveBytes live) {
     static GroupState empty(int group) {

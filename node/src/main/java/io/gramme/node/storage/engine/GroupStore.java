@@ -12,11 +12,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One disk group: its index, what is applied but not yet committed, and how much of each segment it still needs. On its
- * shard's loop; on the opening thread before.
+ * The state of one index group: its index, its applied but uncommitted writes, and its live bytes per segment.
  *
- * <p>The index holds only committed frames. A write waits in {@code pending}, where reads look first; its commit moves it
- * into the index. So runs, trees and the manifest never know of anything that a crash could take back.
+ * <p>The index holds only committed frames. A write stays in {@code pending}, which reads check first, until its commit
+ * moves it to the index. Sorted runs, Merkle trees and the manifest therefore never reflect a write that a crash could
+ * lose.
+ *
+ * <p>Confined to the opening thread during recovery, and to the shard's event loop afterwards.
  */
 final class GroupStore {
     final int number;
@@ -56,7 +58,7 @@ final class GroupStore {
         return ++sequence;
     }
 
-    /** A frame with that sequence exists. */
+    /** Records that a frame with this sequence number exists. */
     void sawSequence(long seen) {
         sequence = Math.max(sequence, seen);
     }
@@ -67,7 +69,7 @@ final class GroupStore {
         return pending.isEmpty() ? null : pending.get(indexKey);
     }
 
-    /** The keys of uncommitted writes from a bound (inclusive) to a bound (exclusive), in order; a copy. */
+    /** A sorted copy of the keys with uncommitted writes, from {@code from} (inclusive) to {@code to} (exclusive). */
     Deque<byte[]> pendingBetween(byte[] from, byte[] to) {
         return pending.isEmpty()
                 ? new ArrayDeque<>(1)
@@ -96,7 +98,7 @@ final class GroupStore {
         replace(indexKey, lookup(indexKey), entry);
     }
 
-    /** What the index holds for a key. */
+    /** Looks up a key in the index, through the cache of recent entries. */
     IndexLookup lookup(byte[] indexKey) {
         IndexLookup known = hot.get(indexKey);
         if (known == null) {
@@ -109,7 +111,7 @@ final class GroupStore {
     /**
      * Points a key to the copy of its frame, if it still points to the original.
      *
-     * @return whether it did
+     * @return whether the entry was updated
      */
     boolean move(byte[] indexKey, long source, long target) {
         IndexLookup found = lookup(indexKey);
@@ -121,25 +123,25 @@ final class GroupStore {
         return true;
     }
 
-    /** The key's index entry, if it points to that frame: the frame is still needed. */
+    /** The key's index entry if it points to this frame, which is then still live; otherwise {@code null}. */
     @Nullable
     IndexEntry pointingTo(byte[] indexKey, long position) {
         IndexEntry entry = entryOf(index.get(indexKey));
         return entry != null && pointsTo(entry, position) ? entry : null;
     }
 
-    /** A removal's frame need not outlive its segment: no older frame of its key exists. */
+    /** Releases a removal whose key has no older frames, so that its frame need not outlive its segment. */
     void letGo(byte[] indexKey, IndexEntry removal) {
         firstLetGo = Math.min(firstLetGo, removal.segment());
         replace(indexKey, IndexLookup.of(removal), IndexEntry.removal(removal.segment(), removal.offset(), 0));
     }
 
-    /** Whether the delta keeps let-go removals of segments before that one: once flushed, a merge can leave them out. */
+    /** Whether the delta has released removals from earlier segments, which a merge can drop after a flush. */
     boolean hasLetGoBefore(int segment) {
         return firstLetGo < segment;
     }
 
-    /** Sets the delta aside to become a run. */
+    /** Freezes the delta for a flush. */
     RunBuild freeze() {
         firstLetGo = Integer.MAX_VALUE;
         return index.freeze();

@@ -20,8 +20,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The trees of one group's partitions, changed with its index and saved with its flushes. What was saved counts only for
- * the log position that it was saved at; otherwise the trees are summed anew from the index. On the group's loop.
+ * The Merkle trees of one group's partitions, which are updated with its index and saved with each flush. Saved trees
+ * are used only if their log position matches the manifest's; otherwise they are recomputed from the index. Confined to
+ * the group's event loop.
  */
 final class GroupTrees {
     private static final String NAME = "trees";
@@ -41,7 +42,7 @@ final class GroupTrees {
         return arena.existing(partition);
     }
 
-    /** An entry takes the place of what the index held for the key. */
+    /** Updates the tree when an entry replaces a key's previous index entry. */
     void onReplaced(byte[] indexKey, IndexLookup old, IndexEntry entry) {
         if (IndexKey.spaceCode(indexKey) != Space.LIVE.code()) {
             return;
@@ -62,7 +63,7 @@ final class GroupTrees {
         }
     }
 
-    /** As {@link Trees#checkLeaf}. */
+    /** See {@link Trees#checkLeaf}. */
     Trees.Checked checkLeaf(int partition, int leaf, IndexGroup index) {
         byte[] from = IndexKey.leafBound(Space.LIVE, partition, leaf);
         byte[] to = IndexKey.leafBound(Space.LIVE, partition, leaf + 1);
@@ -86,7 +87,7 @@ final class GroupTrees {
         return arena.tree(partition).correct(leaf, sum, count) ? Trees.Checked.RIGHT : Trees.Checked.CORRECTED;
     }
 
-    /** As {@link Trees#nextOccupied}. */
+    /** See {@link Trees#nextOccupied}. */
     int nextOccupied(int partition, int leaf, int end, IndexGroup index) {
         PartitionTree tree = arena.existing(partition);
         int counted = tree == null ? end : tree.nextOccupied(leaf, end);
@@ -104,7 +105,7 @@ final class GroupTrees {
         }
     }
 
-    /** All trees with the position they are complete up to, for {@link #save}. */
+    /** Encodes all trees and the log position that they reflect, for {@link #save}. */
     byte[] encode(long position) {
         int treeBytes = PartitionTree.bytes(partitions.fanout());
         var present = arena.partitions();
@@ -128,9 +129,10 @@ final class GroupTrees {
     }
 
     /**
-     * Takes what was saved at that position, or sums the index up. Before any log is replayed.
+     * Loads the trees saved at the group's position, or recomputes them from the index. Call it before the log is
+     * replayed.
      *
-     * @return what of the index cannot be read, so that the sums miss some of it, or {@code null}
+     * @return any index damage that left the trees incomplete, or {@code null}
      */
     @Nullable
     IndexDamage open(Files files, GroupState state, IndexGroup index) throws IOException {

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
 
-/** The fixed disk groups: partition mod 16. A shard owns the groups that are its number mod the shard count. */
+/** The fixed index groups. A partition's group is its number mod 16; a group's shard is its number mod shards. */
 public final class Groups {
     public static final int COUNT = 16;
 
@@ -24,7 +24,7 @@ public final class Groups {
         return group % shards;
     }
 
-    /** Directory of a group's index runs. */
+    /** The directory of a group's sorted runs. */
     static String directory(int group) {
         return DIRECTORIES.get(group);
     }

@@ -7,10 +7,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The index entries that a group was last asked for, one for each slot of a small table: a key that is read, merged and
- * committed within a moment is searched for once. On the shard's loop.
+ * A small direct-mapped cache of a group's recent index entries, so that a key that is read, merged and committed in
+ * quick succession is looked up only once. Confined to the shard's event loop.
  *
- * <p>Promise: an entry it gives is what the index would say. It keeps nothing of removals, which merges of runs may drop.
+ * <p>Invariant: a cached entry always equals the index's. Removals are not cached, because merges may drop them.
  */
 final class HotEntries {
     private static final int SLOTS = 1 << 10;
@@ -24,14 +24,14 @@ final class HotEntries {
         Arrays.fill(keys, NONE);
     }
 
-    /** @return {@code null} when it does not know */
+    /** @return {@code null} on a cache miss */
     @Nullable
     IndexLookup get(byte[] indexKey) {
         int at = slot(indexKey);
         return Arrays.equals(keys[at], indexKey) ? found[at] : null;
     }
 
-    /** What the index said of a key just now. */
+    /** Caches the result of an index lookup if it is a hit. */
     void asked(byte[] indexKey, IndexLookup answer) {
         if (answer instanceof IndexLookup.Hit) {
             int at = slot(indexKey);
@@ -40,7 +40,7 @@ final class HotEntries {
         }
     }
 
-    /** The index says that of a key from now on. */
+    /** Updates the cache after the key's index entry has changed. */
     void replaced(byte[] indexKey, IndexEntry entry) {
         int at = slot(indexKey);
         if (!entry.removed()) {

@@ -3,7 +3,7 @@ package io.gramme.node.storage.engine;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
 
-/** How many bytes of each log segment one group's index still points to. One thread at a time. */
+/** The bytes of each log segment that one group's index still references. Not thread-safe. */
 final class LiveBytes {
     private long[] bytes = new long[0];
     private int base;
@@ -24,7 +24,7 @@ final class LiveBytes {
         bytes[segment - base] += delta;
     }
 
-    /** Lets go of leading zeros. */
+    /** Drops the leading zeros. */
     private void shift() {
         int dead = 0;
         while (dead < bytes.length && bytes[dead] == 0) {
@@ -41,7 +41,7 @@ final class LiveBytes {
         return at >= 0 && at < bytes.length ? bytes[at] : 0;
     }
 
-    /** Each segment that is not zero, ascending. */
+    /** Visits each segment with a non-zero count, in ascending order. */
     void forEach(BiConsumer<Integer, Long> visitor) {
         for (int i = 0; i < bytes.length; i++) {
             if (bytes[i] != 0) {

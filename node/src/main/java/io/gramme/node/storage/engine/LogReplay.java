@@ -13,11 +13,11 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Applies frames to the groups' indexes, in log order.
+ * Applies frames to the groups' indexes in log order during recovery.
  *
- * <p>A group with runs gets the frames after its position: later ones win, and a moved frame counts only if the entry
- * still points to where it was moved from. A group without runs gets all frames, and the greatest sequence of a key wins:
- * its older copies may lie anywhere, or be gone.
+ * <p>A group with sorted runs receives the frames after its position. Later frames win, and a moved frame applies only
+ * if the entry still points to its source. A group that is being rebuilt receives all frames, and the highest sequence
+ * number wins for each key, because compaction may have moved or deleted older frames.
  */
 final class LogReplay {
     private final Partitions partitions;
@@ -26,7 +26,7 @@ final class LogReplay {
     private final Map<Integer, TreeMap<byte[], Long>> sequences = new TreeMap<>();
     private final long start;
 
-    /** @param rebuilt groups that are built from the log alone */
+    /** @param rebuilt the groups that are rebuilt from the log alone */
     LogReplay(Partitions partitions, Manifest manifest, List<GroupStore> groups, Set<Integer> rebuilt) {
         this.partitions = partitions;
         this.groups = groups;

@@ -12,13 +12,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The root of everything durable: which runs make up each group's index, from where its log must be replayed, and where
- * recoveries cut torn tails off.
+ * The root of the engine's durable state: each group's sorted runs and replay position, and the offsets at which
+ * recovery truncated torn tails.
  *
- * @param partitions the ring's partition count, fixed at founding
+ * @param partitions the ring's partition count, fixed at bootstrap
  * @param groups one state per group, in order
- * @param cuts end offsets of segments whose torn tail was cut off, by segment
- * @param rebuild groups whose runs were found damaged: their index is built anew from the log at the next start
+ * @param cuts the end offset of each segment whose torn tail was truncated
+ * @param rebuild the groups with damaged runs, whose index is rebuilt from the log at the next start
  */
 record Manifest(int partitions, List<GroupState> groups, Map<Integer, Integer> cuts, List<Integer> rebuild) {
     /** Version of the whole directory's layout. */
@@ -34,7 +34,7 @@ record Manifest(int partitions, List<GroupState> groups, Map<Integer, Integer> c
         return new Manifest(partitions, groups, Map.of(), List.of());
     }
 
-    /** Every group's log before this position is in its runs. */
+    /** The log position before which every group's frames are reflected in its sorted runs. */
     long leastPosition() {
         return groups.stream().mapToLong(GroupState::position).min().orElse(0);
     }
@@ -79,7 +79,7 @@ record Manifest(int partitions, List<GroupState> groups, Map<Integer, Integer> c
         }
     }
 
-    /** @throws NewerFormat when a later version wrote it */
+    /** @throws NewerFormat if a newer release wrote the manifest */
     static Manifest decode(byte[] payload) throws IOException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(payload));
         int format = in.readInt();
@@ -117,7 +117,7 @@ record Manifest(int partitions, List<GroupState> groups, Map<Integer, Integer> c
         return new GroupState(group, List.copyOf(runs), position, sequence, live);
     }
 
-    /** The directory was written by a version whose layout this one does not know. */
+    /** The directory was written in a format that this release does not support. */
     static final class NewerFormat extends IOException {
         private static final long serialVersionUID = 1;
 

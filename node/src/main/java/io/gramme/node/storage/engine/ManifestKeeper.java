@@ -12,8 +12,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Replaces the manifest. What several groups publish while one replacement is written goes into the next. On the
- * background executor, except {@link #publish}.
+ * Writes the manifest. Changes that groups publish during one write are batched into the next. Confined to the
+ * background executor, except for {@link #publish} and {@link #publishRebuild}.
  */
 final class ManifestKeeper {
     private final DurableCell cell;
@@ -34,12 +34,12 @@ final class ManifestKeeper {
         this.fatal = fatal;
     }
 
-    /** What to do after each replacement, on the background executor. */
+    /** Sets the task that runs on the background executor after each write. */
     void afterWrite(Runnable task) {
         afterWrite = task;
     }
 
-    /** What to do where the disk has no room for a replacement: the old one stays as long as that lasts. */
+    /** Sets how a full disk is detected and the write retried. The old manifest remains in place meanwhile. */
     void whereFull(BooleanSupplier full, Consumer<Runnable> afterAWhile) {
         lacksRoom = full;
         later = afterAWhile;
@@ -59,7 +59,7 @@ final class ManifestKeeper {
         });
     }
 
-    /** A group's index must be built anew at the next start. */
+    /** Marks a group's index to be rebuilt at the next start. */
     void publishRebuild(int group) {
         background.execute(() -> {
             TreeSet<Integer> rebuild = new TreeSet<>(manifest.rebuild());
@@ -71,7 +71,7 @@ final class ManifestKeeper {
         });
     }
 
-    /** Forgets the cuts of deleted segments with the next replacement. */
+    /** Drops a deleted segment's truncation offset. The change is persisted with the next write. */
     void forgetCut(int segment) {
         if (manifest.cuts().containsKey(segment)) {
             TreeMap<Integer, Integer> cuts = new TreeMap<>(manifest.cuts());
@@ -80,7 +80,7 @@ final class ManifestKeeper {
         }
     }
 
-    /** No further replacement: the directory is about to be given up. */
+    /** Stops all further writes, because the directory is about to be closed. */
     void stop() {
         stopped = true;
     }
@@ -112,7 +112,7 @@ final class ManifestKeeper {
             }
             stopped = true;
             fatal.onFatal(
-                    "the manifest could not be replaced; the node stops, look at the disk and start again", fault);
+                    "the manifest could not be replaced; the node is stopping. Check the disk, then restart the node", fault);
             return;
         }
         now.forEach(Runnable::run);

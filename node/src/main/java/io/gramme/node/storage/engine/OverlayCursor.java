@@ -12,10 +12,10 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A scan of the index overlaid with the writes that were not yet committed when it began.
+ * Scans the index, overlaid with the writes that were uncommitted when the scan began.
  *
- * <p>An uncommitted key may be committed while the scan runs: it is then seen once, from whichever side comes first, for
- * both sides are walked in key order.
+ * <p>Such a write may commit during the scan. Its key is still returned only once, because both sources are read in key
+ * order.
  */
 final class OverlayCursor implements Storage.Cursor {
     private final ShardStorage shard;

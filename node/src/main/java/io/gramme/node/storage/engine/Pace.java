@@ -1,17 +1,17 @@
 package io.gramme.node.storage.engine;
 
-/** How fast background work may go on; the node's background budget stands behind it. */
+/** Throttles the engine's background work. In a node it is backed by the background budget. */
 @FunctionalInterface
 public interface Pace {
-    /** As fast as the executor turns. */
+    /** No throttling. */
     Pace UNLIMITED = (bytes, next) -> next.run();
 
     /**
-     * Calls {@code next} as soon as that many bytes of background work may follow; on any thread. It is called exactly
-     * once, or never if the node stops.
+     * Calls {@code next}, on any thread, once this many bytes of background work are allowed. It is called exactly
+     * once, unless the node stops first.
      */
     void next(long bytes, Runnable next);
 
-    /** Bytes were moved that could not wait, such as those of a flush, which gives heap back; on any thread. */
+    /** Charges bytes that could not wait, such as those of a flush that frees heap. Callable from any thread. */
     default void took(long bytes) {}
 }

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A write that is applied for readers but not yet committed. */
+/** A write that is visible to readers but not yet committed. */
 final class PendingWrite implements Ticket {
     final byte[] indexKey;
     /** The record, or {@code null} for a removal. */
@@ -27,7 +27,7 @@ final class PendingWrite implements Ticket {
         this.onDurable = onDurable;
     }
 
-    /** Tells somebody else too, after the writer. */
+    /** Adds a durability callback, which runs after the writer's own. */
     void alsoTell(OnDurable other) {
         others.add(other);
     }

@@ -18,13 +18,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Opens a data directory: the manifest's runs, and the log after them. Blocks; on the opening thread.
+ * Recovers a data directory by opening the manifest's sorted runs and replaying the log after them. Blocks the opening
+ * thread.
  *
- * <p>A group whose runs are missing or damaged is built anew from all segments: for each key the frame with the greatest
- * sequence counts, wherever compaction has moved it. Removal frames outlive older frames, so nothing comes back.
+ * <p>A group whose runs are missing or damaged is rebuilt from all segments. For each key the frame with the highest
+ * sequence number wins, regardless of where compaction has moved it. Removal frames outlive their key's older frames,
+ * so no removed key reappears.
  */
 final class Recovery {
-    /** What was found. */
+    /** The recovered state. */
     record Recovered(Manifest manifest, List<GroupStore> groups, SegmentCatalog segments, long end, boolean unclean) {}
 
     private final EngineSettings settings;
@@ -44,7 +46,7 @@ final class Recovery {
         this.manifest = Manifest.empty(settings.partitions().count());
     }
 
-    /** @param clean whether the last stop was clean: then even the log's last segment is sealed */
+    /** @param clean whether the last shutdown was clean, in which case the last segment is sealed too */
     Recovered recover(boolean clean) throws IOException {
         List<Integer> segments = SegmentFile.segments(ports.files().list(SegmentFile.DIRECTORY));
         readManifest(!segments.isEmpty());
@@ -71,7 +73,7 @@ final class Recovery {
             reportAllRuns(String.valueOf(damage.getMessage()));
         }
         if (manifest.partitions() != settings.partitions().count()) {
-            throw new IOException("the data directory has " + manifest.partitions() + " partitions, the settings say "
+            throw new IOException("the data directory has " + manifest.partitions() + " partitions, but the configuration has "
                     + settings.partitions().count());
         }
         cuts.putAll(manifest.cuts());
@@ -84,7 +86,7 @@ final class Recovery {
         }
     }
 
-    /** @param wholeLog whether no segment was ever deleted: then a group without runs needs no look at sequences */
+    /** @param wholeLog whether no segment was ever deleted, so that a group without runs can replay in log order */
     private void openGroups(boolean wholeLog) throws IOException {
         for (GroupState state : manifest.groups()) {
             boolean fresh = state.position() == LogPosition.START && !wholeLog;
@@ -111,7 +113,7 @@ final class Recovery {
         return emptyGroup(state.group());
     }
 
-    /** A group whose index is built from the log alone. Should a crash come first, the next start finds the runs missing. */
+    /** A group to rebuild from the log alone. If a crash interrupts this, the next start finds its runs missing. */
     private GroupStore emptyGroup(int group) throws IOException {
         rebuilt.add(group);
         GroupState state = manifest.groups().get(group);
@@ -152,7 +154,7 @@ final class Recovery {
                             LogPosition.segment(needed),
                             0,
                             LogPosition.offset(needed),
-                            "the manifest knows a longer log"));
+                            "the log is shorter than the manifest expects"));
             end = needed;
         }
         return end;
@@ -163,7 +165,7 @@ final class Recovery {
         return cut != null ? cut : Math.toIntExact(catalog.get(segment).file.size());
     }
 
-    /** Compaction only takes segments away that lie before every replay start. */
+    /** Reports missing segments. Compaction deletes only segments that precede every replay position. */
     private void reportGaps(List<Integer> segments, int first) {
         int expected = first;
         for (int segment : segments) {
@@ -176,7 +178,7 @@ final class Recovery {
         }
     }
 
-    /** @return where the segment ends */
+    /** @return the segment's end offset */
     private int walk(int segment, LogReplay replay, boolean mayBeTorn) throws IOException {
         Files.ReadFile file = catalog.get(segment).file;
         Integer cut = cuts.get(segment);
@@ -189,7 +191,7 @@ final class Recovery {
         walked.damage().forEach(ports.events()::onLogDamage);
         catalog.get(segment).damaged = !walked.damage().isEmpty();
         if (walked.torn()) {
-            // Also makes durable what a killed process left in the page cache only.
+            // This also fsyncs data that a killed process left only in the page cache.
             ports.files().truncate(SegmentFile.path(segment), walked.end());
             cuts.put(segment, walked.end());
         }

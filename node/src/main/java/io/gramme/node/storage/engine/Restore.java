@@ -6,12 +6,13 @@ import java.io.IOException;
 import java.util.TreeSet;
 
 /**
- * Makes a data directory out of a snapshot, checking every byte against the snapshot's list. Records keep their bytes:
- * the directory is marked as restored, and the node that opens it ignores ownership markers, raises its generation and
- * serves no partition before a round with its other owners ({@link Engine#wasRestored}).
+ * Restores a snapshot into a data directory and verifies every file against the snapshot's checksums. The records are
+ * not modified. Instead the directory is marked as restored, so the node that opens it ignores actor markers, raises
+ * its generation, and serves no partition until it has been checked against its other owners
+ * ({@link Engine#wasRestored}).
  */
 public final class Restore {
-    /** Present from the restore until the node has acted on it. */
+    /** The marker file, which exists from the restore until the node has handled it. */
     static final String MARK = "RESTORED";
 
     private static final byte UNFINISHED = 0;
@@ -20,15 +21,14 @@ public final class Restore {
     private Restore() {}
 
     /**
-     * Copies a snapshot into an empty data directory. Blocks for the disk. After a failure the target is not a data
-     * directory: delete it.
+     * Copies a snapshot into an empty data directory. Blocks on disk I/O. After a failure the target is unusable and
+     * should be deleted.
      *
-     * @param directory of the snapshot, relative to {@code from}; empty when it is that
-     * @throws IOException when the snapshot is incomplete, a file of it does not match its checksum, or the target is not
-     *     empty
+     * @param directory the snapshot's directory relative to {@code from}; empty if it is {@code from} itself
+     * @throws IOException if the snapshot is incomplete, a file does not match its checksum, or the target is not empty
      */
     public static void copy(Files from, String directory, Files to) throws IOException {
-        // A volume that was just made has a folder of its own.
+        // A newly formatted volume already contains lost+found.
         if (to.list("").stream().anyMatch(name -> !name.equals("lost+found"))) {
             throw new IOException("the directory to restore into is not empty");
         }
@@ -52,9 +52,9 @@ public final class Restore {
     }
 
     /**
-     * Whether a directory was restored and no node has acted on it yet.
+     * Whether a directory was restored and no node has handled that yet.
      *
-     * @throws IOException when its restore did not finish
+     * @throws IOException if the restore did not finish
      */
     static boolean isRestored(Files files) throws IOException {
         byte[] mark = new DurableCell(files, "", MARK).read().orElse(new byte[0]);

@@ -13,13 +13,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads everything that lies on the disk once and compares checksums: all pages of all index runs, all frames of all sealed
- * segments. What is found goes the way of damage that a read meets. On the background executor, as fast as the pace allows;
- * one at a time.
+ * Verifies the checksums of every page of every sorted run and every frame of every sealed segment. Damage is reported
+ * as if a read had found it. Runs on the background executor, throttled by {@link Pace}, one scrub at a time.
  */
 final class Scrub {
     private static final int PAGES_A_STEP = 64;
-    /** About what so many pages are. */
+    /** The approximate size of one step's pages. */
     private static final long STEP_BYTES = 256 << 10;
 
     private final EngineContext context;
@@ -27,14 +26,14 @@ final class Scrub {
     private final Runnable onEnd;
     private final Deque<Integer> segments = new ArrayDeque<>();
 
-    /** @param groups all of the engine's */
+    /** @param groups all of the engine's groups */
     Scrub(EngineContext context, List<GroupStore> groups, Runnable onEnd) {
         this.context = context;
         this.groups = new ArrayDeque<>(groups);
         this.onEnd = onEnd;
     }
 
-    /** Begins; runs that are replaced meanwhile are not deleted before it has read the index. */
+    /** Starts the scrub. File deletions are deferred until it has read the index. */
     void start() {
         context.hold();
         for (Segment segment : context.segments().all()) {
@@ -52,7 +51,7 @@ final class Scrub {
             nextSegment();
             return;
         }
-        // The list of runs is the loop's.
+        // The list of runs is confined to the loop.
         context.onLoop(group.number, () -> {
             RunScrub scrub = group.index().scrub();
             context.background().execute(() -> pages(group, scrub));
@@ -90,7 +89,7 @@ final class Scrub {
         }
     }
 
-    /** The segment, unless it was deleted since or is on its way out. */
+    /** The segment, or {@code null} if it has been deleted or marked as damaged. */
     private @Nullable Segment find(int number) {
         return context.segments().exists(number) && !context.segments().get(number).damaged
                 ? context.segments().get(number)

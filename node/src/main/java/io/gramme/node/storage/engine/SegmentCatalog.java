@@ -8,19 +8,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The log's segments and what became of them. On the background executor; on the opening thread before. */
+/**
+ * The log's segments and their compaction state. Confined to the opening thread during recovery, and to the background
+ * executor afterwards.
+ */
 final class SegmentCatalog {
-    /** A segment that exists. */
+    /** An existing segment. */
     static final class Segment {
         final int number;
         final Files.ReadFile file;
-        /** Bytes up to its end; 0 while it grows. */
+        /** The segment's length once it is sealed; 0 while it is active. */
         int bytes;
-        /** Some of it cannot be read: it stays until nothing in it is needed. */
+        /** Whether part of the segment is unreadable. It is then kept until it has no live frames. */
         boolean damaged;
-        /** As the oldest segment it was looked through for removals, which nothing older needs. */
+        /** Whether its removals were released, which happens once it is the oldest segment. */
         boolean removalsReleased;
-        /** Once a manifest lies past this position the segment can go; 0 while it is needed. */
+        /** The segment can be deleted once the manifest has reached this position; 0 while it is still needed. */
         long relocatedUntil;
 
         private Segment(int number, Files.ReadFile file) {
@@ -60,7 +63,7 @@ final class SegmentCatalog {
         return segments.isEmpty() ? 0 : segments.firstKey();
     }
 
-    /** Sealed segments wholly before a position, oldest first. */
+    /** The sealed segments that lie entirely before a position, oldest first. */
     List<Segment> sealedBefore(long position) {
         List<Segment> sealed = new ArrayList<>();
         for (Segment segment : segments.headMap(LogPosition.segment(position)).values()) {
@@ -76,7 +79,7 @@ final class SegmentCatalog {
         return List.copyOf(segments.values());
     }
 
-    /** Segments that can be deleted now that every group's log before a position is in its runs. */
+    /** The segments that can be deleted once every group has been flushed up to this position. */
     List<Segment> deletable(long position) {
         List<Segment> deletable = new ArrayList<>();
         for (Map.Entry<Integer, Segment> entry : segments.entrySet()) {

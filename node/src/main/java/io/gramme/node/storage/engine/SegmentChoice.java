@@ -6,19 +6,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which segment compaction takes next, by what the shards still need. On the background executor; a new one each time.
+ * Chooses the next segment to compact, based on the data that the shards still need. Each choice uses a new instance,
+ * confined to the background executor.
  *
- * <p>A removal's frame is needed as long as an older frame of its key may exist, so not in the oldest segment. That one
- * is therefore looked through first; then the deadest segment goes, if it is dead enough; and when removals that wait for
- * older segments have become much beside all that the log holds, the oldest segment is moved to the end though it lives.
- * So what deletes leave behind stays a small part of what is stored, and each byte of them moves at most
- * {@value #REMOVALS_WORTH_A_MOVE} bytes.
+ * <p>A removal frame is needed while an older frame of its key may exist, so removals in the oldest segment can be
+ * dropped. The priorities are:
+ *
+ * <ol>
+ *   <li>Release the removals in the oldest segment.
+ *   <li>Relocate the segment with the lowest live ratio, if that is below the threshold.
+ *   <li>If removals that wait for older segments have become a large part of the log, relocate the oldest segment even
+ *       though it is mostly live.
+ * </ol>
+ *
+ * <p>Removals therefore remain a small part of the stored data, and each of their bytes causes at most
+ * {@value #REMOVALS_WORTH_A_MOVE} bytes to be moved.
  */
 final class SegmentChoice {
     private static final int REMOVALS_WORTH_A_MOVE = 16;
-    /** What a removal takes in log and index together, about. */
+    /** The approximate size of a removal in the log and the index together. */
     private static final long REMOVAL_BYTES = 100;
-    /** Not for less than this part of a segment. */
+    /** Waiting removals must amount to at least half a segment to justify a move. */
     private static final int LEAST_PART = 2;
 
     private final EngineContext context;
@@ -31,19 +39,19 @@ final class SegmentChoice {
     }
 
     /**
-     * What one shard still needs.
+     * The data that one shard still needs.
      *
-     * @param live of each of its groups
-     * @param removals of each of its runs
-     * @param committedEnd up to where it has committed
+     * @param live the live bytes of each of its groups
+     * @param removals the removals of each of its sorted runs
+     * @param committedEnd the log position up to which it has committed
      */
     record ShardNeeds(List<LiveBytes> live, List<RunRemovals> removals, long committedEnd) {}
 
-    /** What is to be done with a segment. */
+    /** The action to take on a segment. */
     enum Work {
-        /** Let go of its removals. */
+        /** Release its removals. */
         RELEASE_REMOVALS,
-        /** Move what is needed and delete it. */
+        /** Move its live frames and delete it. */
         RELOCATE
     }
 
@@ -55,12 +63,12 @@ final class SegmentChoice {
         committedEnd = Math.max(committedEnd, needs.committedEnd());
     }
 
-    /** The furthest that any shard has committed. */
+    /** The highest log position that any shard has committed. */
     long committedEnd() {
         return committedEnd;
     }
 
-    /** The next thing to do, or {@code null}. */
+    /** The next segment and action, or {@code null} if there is nothing to do. */
     @Nullable
     Chosen choose() {
         List<SegmentCatalog.Segment> sealed =
@@ -76,7 +84,7 @@ final class SegmentChoice {
         return deadest == null ? null : new Chosen(deadest, Work.RELOCATE);
     }
 
-    /** The oldest segment of all, if it is sealed, sound and needed. */
+    /** The oldest segment, if it is sealed, undamaged and not yet relocated. */
     private SegmentCatalog.@Nullable Segment oldest(List<SegmentCatalog.Segment> sealed) {
         if (sealed.isEmpty()) {
             return null;
@@ -86,7 +94,7 @@ final class SegmentChoice {
         return fit ? first : null;
     }
 
-    /** The deadest segment under the ratio; a damaged one only when nothing in it is needed. */
+    /** The segment with the lowest live ratio below the threshold. A damaged one must have no live bytes. */
     private SegmentCatalog.@Nullable Segment deadest(List<SegmentCatalog.Segment> sealed) {
         SegmentCatalog.Segment best = null;
         double bestRatio = context.settings().liveRatio();

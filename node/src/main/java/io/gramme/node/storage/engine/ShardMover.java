@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The part of compaction that one shard does on its loop. Replies go to the background executor. */
+/** The part of compaction that runs on one shard's event loop. Replies run on the background executor. */
 final class ShardMover {
     private final EngineContext context;
     private final ShardStorage storage;
@@ -27,7 +27,7 @@ final class ShardMover {
         this.maintenance = maintenance;
     }
 
-    /** Hears that a chunk is dealt with; segments go when the manifest is past that position. */
+    /** Notified when a chunk has been moved. The segment can be deleted once the manifest reaches {@code until}. */
     @FunctionalInterface
     interface MoveListener {
         void onMoved(long until);
@@ -49,12 +49,12 @@ final class ShardMover {
         });
     }
 
-    /** No segment before that one exists any more. */
+    /** Records that all segments before this one have been deleted. */
     void onOldestSegment(int segment) {
         onLoop(() -> maintenance.forEach(one -> one.onOldestSegment(segment)));
     }
 
-    /** The manifest is wanted past a position for every group. */
+    /** Asks each of the shard's groups to advance the manifest to this position. */
     void advanceTo(long position) {
         onLoop(() -> {
             ShardLog log = storage.log();
@@ -66,7 +66,7 @@ final class ShardMover {
         });
     }
 
-    /** Its writes are under way: what they come to lies before that position, or behind it. */
+    /** Retries later, because the shard has writes in flight that may commit before or after this position. */
     private void again(long position) {
         if (!context.isHalted()) {
             context.later(0, () -> advanceTo(position));
@@ -108,7 +108,7 @@ final class ShardMover {
                     continue;
                 }
                 byte[] indexKey = IndexKey.of(partitions, frame.space(), frame.key());
-                // A copy behind a newer frame of its key would outlive it, should that be a removal.
+                // Wait for a newer write of this key: a copy appended after a removal would outlive that removal.
                 boolean newerUnderWay =
                         group.pending(indexKey) != null && group.pointingTo(indexKey, frame.position()) != null;
                 if (newerUnderWay || log.refusal(WriteKind.RELIEF, frame.frameBytes()) != null) {
@@ -122,7 +122,7 @@ final class ShardMover {
             replyIfDone();
         }
 
-        /** On the background executor. */
+        /** Runs on the background executor. */
         private void retry(int from) {
             if (!context.isHalted()) {
                 context.later(0, () -> onLoop(() -> run(from)));
@@ -164,7 +164,7 @@ final class ShardMover {
         public void onCommitted(long position, Durability durability) {
             underWay--;
             if (allSent && underWay == 0) {
-                // On a turn of its own, when the log counts the whole batch as committed.
+                // Reply in a separate task, after the log has counted the whole batch as committed.
                 onLoop(this::replyIfDone);
             }
         }

@@ -19,7 +19,7 @@ import io.gramme.ring.Partitions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The storage port of one shard: its groups over the common log. Everything on the shard's loop. */
+/** One shard's {@link Storage}: its index groups over the shared log. Confined to the shard's event loop. */
 final class ShardStorage implements Storage, Trees {
     private static final Unreadable CLOSED = new Unreadable("the store is closed");
 
@@ -33,16 +33,16 @@ final class ShardStorage implements Storage, Trees {
     private final StorageMetrics metrics;
     private boolean closed;
 
-    /** Hears of index pages that cannot be read. */
+    /** Notified of unreadable index pages. */
     @FunctionalInterface
     interface DamageListener {
         void onIndexDamage(int group, IndexDamage damage);
     }
 
-    /** What it is made of: the common log, its reads, and the groups that are this shard's. */
+    /** The shard's components: its side of the log, its segment reader, its groups and the damage listener. */
     record Parts(ShardLog log, SegmentReads reads, List<GroupStore> own, DamageListener damaged) {}
 
-    /** A reservation of that many payload bytes; used up once. */
+    /** A single-use reservation of payload bytes. */
     private static final class Room implements Reservation {
         final int payloadBytes;
         boolean used;
@@ -76,7 +76,7 @@ final class ShardStorage implements Storage, Trees {
         return own;
     }
 
-    /** Figures of what is done on this shard's loop. */
+    /** The metrics for work on this shard's loop. */
     StorageMetrics metrics() {
         return metrics;
     }
@@ -128,7 +128,7 @@ final class ShardStorage implements Storage, Trees {
         return read(group(key), IndexKey.of(partitions, space, key), space, key);
     }
 
-    /** Lets go of the index; everything is unreadable from now on. */
+    /** Closes the index. Every later read is reported as unreadable. */
     void close() {
         closed = true;
         for (GroupStore group : groups) {
@@ -227,7 +227,7 @@ final class ShardStorage implements Storage, Trees {
         Room room = (Room) reservation;
         Invariants.check(!room.used, "a reservation was used twice");
         Invariants.check(
-                payloadBytes <= room.payloadBytes, "%s bytes over a room of %s", payloadBytes, room.payloadBytes);
+                payloadBytes <= room.payloadBytes, "%s bytes exceed the reservation of %s", payloadBytes, room.payloadBytes);
         room.used = true;
         return room.payloadBytes;
     }

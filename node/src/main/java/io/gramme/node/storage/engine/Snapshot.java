@@ -13,12 +13,12 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Takes one snapshot: seals the log, then gives every sealed segment and every run of the manifest a second name, one
- * file a step. Only files that never change again are linked; those that are replaced as a whole are copied. The list with
- * the checksums comes last: without it there is no snapshot. On the background executor.
+ * Takes one snapshot. It seals the log and then hard-links every sealed segment and every sorted run in the manifest,
+ * one file per step. Only immutable files are linked; files that are replaced atomically are copied. The file list with
+ * the checksums is written last and marks the snapshot as complete. Confined to the background executor.
  */
 final class Snapshot {
-    /** Where snapshots lie in the data directory. */
+    /** The subdirectory of the data directory that holds the snapshots. */
     static final String DIRECTORY = "snapshots";
 
     private final EngineContext context;
@@ -36,7 +36,7 @@ final class Snapshot {
         this.files = context.ports().files();
         this.directory = DIRECTORY + "/" + name;
         this.listener = listener;
-        // Of before the seal: everything it names lies in segments that are sealed when files are linked.
+        // Captured before the seal, so all frames that it references are in sealed segments when files are linked.
         this.manifest = context.manifest().current();
     }
 
@@ -45,8 +45,8 @@ final class Snapshot {
         try {
             if (files.exists(directory)) {
                 boolean whole = files.exists(directory + "/" + SnapshotFile.LIST);
-                throw new IOException(directory + " exists already"
-                        + (whole ? "" : ", unfinished: give this one another name, and delete that folder"));
+                throw new IOException(directory + " already exists"
+                        + (whole ? "" : " and is incomplete; choose another name and delete that directory"));
             }
             files.createDirectories(directory + "/" + SegmentFile.DIRECTORY);
             copy(Companion.When.BEFORE);
@@ -70,7 +70,7 @@ final class Snapshot {
         }
     }
 
-    /** What has to stay as it was has done so. */
+    /** Verifies that no {@code THROUGHOUT} companion has changed. */
     private void check() throws IOException {
         for (Companion companion : companions) {
             if (companion.when() == Companion.When.THROUGHOUT) {
@@ -78,7 +78,7 @@ final class Snapshot {
                 if (!Arrays.equals(first, companion.in(files, "").read().orElse(new byte[0]))) {
                     throw new IOException(
                             Files.nameOf(companion.path())
-                                    + " has changed while the snapshot was taken, so that it does not fit the data: take another snapshot");
+                                    + " changed while the snapshot was taken and no longer matches the data; take another snapshot");
                 }
             }
         }
@@ -154,7 +154,7 @@ final class Snapshot {
         listener.onTaken(directory);
     }
 
-    /** What lies in the snapshots' directory; what cannot be read is listed as incomplete. */
+    /** Lists the snapshots. An unreadable one is listed as incomplete. */
     static List<Engine.SnapshotSummary> list(Files files) {
         List<Engine.SnapshotSummary> all = new ArrayList<>();
         List<String> names;
@@ -177,7 +177,7 @@ final class Snapshot {
         return all;
     }
 
-    /** Writes a snapshot's manifest; {@code false} when there is no such snapshot, or the disk fails. */
+    /** Writes a snapshot's cluster manifest. Returns {@code false} if the snapshot is missing or the disk fails. */
     static boolean describe(Files files, String name, ClusterManifest cluster) {
         String directory = DIRECTORY + "/" + name;
         try {

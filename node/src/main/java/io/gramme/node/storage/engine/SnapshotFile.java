@@ -14,25 +14,25 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * One file of a snapshot, as the snapshot's list names it.
+ * An entry in a snapshot's file list.
  *
- * @param path inside the snapshot, and inside the data directory that is restored from it
- * @param bytes length
- * @param checksum CRC32C of the content
+ * @param path the path in the snapshot, and in a data directory restored from it
+ * @param bytes the file's length
+ * @param checksum the CRC32C of its content
  */
 record SnapshotFile(String path, long bytes, int checksum) {
-    /** The list itself; its presence marks a directory as a snapshot. */
+    /** The name of the file list, whose presence marks a directory as a snapshot. */
     static final String LIST = "SNAPSHOT";
 
     private static final int BLOCK_BYTES = 1 << 20;
 
-    /** Takes a file's content in blocks. */
+    /** Receives a file's content in blocks. */
     @FunctionalInterface
     interface Sink {
         void take(ByteBuffer block) throws IOException;
     }
 
-    /** Reads a file through, handing each block on; {@code path} names it in the result. */
+    /** Reads a whole file, passing each block to the sink, and returns its entry under the name {@code path}. */
     static SnapshotFile read(Files files, String from, String path, Sink sink) throws IOException {
         CRC32C crc = new CRC32C();
         long position = 0;
@@ -68,7 +68,7 @@ record SnapshotFile(String path, long bytes, int checksum) {
         byte[] payload = new DurableCell(files, directory, LIST)
                 .read()
                 .orElseThrow(() -> new IOException(
-                        (directory.isEmpty() ? "the folder" : directory) + " holds no complete snapshot"));
+                        (directory.isEmpty() ? "the directory" : directory) + " holds no complete snapshot"));
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(payload));
         int format = in.readInt();
         if (format != Manifest.FORMAT) {

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the records of a snapshot where it lies, and changes nothing there. One thread; blocks for the disk. */
+/** Reads the records of a snapshot in place, without modifying it. Blocks on disk I/O; not thread-safe. */
 public final class SnapshotReader implements AutoCloseable {
     private final Partitions partitions;
     private final Recovery.Recovered recovered;
@@ -34,11 +34,11 @@ public final class SnapshotReader implements AutoCloseable {
     }
 
     /**
-     * Opens one.
+     * Opens a snapshot.
      *
-     * @param folder of the snapshot
-     * @param runStores opens the store of a directory's index runs
-     * @throws IOException when the folder holds no complete snapshot, or the disk fails
+     * @param folder the snapshot's directory
+     * @param runStores opens the store of a directory's sorted runs
+     * @throws IOException if the directory holds no complete snapshot, or the disk fails
      */
     public static SnapshotReader open(Files folder, BiFunction<Files, String, RunStore> runStores) throws IOException {
         SnapshotFile.readList(folder, "");
@@ -78,12 +78,12 @@ public final class SnapshotReader implements AutoCloseable {
         return partitions.count();
     }
 
-    /** Places where something is damaged, so that keys may be missing; grows while records are read. */
+    /** The number of damaged locations found so far. If it is above 0, keys may be missing. */
     public int damages() {
         return damages[0];
     }
 
-    /** Walks over the records of a partition in one key space. */
+    /** Iterates over the records of a partition in one key space. */
     public Records records(Space space, int partition) {
         return new Records(space, partition);
     }
@@ -96,7 +96,7 @@ public final class SnapshotReader implements AutoCloseable {
         }
     }
 
-    /** A walk in the order of keys, which is the same in all snapshots of a cluster and in all spaces. */
+    /** A cursor in key order, which is the same in all of a cluster's snapshots and in all spaces. */
     public final class Records implements AutoCloseable {
         private final Space space;
         private final IndexCursor index;
@@ -112,7 +112,7 @@ public final class SnapshotReader implements AutoCloseable {
             next();
         }
 
-        /** Whether it stands at a record. */
+        /** Whether the cursor is at a record. */
         public boolean isAtRecord() {
             return at != null;
         }
@@ -123,7 +123,7 @@ public final class SnapshotReader implements AutoCloseable {
             at = step == IndexCursor.Step.ENTRY ? index.key().clone() : null;
         }
 
-        /** Which of two comes first; both stand at a record. */
+        /** Compares the current keys of two cursors, which must both be at a record. */
         public int order(Records other) {
             byte[] mine = present();
             byte[] theirs = other.present();
@@ -139,7 +139,7 @@ public final class SnapshotReader implements AutoCloseable {
             return IndexKey.key(present());
         }
 
-        /** The stored bytes; {@code null} when they cannot be read. */
+        /** The stored bytes, or {@code null} if they are unreadable. */
         public byte @Nullable [] payload() {
             if (reads.read(index.entry(), space, key()) instanceof Storage.Found found) {
                 return found.entry().payload();
@@ -148,7 +148,7 @@ public final class SnapshotReader implements AutoCloseable {
             return null;
         }
 
-        /** The record's bytes mean nothing. */
+        /** Counts the current record as damaged, because the caller could not decode it. */
         public void damaged() {
             damages[0]++;
         }
@@ -156,7 +156,7 @@ public final class SnapshotReader implements AutoCloseable {
         private byte[] present() {
             byte[] now = at;
             if (now == null) {
-                throw new IllegalStateException("the walk is over");
+                throw new IllegalStateException("the cursor is exhausted");
             }
             return now;
         }

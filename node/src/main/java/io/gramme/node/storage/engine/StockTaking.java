@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Counts what the store holds: each shard says what it needs, on its loop, then the background executor adds it up. Costs
- * one pass over the segments of 16 groups and the roots of all trees.
+ * Measures the store's size for the metrics. Each shard counts on its own loop, and the background executor adds the
+ * results. It costs one pass over the segment counts of the 16 groups and the roots of all Merkle trees.
  */
 final class StockTaking {
     private final EngineContext context;
@@ -25,7 +25,7 @@ final class StockTaking {
         this.repliesDue = shards;
     }
 
-    /** From any thread. */
+    /** Callable from any thread. */
     static void start(EngineContext context, List<ShardStorage> shards) {
         StockTaking stock = new StockTaking(context, shards.size());
         for (int shard = 0; shard < shards.size(); shard++) {
@@ -34,7 +34,7 @@ final class StockTaking {
         }
     }
 
-    /** On the shard's loop. */
+    /** Runs on the shard's loop. */
     private void ask(ShardStorage storage) {
         long[] found = new long[3];
         for (GroupStore group : storage.ownGroups()) {
@@ -71,7 +71,7 @@ final class StockTaking {
         try {
             metrics.stored(Kind.FREE, context.ports().files().space().freeBytes());
         } catch (IOException fault) {
-            context.fatal("the free space of the disk cannot be asked for", fault);
+            context.fatal("the free disk space could not be determined", fault);
         }
     }
 }

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** A directory that is read and never changed: what would be written there is let go of. */
+/** A read-only view of a directory that silently discards all writes. */
 final class UnchangedFiles implements Files {
     private final Files files;
 

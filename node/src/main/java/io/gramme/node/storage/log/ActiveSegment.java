@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** The segment that grows. It is forced and sealed before the next one is created. Writer only. */
+/** The segment being appended to. It is fsynced and sealed before the next is created. Confined to the writer. */
 final class ActiveSegment {
     private final LogSettings settings;
     private final Files files;
@@ -32,12 +32,12 @@ final class ActiveSegment {
         return file;
     }
 
-    /** Where the next frame goes; the log's end. */
+    /** The end of the log, where the next frame is appended. */
     long position() {
         return file == null ? LogPosition.of(segment, forcedOffset) : LogPosition.of(segment, (int) file.position());
     }
 
-    /** Whether that many bytes still belong into this segment; a fresh segment takes any batch. */
+    /** Whether this many bytes fit in the segment. An empty segment accepts a batch of any size. */
     boolean fits(int bytes) {
         long position = file().position();
         return position == FrameFormat.SEGMENT_FRAME_BYTES
@@ -47,7 +47,7 @@ final class ActiveSegment {
     /**
      * Appends a batch.
      *
-     * @return where its batch frame begins
+     * @return the log position of its batch frame
      */
     long append(ShardBatch batch) throws IOException {
         long base = position();
@@ -66,7 +66,7 @@ final class ActiveSegment {
         }
     }
 
-    /** Seals this segment, if there is one, and creates the next with room for a batch of that size. */
+    /** Seals the current segment, if any, and creates the next with space for a batch of this size. */
     void roll(int batchBytes) throws IOException {
         if (file != null) {
             close();
@@ -88,7 +88,7 @@ final class ActiveSegment {
         listener.onSegment(next, files.open(path));
     }
 
-    /** Forces and seals the segment; the log has none then. */
+    /** Fsyncs and seals the segment, leaving the log without an active one. */
     void close() throws IOException {
         force();
         ByteBuffer seal = ByteBuffer.allocate(FrameFormat.SEAL_FRAME_BYTES);

@@ -5,31 +5,31 @@ import io.gramme.node.storage.Storage.WriteKind;
 import java.util.Locale;
 
 /**
- * How much the disk still takes.
+ * The free disk space, and the kinds of write that it allows.
  *
- * @param space as it was at the last look
- * @param wantedBytes what new values leave free
+ * @param space the result of the last check
+ * @param wantedBytes the free space that ordinary writes require
  */
 public record DiskRoom(Level level, Files.Space space, long wantedBytes) {
-    /** Before the first look. */
+    /** The state before the first check. */
     static final DiskRoom UNKNOWN = new DiskRoom(Level.AMPLE, new Files.Space(0, 0), 0);
 
-    /** A full disk counts as full until so much more than the limit is free, in parts of the limit: it would flicker. */
+    /** Hysteresis: a full disk accepts ordinary writes again once a tenth more than the limit is free. */
     private static final int RETURN_SHARE = 10;
 
     private static final double MIB = 1 << 20;
 
-    /** What is taken. */
+    /** The writes that are accepted. */
     public enum Level {
-        /** Everything. */
+        /** All writes. */
         AMPLE,
         /** Above the watermark: only deletes, purges, repair and compaction. */
         RELIEF_ONLY,
-        /** Nothing. */
+        /** No writes. */
         NONE
     }
 
-    /** The room of a disk whose room was that at the last look. */
+    /** Computes the state from the current free space and the previous state. */
     static DiskRoom of(LogSettings.DiskLimits limits, Files.Space space, DiskRoom before) {
         long ordinary = limits.ordinaryFreeBytes(space.totalBytes());
         long toReturn = before.level == Level.AMPLE ? ordinary : ordinary + ordinary / RETURN_SHARE;
@@ -39,19 +39,19 @@ public record DiskRoom(Level level, Files.Space space, long wantedBytes) {
         return new DiskRoom(space.freeBytes() < toReturn ? Level.RELIEF_ONLY : Level.AMPLE, space, toReturn);
     }
 
-    /** Whether a write of that kind is taken. */
+    /** Whether a write of this kind is accepted. */
     public boolean takes(WriteKind kind) {
         return level == Level.AMPLE || (level == Level.RELIEF_ONLY && kind == WriteKind.RELIEF);
     }
 
-    /** Whether new values are refused. */
+    /** Whether ordinary writes are rejected. */
     public boolean isFull() {
         return level != Level.AMPLE;
     }
 
-    /** The figures, for people. */
+    /** Describes the free and the required space, for messages. */
     public String text() {
-        return size(space.freeBytes()) + " of " + size(space.totalBytes()) + " are free, new values want "
+        return size(space.freeBytes()) + " of " + size(space.totalBytes()) + " are free, but new values require "
                 + size(wantedBytes) + " (storage.highWatermark)";
     }
 

@@ -8,13 +8,13 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A frame about a key, as found in a segment and checked against its checksum.
+ * A put or removal frame that was read from a segment and has a valid checksum.
  *
- * @param position where the frame begins
- * @param frameBytes whole length in the segment
- * @param source where a moved frame was moved from, else {@link LogPosition#START}
- * @param header the record's header, {@code null} for removals
- * @param record a view of the record's bytes, valid until the next frame is read; {@code null} for removals
+ * @param position the log position at which the frame begins
+ * @param frameBytes the frame's total length
+ * @param source the original position of a moved frame; otherwise {@link LogPosition#START}
+ * @param header the record's header, or {@code null} for a removal
+ * @param record a view of the record's bytes that is valid until the next frame is read, or {@code null} for a removal
  */
 public record Frame(
         FrameType type,
@@ -36,7 +36,7 @@ public record Frame(
         return bytes;
     }
 
-    /** The same frame with a copy of the record's bytes, to keep beyond the next read. */
+    /** Returns this frame with a copy of the record's bytes, so that it remains valid after the next read. */
     public Frame detached() {
         ByteBuffer copy = record == null ? null : ByteBuffer.wrap(recordBytes());
         return new Frame(type, sequence, position, frameBytes, source, space, key, header, copy);
@@ -59,7 +59,7 @@ public record Frame(
     }
 
     /**
-     * Whether a whole frame with a right checksum starts at {@code start}.
+     * Whether a complete frame with a correct checksum begins at {@code start}.
      *
      * @param bytes readable up to its limit
      */
@@ -76,9 +76,9 @@ public record Frame(
     }
 
     /**
-     * Reads the frame at {@code start}, which must be {@link #valid} and about a key.
+     * Parses the frame at {@code start}, which must be {@link #valid} and have a key.
      *
-     * @return {@code null} when its payload contradicts itself, which a right checksum makes a program error elsewhere
+     * @return {@code null} if the payload is inconsistent, which indicates a bug because the checksum is correct
      */
     static @Nullable Frame parse(ByteBuffer bytes, int start, long position) {
         FrameType type = FrameType.of(bytes.get(start + 8));

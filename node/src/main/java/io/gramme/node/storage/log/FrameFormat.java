@@ -34,7 +34,7 @@ final class FrameFormat {
     static final int KEY_LENGTHS_BYTES = 4;
     static final int RECORD_HEADER_BYTES = 28;
     static final int SOURCE_BYTES = 8;
-    /** Longest payload beside the record itself. */
+    /** The maximum payload length, excluding the record itself. */
     static final int MAX_OVERHEAD_BYTES =
             SOURCE_BYTES + KEY_LENGTHS_BYTES + Key.MAX_BUCKET_BYTES + Key.MAX_KEY_BYTES + RECORD_HEADER_BYTES;
 
@@ -42,12 +42,12 @@ final class FrameFormat {
 
     private FrameFormat() {}
 
-    /** Bytes of the part of a frame that names the key. */
+    /** The encoded length of a frame's key. */
     static int keyBytes(Key key) {
         return KEY_LENGTHS_BYTES + key.bucket().length + key.name().length;
     }
 
-    /** Starts a frame at the buffer's position; {@link #finish} must follow with the position this returns. */
+    /** Starts a frame at the buffer's position and returns that position, which must be passed to {@link #finish}. */
     static int begin(ByteBuffer buffer, FrameType type, long sequence) {
         int start = buffer.position();
         buffer.putLong(0).put(type.code()).putLong(sequence);
@@ -61,7 +61,7 @@ final class FrameFormat {
         buffer.putInt(start + 4, checksum(buffer, start, end, crc));
     }
 
-    /** Checksum of a frame's length and of what follows the checksum; leaves position and limit as they were. */
+    /** Computes a frame's checksum over all fields but the checksum. Preserves the buffer's position and limit. */
     static int checksum(ByteBuffer buffer, int start, int end, CRC32C crc) {
         int position = buffer.position();
         int limit = buffer.limit();
@@ -105,7 +105,7 @@ final class FrameFormat {
         finish(buffer, start, crc);
     }
 
-    /** Writes the batch frame at the buffer's start; the position stays where it is. */
+    /** Writes the batch frame at the start of the buffer, preserving its position. */
     static void batchFrame(ByteBuffer buffer, long position, int durableOffset, CRC32C crc) {
         int end = buffer.position();
         buffer.position(0);

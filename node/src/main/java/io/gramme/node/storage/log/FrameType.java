@@ -1,18 +1,18 @@
 package io.gramme.node.storage.log;
 
-/** What a frame in a segment says. Codes are frozen. */
+/** The types of frame in a segment. The codes must not change. */
 public enum FrameType {
     /** First frame of a segment: its number and format. */
     SEGMENT(1),
-    /** Start of what one shard handed to one commit; says how much of the segment was durable before. */
+    /** The start of one shard's batch in a commit. Records how much of the segment was already durable. */
     BATCH(2),
     /** A key's new record. */
     PUT(3),
-    /** A key is gone. */
+    /** The removal of a key. */
     REMOVE(4),
-    /** A copy of a PUT that compaction moved; keeps the first copy's sequence. */
+    /** A PUT that compaction copied. It keeps the original's sequence number. */
     MOVED_PUT(5),
-    /** A copy of a REMOVE that compaction moved. */
+    /** A REMOVE that compaction copied. */
     MOVED_REMOVE(6),
     /** Last frame of a sealed segment. */
     SEAL(7);
@@ -35,7 +35,7 @@ public enum FrameType {
         return code;
     }
 
-    /** Whether the frame is about a key. */
+    /** Whether the frame has a key. */
     public boolean hasKey() {
         return code >= PUT.code && code <= MOVED_REMOVE.code;
     }
@@ -45,12 +45,12 @@ public enum FrameType {
         return this == PUT || this == MOVED_PUT;
     }
 
-    /** Whether compaction wrote the frame; it then carries the position it was moved from. */
+    /** Whether compaction wrote the frame, in which case it carries its original position. */
     public boolean isMoved() {
         return this == MOVED_PUT || this == MOVED_REMOVE;
     }
 
-    /** Whether some type has that code. */
+    /** Whether this is the code of a known type. */
     static boolean known(byte code) {
         return code > 0 && code < BY_CODE.length;
     }

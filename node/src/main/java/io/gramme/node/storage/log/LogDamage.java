@@ -1,11 +1,10 @@
 package io.gramme.node.storage.log;
 
 /**
- * A stretch of the log that cannot be read though it was durable once. Frames in it are lost here; which keys they were
- * about is unknown.
+ * A once-durable range of the log that is unreadable. Its frames are lost on this node, and their keys are unknown.
  *
- * @param segment number of the segment
- * @param fromOffset where the stretch begins, in bytes
- * @param toOffset where readable frames go on, or the segment's end
+ * @param segment the segment's number
+ * @param fromOffset the byte offset at which the range begins
+ * @param toOffset the offset at which readable frames resume, or the segment's end
  */
 public record LogDamage(int segment, int fromOffset, int toOffset, String reason) {}

@@ -2,17 +2,19 @@ package io.gramme.node.storage.log;
 
 import io.gramme.node.runtime.Files;
 
-/** What the writer tells; called on the writer's executor. */
+/** Receives the log writer's events, on the writer's executor. */
 public interface LogListener {
-    /** A segment began; it can be read, and frames in it are committed only after this call. */
+    /** A new segment was created and is readable. None of its frames commits before this call. */
     void onSegment(int segment, Files.ReadFile file);
 
-    /** A segment is complete and durable; it ends at that offset. */
+    /** A segment was sealed at this offset and is durable. */
     void onSealed(int segment, int endOffset);
 
-    /** Under {@link SyncMode#INTERVAL}: all before that position is forced. Otherwise whatever was committed is. */
+    /**
+     * The log is fsynced up to this position. Called only with {@link SyncMode#INTERVAL}; other modes fsync commits.
+     */
     void onForced(long position);
 
-    /** The disk filled up or emptied past a limit; told after each look while it is full, with new figures. */
+    /** The free space crossed a limit. Also called after every check while the disk is full. */
     void onRoom(DiskRoom room);
 }

@@ -1,8 +1,8 @@
 package io.gramme.node.storage.log;
 
 /**
- * A place in the log: segment number and byte offset, packed into one long that sorts in log order. Segment numbers only
- * grow, so positions do too, across restarts.
+ * A log position: a segment number and a byte offset, packed into a long that sorts in log order. Segment numbers only
+ * increase, so positions do too, even across restarts.
  */
 public final class LogPosition {
     /** Before every frame. */
@@ -26,7 +26,7 @@ public final class LogPosition {
         return (int) position;
     }
 
-    /** As {@code segment:offset}, for messages. */
+    /** Formats the position as {@code segment:offset}, for messages. */
     public static String text(long position) {
         return segment(position) + ":" + offset(position);
     }

@@ -1,17 +1,17 @@
 package io.gramme.node.storage.log;
 
 /**
- * Sizes and limits of the log.
+ * The log's sizes and limits.
  *
  * @param sync when appends are acknowledged
- * @param segmentBytes where a segment ends; a larger frame has a segment of its own
- * @param batchBytes a shard hands its buffer to the writer at this size
- * @param outstandingBytes per shard: most bytes reserved and written but not yet committed
- * @param maxPayloadBytes largest record
- * @param intervalMillis time between fsyncs under {@link SyncMode#INTERVAL}
- * @param preallocate whether a new segment is filled with zeros beforehand. Off by default: it made puts no faster on the
- *     disk measured, wrote every byte twice, and stalled the writer at each new segment
- * @param disk when the disk counts as full
+ * @param segmentBytes the size of a segment; a larger frame gets a segment of its own
+ * @param batchBytes the size at which a shard hands its buffer to the writer
+ * @param outstandingBytes the maximum bytes per shard that are reserved or written but not yet committed
+ * @param maxPayloadBytes the maximum record size
+ * @param intervalMillis the time between fsyncs with {@link SyncMode#INTERVAL}
+ * @param preallocate whether a new segment is first filled with zeros. Off by default, because it writes every byte
+ *     twice, stalls the writer at each new segment, and did not speed up puts on the disk measured
+ * @param disk the limits at which the disk counts as full
  */
 public record LogSettings(
         SyncMode sync,
@@ -44,7 +44,7 @@ public record LogSettings(
                 sync, bytes, batchBytes, outstandingBytes, maxPayloadBytes, intervalMillis, preallocate, disk);
     }
 
-    /** The same with bounds that fit a volume: what is under way and what it may hold never takes the whole reserve. */
+    /** Scales the limits to a volume, so that the writes in flight can never consume the whole reserve. */
     public LogSettings fitting(long volumeBytes, int shards) {
         long reserve = disk.reserveBytes(volumeBytes);
         if (disk.ordinaryFreeFraction() == 0) {
@@ -62,20 +62,20 @@ public record LogSettings(
     }
 
     /**
-     * When the disk counts as full.
+     * The limits at which the disk counts as full.
      *
-     * @param ordinaryFreeFraction new values need this part of the volume free, 0..1
-     * @param mostReserveBytes deletes, repair and compaction need half of that, but no more than so many bytes
+     * @param ordinaryFreeFraction the fraction of the volume that must be free for ordinary writes, 0..1
+     * @param mostReserveBytes deletes, repair and compaction require half of that fraction, but at most this many bytes
      */
     public record DiskLimits(double ordinaryFreeFraction, long mostReserveBytes) {
         public static final DiskLimits DEFAULT = new DiskLimits(0.10, 256L << 20);
 
-        /** What new values leave free. */
+        /** The free space that ordinary writes require. */
         public long ordinaryFreeBytes(long volumeBytes) {
             return (long) (volumeBytes * ordinaryFreeFraction);
         }
 
-        /** What deletes, repair and compaction leave free: it is there for the index and for the node's own small files. */
+        /** The free space that deletes, repair and compaction leave for the index and the node's small files. */
         public long reserveBytes(long volumeBytes) {
             return Math.min(mostReserveBytes, ordinaryFreeBytes(volumeBytes) / 2);
         }

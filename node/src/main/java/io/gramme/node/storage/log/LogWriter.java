@@ -13,20 +13,22 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The one writer of the log: appends what the shards hand over, forces it, and tells them.
+ * The log's single writer. It appends the shards' batches, fsyncs them and notifies the shards.
  *
- * <p>Group commit: the first batch that arrives queues a commit behind whatever else waits on the writer's executor. So
- * an idle writer commits at once, a busy one gathers all that arrived during the last fsync, and nobody waits for a
- * timer. A failed append or fsync is final: the kernel may have dropped the pages, a retry would lie.
+ * <p>It uses group commit without a timer: the first batch to arrive queues a commit behind the tasks already on the
+ * writer's executor. An idle writer therefore commits immediately, and a busy one commits all batches that arrived
+ * during the previous fsync. A failed append or fsync is fatal, because the kernel may have dropped the pages and a
+ * retry could falsely succeed.
  *
- * <p>Thread rule: {@link #submit} and the other public calls from anywhere, the rest on the writer's executor.
+ * <p>{@link #submit}, {@link #barrier}, {@link #seal} and {@link #close} may be called from any thread. The writer's
+ * state is confined to its executor.
  */
 public final class LogWriter {
-    /** The disk is looked at after so many bytes of its own at the latest, on a small one earlier. */
+    /** The free space is checked after at most this many appended bytes, and sooner on a small disk. */
     private static final long ROOM_CHECK_BYTES = 8L << 20;
-    /** And as often as that anyway: others fill it too. */
+    /** It is also checked at this interval, because other processes may fill the disk. */
     private static final long ROOM_CHECK_MILLIS = 1000;
-    /** With less free beside what waits nothing is appended: an append that fails stops the node. */
+    /** Appends wait unless this much would remain free, because a failed append stops the node. */
     private static final long LEAST_FREE_BYTES = 64 << 10;
 
     private final LogSettings settings;
@@ -59,7 +61,7 @@ public final class LogWriter {
 
     private record Committed(Submission submission, long base) {}
 
-    /** Where the writer gets everything from. */
+    /** The writer's dependencies. */
     public record Ports(
             Files files,
             SerialExecutor executor,
@@ -69,7 +71,7 @@ public final class LogWriter {
             Clock clock,
             StorageMetrics metrics) {}
 
-    /** @param nextSegment number of the first segment to create, above every one that exists */
+    /** @param nextSegment the number of the first segment to create; higher than that of any existing segment */
     public LogWriter(LogSettings settings, Ports ports, int nextSegment) {
         this.settings = settings;
         this.files = ports.files();
@@ -82,15 +84,17 @@ public final class LogWriter {
         this.active = new ActiveSegment(settings, files, listener, nextSegment);
     }
 
-    /** Who is told of every change of what the disk has room for, on the writer's executor; set before {@link #start}. */
+    /**
+     * Sets the listener for changes of the disk's level, called on the writer's executor. Set it before {@link #start}.
+     */
     public void onRoom(Consumer<DiskRoom> told) {
         onRoom = told;
     }
 
-    /** Creates the first segment and looks at the disk; before anything else, on the opening thread. */
+    /** Creates the first segment and checks the free space. Call it on the opening thread, before any write. */
     public void start() throws IOException {
         active.roll(0);
-        // Last: shards that hear of a full disk ask for barriers at once.
+        // Must come last, because shards request barriers as soon as they learn that the disk is full.
         checkRoom();
     }
 
@@ -113,7 +117,7 @@ public final class LogWriter {
         commit();
     }
 
-    /** Others may have filled the disk since the last look: what waits then goes on waiting, in its order. */
+    /** Runs the task once there is disk space, which other processes may have used up. Batches keep their order. */
     private void onceThereIsRoom(Runnable task) {
         if (failed || closed || hasRoom()) {
             task.run();
@@ -212,7 +216,7 @@ public final class LogWriter {
         guarded(this::force);
     }
 
-    /** Makes everything submitted before durable, then runs the task on the writer's executor. */
+    /** Makes all earlier submissions durable, then runs the task on the writer's executor. */
     public void barrier(Runnable then) {
         executor.execute(() -> onceThereIsRoom(() -> {
             commit();
@@ -235,7 +239,7 @@ public final class LogWriter {
         }));
     }
 
-    /** Commits what waits, forces and closes the segment, then tells the log's end. Nothing is taken afterwards. */
+    /** Commits the queued batches, seals the segment and reports the log's end. Later batches are ignored. */
     public void close(CloseListener then) {
         executor.execute(() -> {
             commit();
@@ -249,7 +253,7 @@ public final class LogWriter {
         });
     }
 
-    /** Hears where the log ends. */
+    /** Receives the log's final end position. */
     @FunctionalInterface
     public interface CloseListener {
         void onClosed(long endPosition);
@@ -280,7 +284,7 @@ public final class LogWriter {
         guarded(this::checkRoom);
     }
 
-    /** @return whether it was done */
+    /** @return whether the task succeeded */
     private boolean guarded(DiskTask task) {
         if (failed || closed) {
             return false;
@@ -302,8 +306,9 @@ public final class LogWriter {
     private void fail(Exception fault) {
         failed = true;
         fatal.onFatal(
-                "the log could not be written or forced at " + LogPosition.text(active.position())
-                        + "; the node stops, nothing unforced was acknowledged; look at the disk and start again",
+                "the log could not be written or fsynced at " + LogPosition.text(active.position())
+                        + "; the node is stopping and has not acknowledged the failed write. Check the disk, then"
+ + " restart the node",
                 fault);
     }
 }

@@ -23,7 +23,7 @@ public final class SegmentFile {
         return String.format(Locale.ROOT, "%0" + DIGITS + "d%s", segment, SUFFIX);
     }
 
-    /** The segment numbers among the names of a directory, ascending; other names are passed over. */
+    /** The segment numbers among a directory's file names, in ascending order. Other files are ignored. */
     public static List<Integer> segments(List<String> names) {
         List<Integer> segments = new ArrayList<>();
         for (String name : names) {

@@ -15,10 +15,10 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads single records out of segments through the page cache. One per shard, on its loop; the files are shared, the
- * buffer is not.
+ * Reads single records from segments through the page cache. A record is returned only if its frame's checksum, type
+ * and key are correct; otherwise it is reported as unreadable, never as absent.
  *
- * <p>A record is served only if its frame's checksum, type and key are right. Anything else is unreadable, never absent.
+ * <p>Each shard has its own instance and buffer, confined to its event loop. The files are shared.
  */
 public final class SegmentReads {
     private static final int BUFFER_BYTES = 64 << 10;
@@ -28,7 +28,7 @@ public final class SegmentReads {
     private Files.@Nullable ReadFile[] files = new Files.ReadFile[16];
     private int base = 1;
 
-    /** A segment can be read from now on. */
+    /** Makes a segment available for reading. */
     public void add(int segment, Files.ReadFile file) {
         int at = segment - base;
         if (at >= files.length) {
@@ -43,7 +43,7 @@ public final class SegmentReads {
         files[at] = file;
     }
 
-    /** Forgets a segment; closing the file is the caller's, once every shard has forgotten it. */
+    /** Forgets a segment. The caller closes the file once every shard has dropped it. */
     public void drop(int segment) {
         int at = segment - base;
         if (at >= 0 && at < files.length) {
@@ -78,7 +78,7 @@ public final class SegmentReads {
         int frameBytes = FrameFormat.HEADER_BYTES + buffer.getInt(0);
         int keyAt = FrameFormat.HEADER_BYTES + (type.isMoved() ? FrameFormat.SOURCE_BYTES : 0);
         if (!type.hasRecord() || !sameKey(buffer, keyAt, frameBytes, space, key)) {
-            return unreadable(entry, "the frame is about something else");
+            return unreadable(entry, "the frame does not hold this key's record");
         }
         buffer.limit(frameBytes).position(keyAt + FrameFormat.keyBytes(key));
         var header = FrameFormat.header(buffer);

@@ -7,31 +7,31 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the frames of one segment in order. One thread at a time; the file stays the caller's.
+ * Reads the frames of one segment in order. Not thread-safe; the caller retains ownership of the file.
  *
- * <p>It stops at the seal, at the end, or at the first frame that is not valid, and says which; what that means (a torn
- * tail or corruption) is the caller's to judge with {@link #nextBatch}.
+ * <p>The scan stops at the seal, at the end of the file or at the first invalid frame. The caller can use
+ * {@link #nextBatch} to distinguish a torn tail from corruption.
  */
 public final class SegmentScan {
-    /** Why {@link #next()} had no more. */
+    /** The reason why {@link #next()} found no more frames. */
     public enum Ending {
         /** At the seal. */
         SEALED,
-        /** Not at a valid frame: the file's end, zeros of a preallocated tail, a torn or a damaged frame. */
+        /** At the end of the file, the zeros of a preallocated tail, or a torn or damaged frame. */
         STOPPED
     }
 
     /**
-     * A valid batch frame found beyond a bad one.
+     * A valid batch frame found after an invalid frame.
      *
-     * @param offset where it begins
-     * @param durableOffset everything before this was durable when the batch was written
+     * @param offset the offset at which it begins
+     * @param durableOffset everything before this offset was durable when the batch was written
      */
     public record Batch(int offset, int durableOffset) {}
 
     private static final int WINDOW_BYTES = 1 << 20;
     private static final int SECTOR_BYTES = 4096;
-    /** A disk that gives less is not damaged in part: nobody may conclude from it what the log held. */
+    /** With more unreadable sectors the disk is considered failed, and the scan throws instead of skipping them. */
     private static final int MOST_BAD_SECTORS = 64;
 
     private final Files.ReadFile file;
@@ -57,7 +57,9 @@ public final class SegmentScan {
         this.windowStart = from;
     }
 
-    /** The next frame about a key, or {@code null}: {@link #ending()} and {@link #offset()} then say where and why. */
+    /**
+     * The next frame with a key, or {@code null}; {@link #ending()} and {@link #offset()} then give reason and place.
+     */
     public @Nullable Frame next() throws IOException {
         while (load()) {
             int at = offset - windowStart;
@@ -82,7 +84,7 @@ public final class SegmentScan {
         return null;
     }
 
-    /** Whether a frame of the log's own says that it belongs here. */
+    /** Whether a segment or batch frame records the location at which it was found. */
     private boolean inPlace(FrameType type, int at) {
         int payload = at + FrameFormat.HEADER_BYTES;
         if (type == FrameType.SEGMENT) {
@@ -91,7 +93,7 @@ public final class SegmentScan {
         return offset > 0 && window.getInt(payload) == segment && window.getInt(payload + 4) == offset;
     }
 
-    /** Brings the frame at the offset into the window; {@code false} when there is no valid one. */
+    /** Loads the frame at the offset into the window. Returns {@code false} if there is no valid frame. */
     private boolean load() throws IOException {
         int at = offset - windowStart;
         if (window.limit() - at < FrameFormat.HEADER_BYTES && !refill(FrameFormat.HEADER_BYTES)) {
@@ -124,7 +126,7 @@ public final class SegmentScan {
         return window.limit() >= bytes;
     }
 
-    /** Fills the buffer as {@code file.read} does; sectors that the disk does not give read as zeros, which are no frame. */
+    /** Fills the buffer like {@code file.read}, but returns unreadable sectors as zeros, which never form a frame. */
     private void read(int from, ByteBuffer into) throws IOException {
         try {
             file.read(from, into);
@@ -148,7 +150,7 @@ public final class SegmentScan {
         }
     }
 
-    /** Whether the disk did not give all that was asked for: then what looks like a torn tail may have been whole. */
+    /** Whether any sector was unreadable, in which case an apparently torn tail may have been complete. */
     boolean metBadSectors() {
         return badSectors > 0;
     }
@@ -157,7 +159,7 @@ public final class SegmentScan {
         return ending;
     }
 
-    /** Where the scan stands: after the last frame returned, or at what stopped it. */
+    /** The scan's offset: after the last frame returned, or at the point where it stopped. */
     public int offset() {
         return offset;
     }
@@ -167,7 +169,7 @@ public final class SegmentScan {
         return end;
     }
 
-    /** Goes on at another frame. */
+    /** Continues the scan at another frame. */
     public void resume(int at) {
         offset = at;
         windowStart = at;
@@ -175,8 +177,8 @@ public final class SegmentScan {
     }
 
     /**
-     * The first valid batch frame of this segment at or after an offset. Only batch frames say where they stand, so bytes
-     * inside a record are not taken for one.
+     * Finds the first valid batch frame at or after an offset. A batch frame records its own location, so bytes inside
+     * a record are not mistaken for one.
      */
     public @Nullable Batch nextBatch(int from) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(Math.min(WINDOW_BYTES, Math.max(0, end - from)));

@@ -7,33 +7,33 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks one segment to its end over damaged stretches, and judges what stopped it.
+ * Reads one segment to its end, skipping damaged ranges, and distinguishes a torn tail from damage.
  *
- * <p>A bad frame is a torn tail only in the log's last segment, and only if no valid batch beyond it says that the place
- * was durable already: a writer hands the disk one batch after the other, so whatever lies before a batch's durable
- * offset was once forced. Everything else is damage.
+ * <p>An invalid frame is a torn tail only if it is in the log's last segment and no valid later batch records that its
+ * offset was already durable. The writer appends batches in sequence, so everything before a batch's durable offset had
+ * been fsynced. Any other invalid frame is damage.
  */
 public final class SegmentWalk {
-    /** Takes the frames in order. */
+    /** Receives the frames in order. */
     @FunctionalInterface
     public interface Visitor {
         void visit(Frame frame) throws IOException;
     }
 
-    /** How far a segment is known to be good beforehand. */
+    /** The expected ending of a segment. */
     public enum Expectation {
         /** The log's last segment after an unclean stop: its tail may be torn. */
         MAY_BE_TORN,
         /** A segment that was sealed: it must end with its seal. */
         SEALED,
-        /** A segment whose torn tail an earlier recovery cut off. */
+        /** A segment whose torn tail was truncated by an earlier recovery. */
         CUT
     }
 
     /**
-     * @param end offset after the last good frame
-     * @param torn whether the tail after {@code end} is to be cut off
-     * @param damage stretches that should be readable
+     * @param end the offset after the last valid frame
+     * @param torn whether the tail after {@code end} should be truncated
+     * @param damage the ranges that should have been readable but are not
      */
     public record Walked(int end, boolean torn, List<LogDamage> damage) {}
 
@@ -44,8 +44,8 @@ public final class SegmentWalk {
     private final List<LogDamage> damage = new ArrayList<>();
 
     /**
-     * @param from offset of a frame, or 0
-     * @param cutAt where a cut segment ends; else any number
+     * @param from the offset of a frame, or 0
+     * @param cutAt the end of a truncated segment; ignored for other segments
      */
     public SegmentWalk(Files.ReadFile file, int segment, int from, Expectation expectation, int cutAt)
             throws IOException {
@@ -80,7 +80,7 @@ public final class SegmentWalk {
         }
     }
 
-    /** The next batch to go on with, if the bad place is damage; {@code null} when it is a tail. */
+    /** The batch at which to resume after damage, or {@code null} if the invalid frame is part of the tail. */
     private SegmentScan.@Nullable Batch batchBeyond(int stop) throws IOException {
         SegmentScan.Batch first = scan.nextBatch(stop + 1);
         if (expectation != Expectation.MAY_BE_TORN) {

@@ -4,12 +4,12 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The frames that one shard hands to one commit, in one buffer that begins with room for the batch frame. It belongs to
- * the shard's loop while it is filled and after its commit, to the writer in between.
+ * The frames that one shard submits to one commit, in a buffer that begins with space for the batch frame. The writer
+ * owns it from submission to commit; at all other times the shard's event loop does.
  */
 final class ShardBatch {
     private static final int SMALLEST = 64 << 10;
-    /** Larger buffers are not kept for the next batch. */
+    /** A buffer larger than this is not reused for the next batch. */
     private static final int LARGEST_KEPT = 1 << 20;
 
     private ByteBuffer buffer = ByteBuffer.allocateDirect(SMALLEST);
@@ -17,7 +17,7 @@ final class ShardBatch {
     private int[] offsets = new int[64];
     private int count;
     private long reservedBytes;
-    /** When the writer forced it; both 0 while it has not. */
+    /** When the batch's fsync began and ended; both are 0 until then. */
     long forcingNanos;
 
     long forcedNanos;
@@ -26,7 +26,7 @@ final class ShardBatch {
         clear();
     }
 
-    /** Makes it empty again. */
+    /** Empties the batch for reuse. */
     void clear() {
         if (buffer.capacity() > LARGEST_KEPT) {
             buffer = ByteBuffer.allocateDirect(SMALLEST);
@@ -43,7 +43,7 @@ final class ShardBatch {
         return count == 0;
     }
 
-    /** Bytes that it will take in the segment. */
+    /** The bytes that the batch will occupy in the segment. */
     int bytes() {
         return buffer.position();
     }
@@ -53,7 +53,7 @@ final class ShardBatch {
         return reservedBytes;
     }
 
-    /** The buffer, positioned at its end, with room for at least that many bytes more. */
+    /** The buffer, positioned at its end and grown if necessary to take this many more bytes. */
     ByteBuffer room(int bytes) {
         if (buffer.remaining() < bytes) {
             int wanted = Math.addExact(buffer.position(), bytes);
@@ -63,7 +63,7 @@ final class ShardBatch {
         return buffer;
     }
 
-    /** Notes who waits for the frame that begins at {@code offset} of the buffer. */
+    /** Registers the ticket for the frame that begins at {@code offset} in the buffer. */
     void add(int offset, long reserved, Ticket ticket) {
         if (count == tickets.length) {
             tickets = Arrays.copyOf(tickets, 2 * count);
@@ -87,7 +87,7 @@ final class ShardBatch {
         return offsets[index];
     }
 
-    /** The buffer to fill the batch frame into and to append; writer only. */
+    /** The buffer, for the writer to fill in the batch frame and append. */
     ByteBuffer buffer() {
         return buffer;
     }

@@ -16,14 +16,16 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One shard's side of the log: encodes frames into a buffer of its own and hands the buffer to the writer.
+ * One shard's side of the log. It encodes frames into its own buffer and submits the buffer to the writer.
  *
- * <p>One buffer is on its way; what is written meanwhile gathers in the next, which follows when the first is committed, or
- * when it is full. So a busy shard has one fsync for all that arrived during the last one, crosses to the writer's thread
- * and back once per commit, and an idle shard waits for nothing. Everything happens on the shard's loop.
+ * <p>While one batch is in flight, new frames accumulate in the next, which is submitted when the first commits or when
+ * it is full. A busy shard therefore needs one fsync and one round trip to the writer's thread for all writes that
+ * arrived during the previous fsync, and an idle shard adds no delay.
+ *
+ * <p>Confined to the shard's event loop.
  */
 public final class ShardLog {
-    /** One, and another that is full: a smaller one would cost an fsync of its own, and all that comes after it its time. */
+    /** A second batch may be in flight only if it is full; a small one would delay later writes by an extra fsync. */
     private static final int MOST_UNDER_WAY = 2;
 
     private final LogSettings settings;
@@ -42,7 +44,7 @@ public final class ShardLog {
     private Runnable afterCommit = () -> {};
     /** The batch whose tickets are being called. */
     private @Nullable ShardBatch told;
-    /** Who waits for a force of what lies in the buffer that fills. */
+    /** The callbacks that wait for an fsync of the batch being filled. */
     private List<Runnable> forcing = new ArrayList<>();
 
     /** @param startPosition the log's end when it was opened */
@@ -53,12 +55,12 @@ public final class ShardLog {
         this.committedEnd = startPosition;
     }
 
-    /** What to do after all tickets of a commit were called. */
+    /** Sets the task that runs after all tickets of a commit have been called. */
     public void afterCommit(Runnable task) {
         afterCommit = task;
     }
 
-    /** Why a write of that size is refused now, or {@code null}; then {@link #reserve} may follow. */
+    /** The reason to reject a write of this size now, or {@code null} if the caller may {@link #reserve}. */
     public @Nullable RefusalReason refusal(WriteKind kind, int payloadBytes) {
         if (stopped || closing != null) {
             return RefusalReason.STOPPED;
@@ -74,7 +76,7 @@ public final class ShardLog {
                 : null;
     }
 
-    /** Sets room aside for a payload of that size; give it to an append or to {@link #release}. */
+    /** Reserves capacity for a payload. The caller must use it in an append or {@link #release} it. */
     public void reserve(int payloadBytes) {
         outstanding += reserved(payloadBytes);
     }
@@ -87,12 +89,12 @@ public final class ShardLog {
         return (long) payloadBytes + FrameFormat.HEADER_BYTES + FrameFormat.MAX_OVERHEAD_BYTES;
     }
 
-    /** How safe a write is when its ticket is called. */
+    /** The durability that a write has when its ticket is called. */
     public Durability reachedBeforeAck() {
         return settings.sync() == SyncMode.INTERVAL ? Durability.BUFFERED : Durability.DURABLE;
     }
 
-    /** Bytes reserved, and written but not yet committed. */
+    /** The bytes that are reserved or written but not yet committed. */
     public long outstandingBytes() {
         return outstanding;
     }
@@ -102,17 +104,17 @@ public final class ShardLog {
         return committedEnd;
     }
 
-    /** The bytes that a record's frame takes, moved or not left aside. */
+    /** The length of a record's frame, excluding the source position of a moved frame. */
     public static int putFrameBytes(Key key, int recordBytes) {
         return FrameFormat.HEADER_BYTES + FrameFormat.keyBytes(key) + FrameFormat.RECORD_HEADER_BYTES + recordBytes;
     }
 
-    /** The bytes that a removal's frame takes. */
+    /** The length of a removal's frame. */
     public static int removeFrameBytes(Key key) {
         return FrameFormat.HEADER_BYTES + FrameFormat.keyBytes(key);
     }
 
-    /** Appends a record; uses up a reservation of {@code reservedPayload} bytes. */
+    /** Appends a record and consumes the grant's reservation. */
     public void put(long sequence, Space space, Key key, Entry entry, Grant grant) {
         ByteBuffer buffer = filling.room(putFrameBytes(key, entry.payload().length));
         int start = FrameFormat.begin(buffer, FrameType.PUT, sequence);
@@ -122,7 +124,7 @@ public final class ShardLog {
         finish(buffer, start, grant);
     }
 
-    /** Appends a removal; uses up a reservation. */
+    /** Appends a removal and consumes the grant's reservation. */
     public void remove(long sequence, Space space, Key key, Grant grant) {
         ByteBuffer buffer = filling.room(removeFrameBytes(key));
         int start = FrameFormat.begin(buffer, FrameType.REMOVE, sequence);
@@ -130,7 +132,7 @@ public final class ShardLog {
         finish(buffer, start, grant);
     }
 
-    /** Appends a copy of a frame that compaction read, with its sequence and where it was; uses up a reservation. */
+    /** Appends compaction's copy of a frame, with its sequence number and source position. Consumes the reservation. */
     public void move(Frame frame, Grant grant) {
         boolean record = frame.type().hasRecord();
         int bytes = record ? putFrameBytes(frame.key(), frame.recordView().remaining()) : removeFrameBytes(frame.key());
@@ -146,7 +148,7 @@ public final class ShardLog {
         finish(buffer, start, grant);
     }
 
-    /** A reservation of a payload's size, used by one append, and who waits for it. */
+    /** The reserved payload size for one append, and the ticket to call when it commits. */
     public record Grant(int payloadBytes, Ticket ticket) {}
 
     private void finish(ByteBuffer buffer, int start, Grant grant) {
@@ -181,7 +183,7 @@ public final class ShardLog {
         handOverForces();
     }
 
-    /** Runs a task on the loop once all that was appended before is forced, whatever the sync mode. */
+    /** Runs a task on the loop once all earlier appends are fsynced, regardless of the sync mode. */
     public void force(Runnable onForced) {
         forcing.add(onForced);
         if (filling.isEmpty()) {
@@ -191,7 +193,7 @@ public final class ShardLog {
         }
     }
 
-    /** All that the waiting have appended is with the writer: its next barrier comes behind it. */
+    /** Requests a barrier for the waiting callbacks. The writer already has their frames, so it covers them. */
     private void handOverForces() {
         List<Runnable> waiting = forcing;
         if (!waiting.isEmpty() && !stopped) {
@@ -206,7 +208,7 @@ public final class ShardLog {
         }
     }
 
-    /** From the writer: a batch was committed at {@code base}. */
+    /** Called by the writer when a batch has been committed at {@code base}. */
     void deliver(ShardBatch batch, long base, Durability durability) {
         loop.execute(() -> onCommitted(batch, base, durability));
     }
@@ -231,23 +233,23 @@ public final class ShardLog {
         tellIfEmpty();
     }
 
-    /** The fsync of the commit that a ticket is told of, while it is called; {@code null} where there was none. */
+    /** During a ticket's callback, the fsync of its commit; {@code null} if there was none. */
     public @Nullable Fsync fsync() {
         ShardBatch batch = told;
         return batch == null || batch.forcedNanos == 0 ? null : new Fsync(batch.forcingNanos, batch.forcedNanos);
     }
 
     /**
-     * A segment began. All that this shard handed over before lies in older segments and was delivered before this call,
-     * so a shard without writes does not hold the replay start back.
+     * Advances the committed end to a new segment, so that an idle shard does not hold back the replay position. This
+     * is safe because all of the shard's batches in older segments were delivered before this call.
      */
     public void onSegment(int segment) {
         committedEnd = Math.max(committedEnd, LogPosition.of(segment, 0));
     }
 
     /**
-     * Another shard has committed up to there. What this one has not handed over will lie behind it, so a shard without
-     * writes does not hold the replay start back.
+     * Advances the committed end to another shard's, so that an idle shard does not hold back the replay position. This
+     * is safe if no batch is in flight, because later batches are appended after that position.
      */
     public void onOthersEnd(long position) {
         if (underWay == 0) {
@@ -255,7 +257,7 @@ public final class ShardLog {
         }
     }
 
-    /** What the disk had room for at the last look. */
+    /** The disk's state at the last check. */
     public DiskRoom room() {
         return room;
     }
@@ -265,7 +267,7 @@ public final class ShardLog {
         room = now;
     }
 
-    /** Refuses further writes; {@code empty} runs on the loop when all that was appended has been committed and told. */
+    /** Rejects further writes. {@code empty} runs on the loop once all appends are committed and acknowledged. */
     public void close(Runnable empty) {
         closing = empty;
         tellIfEmpty();

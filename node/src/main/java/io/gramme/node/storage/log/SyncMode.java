@@ -2,10 +2,10 @@ package io.gramme.node.storage.log;
 
 /** When an append is acknowledged ({@code storage.sync}). */
 public enum SyncMode {
-    /** One fsync for all that waits, then the acknowledgements. The default. */
+    /** After one fsync that all waiting batches share. The default. */
     GROUP,
-    /** One fsync for each batch that a shard hands over. */
+    /** After a separate fsync for each batch. */
     ALWAYS,
-    /** Acknowledged when written; fsynced every few milliseconds. A power loss may take what was acknowledged last. */
+    /** Once written; the fsync follows within milliseconds. A power failure may lose acknowledged writes. */
     INTERVAL
 }

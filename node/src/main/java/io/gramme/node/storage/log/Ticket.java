@@ -2,13 +2,13 @@ package io.gramme.node.storage.log;
 
 import io.gramme.node.storage.Storage.Durability;
 
-/** Who waits for one frame. */
+/** The commit callback for one frame. */
 @FunctionalInterface
 public interface Ticket {
     /**
-     * The frame was committed; called on the loop that appended it, in the order of appending.
+     * Called when the frame has been committed, on the loop that appended it and in append order.
      *
-     * @param position where the frame begins
+     * @param position the log position at which the frame begins
      */
     void onCommitted(long position, Durability durability);
 }

@@ -7,9 +7,9 @@ import org.mapdb.DataInput2;
 import org.mapdb.DataOutput2;
 import org.mapdb.serializer.GroupSerializer;
 
-/** What MapDB's interface asks for beyond what a sorted table needs: refused, so that nothing goes there unseen. */
+/** Rejects the methods of MapDB's serializer that a sorted table does not need, so that any use of them is noticed. */
 abstract class ColumnSerializer<A> implements GroupSerializer<A> {
-    /** The buffer under an input of {@link ReadVolume}. */
+    /** The buffer behind an input from {@link ReadVolume}. */
     static ByteBuffer bufferOf(DataInput2 input) {
         return ((DataInput2.ByteBuffer) input).buf;
     }
@@ -92,6 +92,6 @@ abstract class ColumnSerializer<A> implements GroupSerializer<A> {
     }
 
     private static UnsupportedOperationException unused() {
-        return new UnsupportedOperationException("sorted tables of index entries have no use for this");
+        return new UnsupportedOperationException("not supported by sorted tables of index entries");
     }
 }

@@ -8,11 +8,12 @@ import org.mapdb.DataInput2;
 import org.mapdb.DataOutput2;
 
 /**
- * The keys of a node: length of the common prefix (2 bytes), the end of each suffix (2 bytes each, counted from the
- * first suffix), the prefix, the suffixes. The first key is therefore one piece, and every comparison is made in place.
+ * Serializes the keys of a table node with prefix compression: the length of the common prefix (2 bytes), the end of
+ * each suffix (2 bytes each, relative to the first suffix), the prefix, and the suffixes. The first key is therefore
+ * contiguous, and all comparisons are made in place.
  *
- * <p>When MapDB opens a table it reads the first key of every page. That would touch them all; so while {@code opening},
- * those keys come from the side file, whose checksum has been compared.
+ * <p>MapDB reads the first key of every page when it opens a table. To avoid touching every page, those keys come from
+ * the already verified side file while {@code opening} is set.
  */
 final class KeyColumn extends ColumnSerializer<RunKey> {
     private static final RunKey PLACEHOLDER = new RunKey(new byte[0]);
@@ -21,7 +22,7 @@ final class KeyColumn extends ColumnSerializer<RunKey> {
     private final List<RunKey> firstKeys;
     private boolean opening;
 
-    /** @param firstKeys of each page; for a writer, a list that grows with the pages */
+    /** @param firstKeys the first key of each page; for a writer, a list that grows with the pages */
     KeyColumn(List<RunKey> firstKeys) {
         this.firstKeys = firstKeys;
     }
@@ -145,7 +146,7 @@ final class KeyColumn extends ColumnSerializer<RunKey> {
         return values.length > 0 && values[0] == PLACEHOLDER ? firstKeys.toArray() : values;
     }
 
-    /** The first key of a page that MapDB's sink laid out; {@code page} 0 begins with the head. */
+    /** The first key of a page written by MapDB's sink. The {@code first} page begins with the table header. */
     static byte[] firstKeyOf(ByteBuffer page, boolean first) {
         int at = page.getInt((first ? RunFormat.HEAD_BYTES : 0) + 4);
         int count = page.get(at) & 0x7f;

@@ -4,8 +4,9 @@ import io.gramme.node.storage.IndexKey;
 import java.nio.ByteBuffer;
 
 /**
- * A blocked Bloom filter over index keys: 512-bit blocks, 7 bits of one block for each key, 10 bits a key, so a question
- * costs one cache line and about 1 in 70 misses is not recognised. It takes the ring hash that the key already carries.
+ * A blocked Bloom filter over index keys, with 512-bit blocks and 10 bits per key. Each key sets 7 bits in one block,
+ * so a query touches one cache line. The false positive rate is about 1 in 70. The filter reuses the ring hash in the
+ * index key.
  */
 final class KeyFilter {
     private static final int BLOCK_BYTES = 64;
@@ -21,18 +22,18 @@ final class KeyFilter {
         this.blocks = bits.capacity() / BLOCK_BYTES;
     }
 
-    /** Bytes of a filter for that many keys; a multiple of 64, at most 1 GiB. */
+    /** The size in bytes of a filter for this many keys: a multiple of 64, at most 1 GiB. */
     static int bytesFor(long keys) {
         long blocks = Math.max(1, (keys * BITS_PER_KEY + BLOCK_BYTES * 8 - 1) / (BLOCK_BYTES * 8));
         return (int) Math.min(blocks * BLOCK_BYTES, 1 << 30);
     }
 
-    /** A filter to fill; on the heap, since it lives only as long as its run is built. */
+    /** An empty filter. It is on the heap because it lives only while its sorted run is built. */
     static KeyFilter empty(long keys) {
         return new KeyFilter(ByteBuffer.allocate(bytesFor(keys)));
     }
 
-    /** A filter over bytes that {@link #bytes} gave; not copied. */
+    /** Wraps the output of {@link #bytes} without copying it. */
     static KeyFilter over(ByteBuffer bytes) {
         return new KeyFilter(bytes.slice());
     }
@@ -53,7 +54,7 @@ final class KeyFilter {
         }
     }
 
-    /** {@code false}: the key is certainly not there. */
+    /** Returns {@code false} only if the key is definitely absent. */
     boolean mayContain(byte[] indexKey) {
         long mixed = mix(indexKey);
         int block = block(mixed);
@@ -71,7 +72,7 @@ final class KeyFilter {
         return (int) (((mixed >>> 33) * blocks) >>> 31) * BLOCK_BYTES;
     }
 
-    /** The hash's top bits are the partition, alike in a group: they must not choose the block alone. */
+    /** Remixes the hash, because its top bits are the partition and vary little within a group. */
     private static long mix(byte[] indexKey) {
         long h = IndexKey.hash(indexKey) + IndexKey.spaceCode(indexKey) * GOLDEN;
         h = (h ^ (h >>> 32)) * 0xd6e8feb86659fd93L;

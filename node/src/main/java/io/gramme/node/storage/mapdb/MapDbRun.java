@@ -14,7 +14,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.mapdb.SortedTableMap;
 
-/** A run that can be read: the filter first, then MapDB's table over checked pages. One thread's. */
+/** An open sorted run. A lookup checks the Bloom filter, then MapDB's table over verified pages. Not thread-safe. */
 final class MapDbRun implements IndexRun {
     private final String name;
     private final Files.ReadFile pagesFile;
@@ -142,19 +142,19 @@ final class MapDbRun implements IndexRun {
 
         @Override
         public byte[] key() {
-            return Invariants.present(current, "the cursor is at no entry")
+            return Invariants.present(current, "the cursor is not at an entry")
                     .getKey()
                     .array();
         }
 
         @Override
         public IndexEntry entry() {
-            return Invariants.present(current, "the cursor is at no entry").getValue();
+            return Invariants.present(current, "the cursor is not at an entry").getValue();
         }
 
         @Override
         public IndexDamage damage() {
-            return Invariants.present(damage, "the cursor met no damage");
+            return Invariants.present(damage, "the cursor found no damage");
         }
 
         @Override

@@ -9,7 +9,7 @@ import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 import org.mapdb.SortedTableMap;
 
-/** Writes a run through MapDB's sorted sink into files with temporary names, and renames them when all is durable. */
+/** Writes a sorted run through MapDB's sink into temporary files, and renames them once they are durable. */
 final class MapDbRunWriter implements RunStore.Writer {
     private final Files files;
     private final String directory;
@@ -22,7 +22,7 @@ final class MapDbRunWriter implements RunStore.Writer {
     private final RunRemovals.Counter removals = new RunRemovals.Counter();
     private Files.@Nullable AppendFile open;
 
-    /** @param directory with its closing slash */
+    /** @param directory with a trailing slash */
     MapDbRunWriter(Files files, String directory, String name, long mostEntries) throws IOException {
         this.files = files;
         this.directory = directory;

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The runs of one directory. Holds nothing open; any thread. */
+/** The sorted runs in one directory. Keeps no files open and is thread-safe. */
 public final class MapDbRuns implements RunStore {
     private final Files files;
     private final String directory;
 
-    /** @param directory that exists, relative to the node's data directory */
+    /** @param directory an existing directory, relative to the node's data directory */
     public MapDbRuns(Files files, String directory) {
         this.files = files;
         this.directory = directory;
@@ -52,7 +52,7 @@ public final class MapDbRuns implements RunStore {
         }
     }
 
-    /** All of a file, read and not mapped: its checksum is compared, and a bad sector under a mapping ends the process. */
+    /** Reads a whole file instead of mapping it, because checksumming a mapped bad sector crashes the process. */
     private ByteBuffer read(String path) throws IOException {
         try (Files.ReadFile file = files.open(path)) {
             ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
@@ -91,7 +91,7 @@ public final class MapDbRuns implements RunStore {
         return pages.size() == expected ? null : pages.size() + " bytes instead of " + expected;
     }
 
-    /** Nothing is lost when closing a file that was only read, or that is given up, fails. */
+    /** Ignores errors, because nothing is lost if closing a read-only or abandoned file fails. */
     static void closeQuietly(@Nullable AutoCloseable file) {
         if (file == null) {
             return;

@@ -2,7 +2,7 @@ package io.gramme.node.storage.mapdb;
 
 import io.gramme.node.storage.IndexDamage;
 
-/** Leads out of MapDB's code when a page is bad; caught in {@link MapDbRun} and turned into an answer there. */
+/** Unwinds MapDB's code when a page is damaged. {@link MapDbRun} catches it and returns the damage as a result. */
 final class PageDamaged extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 import org.mapdb.DataInput2;
 
 /**
- * The mapped pages of a run. A page's checksum is compared when it is first touched; until then nothing in it is
- * believed. One input object per mapping is reused: MapDB has done with one before it asks for the next.
+ * The memory-mapped pages of a sorted run. Each page's checksum is verified on first access, before any of its content
+ * is used. One input object per mapping is reused, because MapDB finishes with one before it requests the next.
  *
- * <p>Where the disk does not give a mapped page (a bad sector, a file cut short), the JVM ends at once if an intrinsic
- * such as the checksum's reads it. So checksums are taken of bytes that were read. Plain reads of the mapping survive: the
- * JVM lets them return anything, and throws an {@link InternalError} the next time the thread comes back from native code.
- * Whoever has read asks for it with {@link #requireGiven()} before it believes the answer.
+ * <p>A mapped page can become unreadable through a bad sector or a truncated file. If a JVM intrinsic such as the
+ * checksum reads it, the JVM crashes, so checksums are computed on bytes read from the file. A plain read of the
+ * mapping returns arbitrary data, and the JVM throws an {@link InternalError} when the thread next returns from native
+ * code. Callers must therefore call {@link #requireGiven()} before they trust a result.
  */
 final class ReadVolume extends RunVolume {
     private static final int SLICE_SHIFT = 30;
@@ -31,7 +31,7 @@ final class ReadVolume extends RunVolume {
     private boolean opening = true;
     private int touched;
 
-    /** @param file of exactly the pages that the side file names */
+    /** @param file contains exactly the pages that the side file lists */
     ReadVolume(String name, Files.ReadFile file, SideFile side) throws IOException {
         this.name = name;
         this.file = file;
@@ -50,12 +50,12 @@ final class ReadVolume extends RunVolume {
         sound = new boolean[side.pages()];
     }
 
-    /** From now on pages are read; before, the opening table is answered from the side file. */
+    /** Enables page reads. Until this call, MapDB's reads are served from the side file. */
     void opened() {
         opening = false;
     }
 
-    /** Reads a page from the file, not through the mapping. {@code null} when it is sound. */
+    /** Verifies a page by reading it from the file, not the mapping. Returns {@code null} if it is intact. */
     @Nullable
     IndexDamage verify(int page) {
         ByteBuffer bytes = ByteBuffer.allocate(RunFormat.PAGE_BYTES);
@@ -116,7 +116,7 @@ final class ReadVolume extends RunVolume {
 
     private void touch(long offset) {
         int page = (int) (offset >>> RunFormat.PAGE_SHIFT);
-        // An offset that a lost page gave may lie outside of the file: it is not what was touched last.
+        // An offset read from an unreadable page may be out of range, so check it before recording the page.
         boolean known = sound[page];
         touched = page;
         if (!known) {
@@ -129,23 +129,23 @@ final class ReadVolume extends RunVolume {
     }
 
     /**
-     * Returns if the disk gave all that this thread has read of mapped pages so far.
+     * Checks that all of this thread's reads of mapped pages so far have succeeded.
      *
-     * @throws InternalError if it did not: what was made of it means nothing
+     * @throws InternalError if one failed, in which case all results derived from those reads are invalid
      */
     static void requireGiven() {
-        // Any method that is native and no intrinsic will do; this one costs some nanoseconds.
+        // Any native method that is not an intrinsic would work; this one costs a few nanoseconds.
         Thread.holdsLock(ReadVolume.class);
     }
 
-    /** The disk did not give a page that was sound before; every page is looked at again before it is believed. */
+    /** Handles a failed read of a verified page. Every page is verified again before its next use. */
     IndexDamage onNotGiven() {
         Arrays.fill(sound, false);
         IndexDamage damage = verify(touched);
-        return damage == null ? damageOf(touched, "the disk did not give it") : damage;
+        return damage == null ? damageOf(touched, "the disk could not read it") : damage;
     }
 
-    /** What a read stumbled over, if it was bytes that the disk did not give; else it is thrown again. */
+    /** Returns the damage if an unreadable page caused the exception, and otherwise rethrows the exception. */
     IndexDamage damageBehind(RuntimeException thrown) {
         try {
             requireGiven();

@@ -3,16 +3,16 @@ package io.gramme.node.storage.mapdb;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** Numbers that the writing and the reading side of a run share. Frozen with the format version in {@link SideFile}. */
+/** The layout constants of a sorted run. They are fixed by the format version in {@link SideFile}. */
 final class RunFormat {
-    /** A node of 32 longest keys and their entries takes 39 KiB: it must fit one page, or MapDB's sink fails. */
+    /** A node with 32 maximum-length keys and entries takes 39 KiB. It must fit in a page, or MapDB's sink fails. */
     static final int PAGE_BYTES = 64 * 1024;
 
     static final int PAGE_SHIFT = 16;
     static final int NODE_ENTRIES = 32;
-    /** The first 8 bytes of a sorted table of MapDB 3.1: MapDB's mark, the table's mark, version 0, no features. */
+    /** The first 8 bytes of a MapDB 3.1 sorted table: file marker, table marker, version 0 and no feature flags. */
     static final long TABLE_HEAD = 0x4a0a_0000_0000_0000L;
-    /** Where MapDB keeps its counters in the first page. */
+    /** The offsets of MapDB's counters in the first page. */
     static final int ENTRIES_AT = 16;
 
     static final int LAST_PAGE_AT = 24;

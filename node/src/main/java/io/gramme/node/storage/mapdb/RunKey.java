@@ -8,8 +8,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key as MapDB handles it: either an array of its own, or a view of bytes inside a mapped page, so that a search
- * compares in place and allocates nothing. A view is reused for the next node: MapDB's search drops it at once.
+ * A key as MapDB handles it: either an array or a view into a mapped page, which lets a search compare in place without
+ * allocating. A view is reused for the next node, because MapDB's search does not retain it.
  */
 final class RunKey {
     private static final VarHandle LONG_IN_ARRAY =
@@ -20,7 +20,7 @@ final class RunKey {
     private int at;
     private int length;
 
-    /** An empty key, to be pointed somewhere. */
+    /** An empty key, to be set with {@code pointTo}. */
     RunKey() {}
 
     RunKey(byte[] array) {
@@ -38,7 +38,7 @@ final class RunKey {
         length = count;
     }
 
-    /** The key's own array; for keys that are no view. */
+    /** The key's array. Not available for a view. */
     byte[] array() {
         if (array == null) {
             throw new IllegalStateException("a view of a page has no array");
@@ -70,13 +70,13 @@ final class RunKey {
         return copied;
     }
 
-    /** Unsigned order of the array's bytes from {@code from} on against a piece of a big-endian buffer. */
+    /** Compares the array's bytes, starting at {@code from}, with a range of a big-endian buffer, unsigned. */
     static int compare(byte[] key, int from, ByteBuffer bytes, int at, int length) {
         int order = order(key, from, bytes, at, Math.min(key.length - from, length));
         return order != 0 ? order : key.length - from - length;
     }
 
-    /** The same for that many bytes on both sides. */
+    /** Compares exactly {@code count} bytes of each side, unsigned. */
     static int order(byte[] key, int from, ByteBuffer bytes, int at, int count) {
         int i = 0;
         for (; i + Long.BYTES <= count; i += Long.BYTES) {

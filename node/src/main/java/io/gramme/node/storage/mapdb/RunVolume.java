@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 import org.mapdb.DataInput2;
 import org.mapdb.volume.Volume;
 
-/** What MapDB's volume offers beyond what a sorted table needs: refused, so that nothing is touched unseen. */
+/** Rejects the methods of MapDB's volume that a sorted table does not need, so that any use of them is noticed. */
 abstract class RunVolume extends Volume {
-    /** What an opening table is given for a page's first node: a packed 0; its key comes from the side file. */
+    /** A placeholder (a packed 0) for a page's first node while a table opens. Its key comes from the side file. */
     static DataInput2 nothing() {
         return new DataInput2.ByteBuffer(ByteBuffer.wrap(new byte[] {(byte) 0x80}), 0);
     }
@@ -48,7 +48,7 @@ abstract class RunVolume extends Volume {
         throw unused();
     }
 
-    /** Only asked for the head of the table; see {@link RunFormat#TABLE_HEAD}. */
+    /** MapDB calls this only for the table header; see {@link RunFormat#TABLE_HEAD}. */
     @Override
     public byte getByte(long offset) {
         return offset < Long.BYTES ? (byte) (RunFormat.TABLE_HEAD >>> (56 - 8 * offset)) : refuse();
@@ -99,6 +99,6 @@ abstract class RunVolume extends Volume {
     }
 
     private static UnsupportedOperationException unused() {
-        return new UnsupportedOperationException("sorted tables of index entries have no use for this");
+        return new UnsupportedOperationException("not supported by sorted tables of index entries");
     }
 }

@@ -7,15 +7,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of {@code NAME.side}, big-endian: magic 8 (its last byte is the format version), page bytes 4, pages 4,
- * entries 8, bytes of first keys 4, filter bytes 4; for each page its CRC32C 4; for each page its first key (length 2,
- * bytes); zeros up to a multiple of 64; the filter; the removals ({@link RunRemovals#encode}; not in version 1); CRC32C 4
- * of all before. A run without a sound side file is not trusted, though its pages may be: it is built anew from the log.
+ * The metadata file of a sorted run, {@code NAME.side}. A run without an intact side file is rebuilt from the log, even
+ * if its pages are intact. The layout is big-endian, with sizes in bytes:
  *
- * @param entries of the run
- * @param pageChecksums CRC32C of each page
- * @param firstKeys of each page
- * @param removals none where version 1 did not say
+ * <ol>
+ *   <li>magic (8; its last byte is the format version), page size (4), page count (4), entry count (8), size of the
+ *       first keys (4), size of the filter (4)
+ *   <li>the CRC32C of each page (4 each)
+ *   <li>the first key of each page: length (2), bytes
+ *   <li>zero padding to a multiple of 64
+ *   <li>the Bloom filter
+ *   <li>the removals ({@link RunRemovals#encode}; absent in version 1)
+ *   <li>the CRC32C of everything before it (4)
+ * </ol>
+ *
+ * @param entries the number of entries in the run
+ * @param pageChecksums the CRC32C of each page
+ * @param firstKeys the first key of each page
+ * @param removals the removal counts; empty for a version 1 file
  */
 record SideFile(long entries, int[] pageChecksums, List<RunKey> firstKeys, KeyFilter filter, RunRemovals removals) {
     private static final long MAGIC_1 = 0x4752414d4d455201L; // "GRAMMER", version 1
@@ -44,7 +53,7 @@ record SideFile(long entries, int[] pageChecksums, List<RunKey> firstKeys, KeyFi
         return bytes.flip();
     }
 
-    /** Reads the file; {@code null} when any byte of it is not as it was written. The filter is not copied. */
+    /** Decodes the file, or returns {@code null} if it is corrupt. The filter is not copied. */
     static @Nullable SideFile decode(ByteBuffer bytes) {
         int end = bytes.remaining() - Integer.BYTES;
         if (end < FIXED_BYTES) {

@@ -8,7 +8,7 @@ import io.gramme.node.storage.IndexRun;
 import io.gramme.node.storage.RunRemovals;
 import org.jspecify.annotations.Nullable;
 
-/** A run that cannot be read at all: every question is answered with the damage. */
+/** A sorted run that is entirely unreadable. Every access reports the damage. */
 final class UnreadableRun implements IndexRun {
     private final IndexDamage damage;
 

@@ -11,8 +11,8 @@ import java.util.List;
 import org.mapdb.DataInput2;
 
 /**
- * Takes the pages that MapDB's sink gives, in order, and appends them to a file; remembers each page's checksum and first
- * key for the side file. The counters that the sink writes back into the first page at its end are kept beside.
+ * Appends the pages from MapDB's sink to a file, and records each page's checksum and first key for the side file. The
+ * counters that the sink finally writes back to the first page are kept separately.
  */
 final class WriteVolume extends RunVolume {
     private final Files.AppendFile file;
@@ -24,7 +24,7 @@ final class WriteVolume extends RunVolume {
         this.file = file;
     }
 
-    /** First keys of the pages so far; grows. */
+    /** The first keys of the pages written so far. The list grows as pages are added. */
     List<RunKey> firstKeys() {
         return firstKeys;
     }
@@ -33,7 +33,7 @@ final class WriteVolume extends RunVolume {
         return Arrays.copyOf(checksums, firstKeys.size());
     }
 
-    /** The sink's count, known once it has ended. */
+    /** The number of entries, known once the sink has finished. */
     long entries() {
         return entries;
     }

@@ -1,14 +1,16 @@
 /**
- * Index runs as files of MapDB's {@code SortedTableMap}: the only place that names MapDB.
+ * The index's sorted runs, stored as files of MapDB's {@code SortedTableMap}. This is the only package that depends on
+ * MapDB.
  *
- * <p>A run is two files. {@code NAME.run} is what MapDB's sorted sink wrote: pages of 64 KiB, nodes of at most 32
- * entries. {@code NAME.side} holds what MapDB has no room for: the page checksums (CRC32C), the first key of each page, a
- * filter over the keys, and the three counters that MapDB would write back into the first page when it ends; there is no
- * write in place here, so the reading volume lays them over it.
+ * <p>A run consists of two files. {@code NAME.run} is the output of MapDB's sorted sink: pages of 64 KiB with nodes of
+ * at most 32 entries. {@code NAME.side} adds the page checksums (CRC32C), the first key of each page and a Bloom
+ * filter. It also holds the three counters that MapDB would write back to the first page. Files are never modified in
+ * place, so the reading volume overlays those counters instead.
  *
- * <p>Invariants: no byte of a page is interpreted before its checksum was compared since the run was opened; a side file
- * that does not match its own checksum makes the whole run unreadable; a bad page is damage, never a miss. Thread rule:
- * an opened run belongs to one thread; files are immutable, so each thread opens its own.
+ * <p>Invariants: after a run is opened, each page's checksum is verified before any of its bytes are interpreted. A
+ * corrupt side file makes the whole run unreadable. A corrupt page is reported as damage, never as a miss.
+ *
+ * <p>Thread rule: an open run is confined to one thread. The files are immutable, so each thread opens its own.
  */
 @NullMarked
 package io.gramme.node.storage.mapdb;
