@@ -1,4 +1,4 @@
-/** The deterministic simulator, its workloads and its checkers. */
+/** The deterministic simulator, its workloads and its checkers. Each simulation is confined to one thread. */
 @NullMarked
 package io.gramme.chaos;
 

@@ -4,28 +4,28 @@ import io.gramme.node.config.GrammeConfig;
 import java.time.Duration;
 
 /**
- * How old things get before they go. May be shorter than a configuration file allows: a run has minutes of virtual time,
- * not days.
+ * The retention periods of a simulated cluster. They may be shorter than a configuration file allows, because a run
+ * covers minutes of virtual time, not days.
  *
- * @param purgeAfter age at which a deletion may be purged
- * @param ledgerKeep time for which a purge is remembered; no message may take longer than that
- * @param cleanupAfter time for which data of partitions that moved away is kept
+ * @param purgeAfter the age at which a tombstone may be purged
+ * @param ledgerKeep how long the purge ledger keeps an entry; no message may be delayed for longer
+ * @param cleanupAfter how long retired data is kept
  */
 public record Ages(Duration purgeAfter, Duration ledgerKeep, Duration cleanupAfter) {
-    /** Nothing gets so old within a run. */
+    /** Periods so long that nothing is purged or cleaned up within a run. */
     public static final Ages AGELESS = new Ages(Duration.ofDays(365), Duration.ofDays(1), Duration.ofDays(1));
 
-    /** Deletions are purged after a while, and that is remembered for another. */
+    /** Returns a copy with the given purge age and ledger retention. */
     public Ages purging(Duration after, Duration remembered) {
         return new Ages(after, remembered, cleanupAfter);
     }
 
-    /** What moved away is deleted after a while. */
+    /** Returns a copy that deletes retired data after the given time. */
     public Ages cleaning(Duration after) {
         return new Ages(purgeAfter, ledgerKeep, after);
     }
 
-    /** Whether deletions vanish within a run. */
+    /** Whether tombstones are purged within a run. */
     public boolean purges() {
         return purgeAfter.compareTo(Duration.ofHours(1)) < 0;
     }

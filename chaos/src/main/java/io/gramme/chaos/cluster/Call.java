@@ -3,9 +3,9 @@ package io.gramme.chaos.cluster;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's request to a node, and its result once there is one. There is none for ever when the node's process ends first.
+ * A client's request to a node and its eventual result. If the node's process ends first, there is never a result.
  *
- * @param <R> the type of result
+ * @param <R> the result type
  */
 public final class Call<R> {
     private final String machine;
@@ -28,7 +28,7 @@ public final class Call<R> {
         endedNanos = nowNanos;
     }
 
-    /** There will be no result: the way there broke, or the client waits no more. */
+    /** Records that no result will arrive, because the connection broke or the client cancelled. */
     void lose() {
         lost = true;
     }
@@ -37,7 +37,7 @@ public final class Call<R> {
         return lost;
     }
 
-    /** Whom it was sent to. */
+    /** The machine that the request was sent to. */
     public String machine() {
         return machine;
     }
@@ -46,22 +46,22 @@ public final class Call<R> {
         return results > 0;
     }
 
-    /** How many results came; more than one is a broken promise of the node. */
+    /** The number of results received; more than one is a bug in the node. */
     public int results() {
         return results;
     }
 
-    /** The result, {@code null} before. */
+    /** The result, or {@code null} until it arrives. */
     public @Nullable R result() {
         return result;
     }
 
-    /** When it was sent, on virtual time. */
+    /** The virtual time at which the request was sent. */
     public long beganNanos() {
         return beganNanos;
     }
 
-    /** When its result came, on virtual time. */
+    /** The virtual time at which the result arrived. */
     public long endedNanos() {
         return endedNanos;
     }

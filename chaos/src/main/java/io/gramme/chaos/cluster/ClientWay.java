@@ -11,29 +11,29 @@ import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** How a client's requests reach a node. */
+/** The transport by which a client's requests reach a node. */
 public interface ClientWay {
     /**
-     * Asks a machine that runs.
+     * Sends a read to a running machine.
      *
-     * @param then gets the result, if ever, and the node's wall clock at that moment
+     * @param then receives the result, if any, and the node's wall clock at that moment
      */
     Call<ReadResult> read(int machine, ReadRequest request, ObjLongConsumer<ReadResult> then);
 
-    /** Sends a write to a machine that runs. */
+    /** Sends a write to a running machine. */
     Call<WriteResult> write(int machine, WriteRequest request, Consumer<WriteResult> then);
 
-    /** What is left of a context when a client has carried it. */
+    /** Returns a context as it is after a round trip through the client. */
     default @Nullable CausalContext carried(Key key, @Nullable CausalContext context) {
         return context;
     }
 
-    /** The name that a write has at the nodes when its client draws this one. */
+    /** Returns the request id that nodes see when the client generates the given one. */
     default RequestId named(RequestId drawn) {
         return drawn;
     }
 
-    /** Requests that are given to the coordinator itself. */
+    /** Returns a transport that calls the coordinator directly. */
     static ClientWay direct(Cluster cluster) {
         return new ClientWay() {
             @Override

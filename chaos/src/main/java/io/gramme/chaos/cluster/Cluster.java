@@ -20,11 +20,11 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A cluster of machines that run whole nodes, for scenarios and tests. Machines are numbered from 0. */
+/** A simulated cluster whose machines run complete nodes. Machines are numbered from 0. */
 public final class Cluster {
-    /** A bucket of every founded cluster in which the last writer wins; all others keep siblings. */
+    /** The last-writer-wins bucket of every bootstrapped cluster; all other buckets keep siblings. */
     public static final String LWW_BUCKET = "lww";
-    /** What a client waits for an answer, unless it says otherwise. */
+    /** The default request timeout. */
     public static final int BUDGET_MILLIS = 2_000;
 
     private static final Duration STEP = Duration.ofMillis(10);
@@ -44,12 +44,12 @@ public final class Cluster {
         }
     }
 
-    /** Machines with empty disks, none started: they found a cluster once they are. */
+    /** Creates stopped machines with empty disks. They bootstrap a cluster once started. */
     public static Cluster empty(Simulation simulation, ClusterShape shape) {
         return new Cluster(simulation, shape, NodeMetrics.NONE);
     }
 
-    /** Machines with the disks of a founded cluster, none started. */
+    /** Creates stopped machines with the disks of a bootstrapped cluster. */
     public static Cluster founded(
             Simulation simulation, ClusterShape shape, FoundedDisks founded, NodeMetrics metrics) {
         FoundedDisks.Founded ready = founded.of(shape);
@@ -64,17 +64,17 @@ public final class Cluster {
         return cluster;
     }
 
-    /** A founded cluster all of whose nodes serve. */
+    /** Creates a bootstrapped cluster and runs it until all nodes are serving. */
     public static Cluster ready(Simulation simulation, ClusterShape shape, FoundedDisks founded) throws IOException {
         Cluster cluster = founded(simulation, shape, founded, NodeMetrics.NONE);
         cluster.startAll();
         if (!cluster.runUntil(START_PATIENCE, cluster::allServe)) {
-            throw new IllegalStateException("not every node serves within " + START_PATIENCE);
+            throw new IllegalStateException("not all nodes were serving within " + START_PATIENCE);
         }
         return cluster;
     }
 
-    /** Whoever watches at the moment. */
+    /** Delegates to the current tap. */
     private final class PresentTap implements MessageTap {
         @Override
         public void onMessage(String machine, Message message) {
@@ -97,7 +97,7 @@ public final class Cluster {
         }
     }
 
-    /** One more machine with an empty disk, not started; it joins without a seat. Returns its number. */
+    /** Adds a stopped machine with an empty disk and returns its number. Its node will not be a ring member. */
     public int addMachine(NodeMetrics metrics) {
         int number = machines.size();
         NodeHost host = new NodeHost(shape, number, simulation.loop(), metrics, new PresentTap());
@@ -106,7 +106,7 @@ public final class Cluster {
         return number;
     }
 
-    /** From now on sees every message that a node sends. */
+    /** Sets the tap that observes every message sent from now on. */
     public void tap(MessageTap newTap) {
         tap = newTap;
     }
@@ -128,12 +128,12 @@ public final class Cluster {
         return machines.get(number);
     }
 
-    /** The node that runs on a machine; a broken invariant when none does. */
+    /** Returns the node running on a machine; throws if there is none. */
     public RunningNode node(int number) {
         return machines.get(number).process();
     }
 
-    /** Every node that runs. */
+    /** Returns all running nodes. */
     public List<RunningNode> running() {
         return machines.stream()
                 .filter(SimNode::isRunning)
@@ -141,31 +141,31 @@ public final class Cluster {
                 .toList();
     }
 
-    /** Puts the newest release on a machine, which runs it from its next start on. */
+    /** Installs the newest release on a machine, effective from its next start. */
     public void upgrade(int number) {
         hosts.get(number).upgrade();
     }
 
-    /** Whether a machine has it. */
+    /** Whether a machine has the newest release. */
     public boolean isUpgraded(int number) {
         return hosts.get(number).isUpgraded();
     }
 
-    /** Starts every machine that does not run. */
+    /** Starts every stopped machine. */
     public void startAll() throws IOException {
         for (int i = 0; i < machines.size(); i++) {
             start(i);
         }
     }
 
-    /** Starts a machine unless it runs. */
+    /** Starts a machine unless it is running. */
     public void start(int number) throws IOException {
         if (!machines.get(number).isRunning()) {
             machines.get(number).start();
         }
     }
 
-    /** Stops a node cleanly; {@code false} when it does not within the patience, or dies meanwhile. */
+    /** Stops a node cleanly. Returns {@code false} if it times out or crashes first. */
     public boolean stop(int number, Duration patience) {
         boolean[] stopped = new boolean[1];
         RunningNode node = node(number);
@@ -180,7 +180,7 @@ public final class Cluster {
         simulation.loop().runFor(duration);
     }
 
-    /** Runs until a condition holds, looking every 10 ms; {@code false} when it does not within the patience. */
+    /** Runs until a condition holds, checking every 10 ms. Returns {@code false} on timeout. */
     public boolean runUntil(Duration patience, BooleanSupplier condition) {
         long end = simulation.loop().nowNanos() + patience.toNanos();
         while (!condition.getAsBoolean()) {
@@ -192,28 +192,28 @@ public final class Cluster {
         return true;
     }
 
-    /** Runs until a call is over; a broken invariant when it is not a second after its budget. */
+    /** Runs until a call completes; throws if it is still pending one second after its timeout. */
     public <R> R await(Call<R> call) {
         runUntil(Duration.ofMillis(call.budgetMillis() + 1_000L), call::isOver);
         R result = call.result();
         if (result == null) {
-            throw new IllegalStateException("no answer from " + call.machine() + " within its budget");
+            throw new IllegalStateException("no response from " + call.machine() + " within the request's timeout");
         }
         return result;
     }
 
-    /** Whether every machine runs a node that serves. */
+    /** Whether every machine runs a node that is serving. */
     public boolean allServe() {
         return machines.stream()
                 .allMatch(machine -> machine.isRunning() && machine.process().serves() && maySayAbsent(machine));
     }
 
-    /** A node that has just started is not sure yet that its disk is the newest it ever had, and denies nothing. */
+    /** A node cannot report a key as absent until it has confirmed that its disk was not restored. */
     private static boolean maySayAbsent(SimNode<RunningNode> machine) {
         return machine.process().node().views(0).current().isDiskConfirmed();
     }
 
-    /** Writes a text with the default options. */
+    /** Writes a string with the default options. */
     public Call<WriteResult> write(int machine, Key key, String value, @Nullable CausalContext context) {
         long now = machines.get(machine).clock().wallMillis();
         Content content = Content.value(ValueBytes.of(value), "text/plain", now);
@@ -224,7 +224,7 @@ public final class Cluster {
                         result -> {});
     }
 
-    /** Deletes what the context covers. */
+    /** Deletes the versions that the context covers. */
     public Call<WriteResult> delete(int machine, Key key, @Nullable CausalContext context) {
         Content content = Content.deletion(machines.get(machine).clock().wallMillis());
         return node(machine)

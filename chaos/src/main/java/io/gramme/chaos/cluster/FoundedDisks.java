@@ -16,15 +16,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The disks of clusters that were founded and stopped cleanly, made once for each kind and copied for each seed: a seed
- * does not pay for founding. Usable from several threads.
+ * Caches the disks of clusters that were bootstrapped and stopped cleanly. They are built once per shape and copied for
+ * each seed, so that a seed does not repeat the bootstrap. Thread-safe.
  */
 public final class FoundedDisks {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private final Map<ClusterShape, Founded> founded = new HashMap<>();
 
-    /** The disks of a founded cluster, and the virtual time at which it stopped. */
+    /** The disks of a bootstrapped cluster, and the virtual time at which it stopped. */
     record Founded(List<SimFiles> disks, long nanos) {
         /** A copy of one machine's disk. */
         SimFiles copy(int machine) {
@@ -41,14 +41,14 @@ public final class FoundedDisks {
         try {
             cluster.startAll();
         } catch (IOException fault) {
-            throw new IllegalStateException("empty disks do not let nodes start", fault);
+            throw new IllegalStateException("nodes failed to start on empty disks", fault);
         }
-        Invariants.check(cluster.runUntil(PATIENCE, cluster::allServe), "%s is not founded", shape);
+        Invariants.check(cluster.runUntil(PATIENCE, cluster::allServe), "%s did not bootstrap", shape);
         setLastWriterWins(cluster);
         cluster.run(Duration.ofSeconds(3));
         List<SimFiles> disks = new ArrayList<>();
         for (int machine = 0; machine < shape.nodes(); machine++) {
-            Invariants.check(cluster.stop(machine, PATIENCE), "%s does not stop", shape);
+            Invariants.check(cluster.stop(machine, PATIENCE), "%s did not stop", shape);
             disks.add(cluster.machine(machine).disk());
         }
         return new Founded(disks, cluster.simulation().loop().nowNanos());
@@ -64,6 +64,6 @@ public final class FoundedDisks {
                 PATIENCE,
                 () -> cluster.running().stream()
                         .allMatch(node -> lww.equals(node.node().bucketViews(0).settings(bucket))));
-        Invariants.check(everywhere, "bucket settings do not spread");
+        Invariants.check(everywhere, "the bucket settings did not propagate");
     }
 }

@@ -3,22 +3,22 @@ package io.gramme.chaos.cluster;
 import io.gramme.node.runtime.Files;
 import io.gramme.node.transport.Message;
 
-/** Sees each message, requests and answers alike, as its sender sends it. */
+/** Observes every request and response at the moment it is sent. */
 @FunctionalInterface
 public interface MessageTap {
-    /** Sees nothing. */
+    /** A tap that ignores everything. */
     MessageTap NONE = (machine, message) -> {};
 
-    /** @param machine the sender's */
+    /** @param machine the sending machine */
     void onMessage(String machine, Message message);
 
-    /** A connection with a peer was lost or given up. */
+    /** Called when a peer connection is lost or closed. */
     default void onDisconnected() {}
 
-    /** A peer was refused when it said hello, or refused this one. */
+    /** Called when either side rejects a handshake. */
     default void onRefused() {}
 
-    /** Stands between a process that starts and its disk, to see what becomes of the files. */
+    /** Wraps the disk of a starting process, to observe its file operations. */
     default Files disk(Files disk) {
         return disk;
     }

@@ -29,9 +29,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Puts a node together on the ports of a simulated process, as {@code app.NodeProcess} does on real ones. */
+/** Assembles a node on the ports of a simulated process, as {@code app.NodeProcess} does on real ones. */
 final class NodeHost implements NodeProgram<RunningNode> {
-    /** Where every machine listens; a machine's name is its host. */
+    /** The peer port of every machine. A machine's name is its host name. */
     private static final int PORT = 7072;
 
     private static final long RELIEF_BYTES = 32 << 10;
@@ -54,7 +54,7 @@ final class NodeHost implements NodeProgram<RunningNode> {
         this.speaks = RELEASE.atMost(shape.speaks());
     }
 
-    /** From its next start on the machine has the newest release. */
+    /** Switches the machine to the newest release from its next start. */
     void upgrade() {
         speaks = RELEASE;
     }
@@ -135,7 +135,7 @@ final class NodeHost implements NodeProgram<RunningNode> {
                 new WireWatch(tap));
     }
 
-    /** The room that deletes and repair need is as small as the rest, so that a disk can be nearly full. */
+    /** Scales the store down, including the reserve for deletes and repair, so that a disk can be nearly full. */
     private EngineSettings sized(EngineSettings production) {
         LogSettings log = production.log();
         LogSettings small = new LogSettings(

@@ -19,10 +19,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One process of a node. Its state may be looked at between two steps of the simulation, from outside every loop: nothing
- * runs then.
- */
+/** One process of a node. Its state may be inspected between simulation steps, when no event loop is running. */
 public final class RunningNode {
     private final String machine;
     private final Node node;
@@ -51,47 +48,47 @@ public final class RunningNode {
         return node;
     }
 
-    /** The wall clock that it goes by: its machine's, as its peers' correct it. */
+    /** The node's wall clock: the machine's clock, corrected by its peers' clocks. */
     public long wallMillis() {
         return clock.wallMillis();
     }
 
-    /** Its identity, which is its disk's. */
+    /** The node's identity, which is stored on its disk. */
     public NodeId id() {
         return node.views(0).current().self();
     }
 
-    /** How often its disk has counted as restored, cloned or damaged. */
+    /** The number of times that its disk was found to be restored, cloned or corrupt. */
     public int generation() {
         return node.identity().current().generation();
     }
 
-    /** Whether it is ready and may issue dots. */
+    /** Whether the node is ready and may issue dots. */
     public boolean serves() {
         return node.isReady() && node.views(0).current().mayCoordinate();
     }
 
-    /** The newest ring it knows. */
+    /** The newest ring that the node has. */
     public @Nullable Ring ring() {
         return node.views(0).current().ring();
     }
 
-    /** The shards' loops; the first is the control loop. */
+    /** The shards' event loops; the first is the control loop. */
     public List<SerialExecutor> loops() {
         return loops;
     }
 
-    /** The records of a shard, {@code null} before there is a seat and a store. */
+    /** The records of a shard, or {@code null} until the node has joined the ring and opened its store. */
     public @Nullable RecordStore records(int shard) {
         return node.records(shard);
     }
 
-    /** What it holds past every protocol. */
+    /** Direct access to the node's state, bypassing all protocols. */
     public Inspection inspection() {
         return inspection;
     }
 
-    /** Its data port for client streams, once it knows a ring. */
+    /** The node's client stream endpoint; requires a ring. */
     StreamService streams() {
         StreamService open = streams;
         if (open == null) {
@@ -101,7 +98,7 @@ public final class RunningNode {
         return open;
     }
 
-    /** Alarms since the start. */
+    /** The alarms raised since the start. */
     public List<String> alarms() {
         return node.events().since(0).stream()
                 .filter(event -> event.alarm())
@@ -109,7 +106,7 @@ public final class RunningNode {
                 .toList();
     }
 
-    /** Sends a write to this node; the result comes later, if ever. */
+    /** Sends a write to this node. The result arrives asynchronously, or never. */
     public Call<WriteResult> write(WriteRequest request, Consumer<WriteResult> then) {
         Call<WriteResult> call = new Call<>(machine, time.nowNanos(), request.budgetMillis());
         loops.get(0)
@@ -120,7 +117,7 @@ public final class RunningNode {
         return call;
     }
 
-    /** Sends a read to this node; the result comes later, if ever. */
+    /** Sends a read to this node. The result arrives asynchronously, or never. */
     public Call<ReadResult> read(ReadRequest request, Consumer<ReadResult> then) {
         Call<ReadResult> call = new Call<>(machine, time.nowNanos(), request.budgetMillis());
         loops.get(0)

@@ -25,8 +25,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read or a write as a client writes it into a frame; and whether the coordinator was asked just that, and the answer's frame
- * says what the coordinator answered.
+ * A read or write encoded as a client stream frame. Verifies that the coordinator received exactly this request, and
+ * that the response frame matches the coordinator's result.
  */
 record StreamAsk(Object request, Key key, String method, String target, Fields fields, byte[] body) {
     private static final byte[] NOTHING = {};
@@ -47,7 +47,7 @@ record StreamAsk(Object request, Key key, String method, String target, Fields f
         return new StreamAsk(request, key, "GET", target.toString(), fields, NOTHING);
     }
 
-    /** @param name that the write's id was made of, {@code null} when it has none */
+    /** @param name the idempotency key from which the request id was derived, or {@code null} */
     static StreamAsk of(WriteRequest request, @Nullable String name, ContextTokens tokens) {
         Key key = request.key();
         Content content = request.content();
@@ -105,12 +105,12 @@ record StreamAsk(Object request, Key key, String method, String target, Fields f
         return new Frame.Request(id, method, target, fields, body);
     }
 
-    /** The result that the answer stands for; a broken invariant when it says something else. */
+    /** Returns the result that the response represents; throws if the two do not match. */
     Object judged(Frame.Answer answer, StreamService.@Nullable Heard heard, ContextTokens tokens) {
         if (heard == null) {
             return refusal(answer);
         }
-        check(isAsked(heard.request()), answer, "the coordinator was asked " + heard.request());
+        check(isAsked(heard.request()), answer, "the coordinator received " + heard.request());
         Object result = heard.result();
         if (result instanceof RequestFailure failure) {
             String type = String.valueOf(document(answer).path("type").asText());
@@ -125,7 +125,7 @@ record StreamAsk(Object request, Key key, String method, String target, Fields f
             WriteResult.Written written = (WriteResult.Written) result;
             LiveView view = written.view();
             boolean none = view == null || view.isNotFound();
-            boolean shown = none ? answer.status() == 204 : shows(answer, Invariants.present(view, "it is shown"));
+            boolean shown = none ? answer.status() == 204 : shows(answer, Invariants.present(view, "the write's result has no view"));
             check(shown && tells(answer, written.achieved()), answer, written);
             check(tells(answer, written.context(), tokens), answer, written);
         }
@@ -135,7 +135,7 @@ record StreamAsk(Object request, Key key, String method, String target, Fields f
     private void check(boolean holds, Frame.Answer answer, Object said) {
         Invariants.check(
                 holds,
-                "%s %s %s was answered with %s %s, though %s",
+                "%s %s %s got the response %s %s, which does not match: %s",
                 method,
                 target,
                 fields,
@@ -144,10 +144,10 @@ record StreamAsk(Object request, Key key, String method, String target, Fields f
                 said);
     }
 
-    /** What no coordinator saw was refused for now, and not done. */
+    /** A request that reached no coordinator must have been rejected as retryable, with no effect. */
     private RequestFailure refusal(Frame.Answer answer) {
         JsonNode problem = document(answer);
-        check(answer.status() == 503 && problem.path("outcome").asText().equals("none"), answer, "nobody was asked");
+        check(answer.status() == 503 && problem.path("outcome").asText().equals("none"), answer, "no coordinator received the request");
         return RequestFailure.of(
                 RequestFailure.Reason.STARTING,
                 Outcome.NONE,

@@ -13,8 +13,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simulated connection between a client and a node's process. What it carries takes its time, arrives in other pieces than it
- * was sent in, and is lost from the moment on at which the connection breaks.
+ * A simulated connection between a client and a node. Data is delayed, arrives in different chunks than it was sent in,
+ * and is lost once the connection breaks.
  */
 final class StreamLink implements StreamPort {
     private static final int USUAL_NANOS = 1_000_000;
@@ -31,20 +31,20 @@ final class StreamLink implements StreamPort {
     private long lastToClient;
     private long unsent;
     private boolean reads = true;
-    /** The node knows that it is over. */
+    /** Whether the node has seen the end of the connection. */
     private boolean over;
-    /** The client does. */
+    /** Whether the client has seen the end of the connection. */
     private boolean broken;
 
-    /** Whoever is at the other end. */
+    /** The client's end of the connection. */
     interface Client {
         void onBytes(byte[] bytes);
 
-        /** It broke, or the node has closed it. */
+        /** Called when the connection breaks or the node closes it. */
         void onEnd();
     }
 
-    /** @param node the loop that the session lives on */
+    /** @param node the event loop that owns the session */
     StreamLink(SimLoop time, SerialExecutor node, Randomness random, Client client) {
         this.time = time;
         this.node = node;
@@ -67,7 +67,7 @@ final class StreamLink implements StreamPort {
         time.schedule(lastToClient - time.nowNanos(), "stream", event);
     }
 
-    /** In one piece or in three. */
+    /** Delivers bytes whole, or split into up to three chunks. */
     private void inPieces(byte[] bytes, Consumer<byte[]> each) {
         int first = random.nextInt(3) == 0 ? random.nextInt(bytes.length + 1) : bytes.length;
         int second = first + (first < bytes.length ? random.nextInt(bytes.length - first + 1) : 0);
@@ -81,7 +81,7 @@ final class StreamLink implements StreamPort {
         }
     }
 
-    /** The client sends. */
+    /** Sends bytes from the client. */
     void ask(byte[] bytes) {
         inPieces(bytes, piece -> toNode(() -> deliver(piece)));
     }
@@ -98,7 +98,7 @@ final class StreamLink implements StreamPort {
         }
     }
 
-    /** It breaks: the client hears of it at once, the node later. */
+    /** Breaks the connection. The client notices immediately, the node later. */
     void cut() {
         if (!broken) {
             broken = true;
@@ -147,7 +147,7 @@ final class StreamLink implements StreamPort {
         if (on) {
             List<byte[]> waiting = List.copyOf(unread);
             unread.clear();
-            // In their order, before anything that comes later is taken.
+            // Deliver in order, before any later data.
             waiting.forEach(this::deliver);
         }
     }

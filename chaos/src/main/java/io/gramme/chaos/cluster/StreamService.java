@@ -33,8 +33,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The routes of a node's data port behind client streams, on its first loop. It also writes down what its coordinator was asked
- * and what it answered, which the frames have to say as well.
+ * Serves a node's data routes over client streams, on its first event loop. Records the coordinator's requests and
+ * results, so that the frames can be checked against them.
  */
 final class StreamService {
     private static final int TIMEOUT_MILLIS = 2_000;
@@ -44,9 +44,9 @@ final class StreamService {
     private final Map<String, Heard> heard = new HashMap<>();
 
     /**
-     * One request at the coordinator.
+     * One request and its result, as seen at the coordinator.
      *
-     * @param wallMillis the node's clock when it answered
+     * @param wallMillis the node's clock when it responded
      */
     record Heard(Object request, Object result, long wallMillis) {}
 
@@ -78,7 +78,7 @@ final class StreamService {
         return streams.open(new StreamClient(null, null, "client"), port);
     }
 
-    /** What the coordinator had to do with the request of that id; {@code null} when it never reached it. */
+    /** Removes and returns the record of a request, or {@code null} if it never reached the coordinator. */
     @Nullable
     Heard heard(String requestId) {
         return heard.remove(requestId);

@@ -27,8 +27,9 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests that go as frames over client streams: one connection to each node, which breaks at times, and requests that nobody
- * waits for any more. An answer is given to its client when its frame has come, and has to say what the coordinator said.
+ * Sends requests as frames over client streams, with one connection per node. Connections occasionally break and
+ * requests are occasionally cancelled. Each response is checked against the coordinator's result before it is
+ * delivered.
  */
 public final class StreamWay implements ClientWay {
     private static final int CUT_EVERY = 150;
@@ -46,8 +47,8 @@ public final class StreamWay implements ClientWay {
     private @Nullable ContextTokens tokens;
 
     /**
-     * @param onAnswer told of each answer that came
-     * @param onLost told of each request that will have none
+     * @param onAnswer called for each response
+     * @param onLost called for each request that will get no response
      */
     public StreamWay(Cluster cluster, Runnable onAnswer, Runnable onLost) {
         this.onAnswer = onAnswer;
@@ -69,7 +70,7 @@ public final class StreamWay implements ClientWay {
 
     @Override
     public @Nullable CausalContext carried(Key key, @Nullable CausalContext context) {
-        // Who has one was answered before.
+        // A client that has a context has already received a response.
         ContextTokens known = tokens;
         return context == null || known == null
                 ? context
@@ -183,7 +184,7 @@ public final class StreamWay implements ClientWay {
                     link.ask(out.take());
                 } else {
                     Invariants.check(
-                            !(frame instanceof Frame.Malformed), "a node sent what no client reads: %s", frame);
+                            !(frame instanceof Frame.Malformed), "a node sent a malformed frame: %s", frame);
                 }
             }
         }
@@ -195,7 +196,7 @@ public final class StreamWay implements ClientWay {
             if (asked != null) {
                 onAnswer.run();
                 Object result =
-                        asked.ask.judged(answer, heard, Invariants.present(tokens, "who was asked knew a ring"));
+                        asked.ask.judged(answer, heard, Invariants.present(tokens, "a node that received a request must have had a ring"));
                 asked.then.accept(result, heard == null ? node.wallMillis() : heard.wallMillis());
             }
         }

@@ -3,7 +3,7 @@ package io.gramme.chaos.cluster;
 import io.gramme.node.transport.Message;
 import io.gramme.node.transport.MessageCodec;
 
-/** Shows a tap every message that a machine encodes, which is every one that it sends. */
+/** Passes every message that a machine encodes, and therefore sends, to a tap. */
 final class TappedCodec implements MessageCodec {
     private final MessageCodec codec;
     private final String machine;

@@ -3,7 +3,7 @@ package io.gramme.chaos.cluster;
 import io.gramme.node.metrics.TransportMetrics;
 import io.gramme.node.runtime.Invariants.BrokenInvariant;
 
-/** Tells a tap what becomes of connections. This network damages no byte, so whatever does not make sense is a fault of the sender. */
+/** Reports connection events to a tap. The simulated network corrupts no bytes, so malformed data is a sender's bug. */
 final class WireWatch implements TransportMetrics {
     private final MessageTap tap;
 
@@ -23,11 +23,11 @@ final class WireWatch implements TransportMetrics {
 
     @Override
     public void streamBroken() {
-        throw new BrokenInvariant("a stream between two nodes makes no sense");
+        throw new BrokenInvariant("a stream between two nodes is corrupt");
     }
 
     @Override
     public void messageMalformed() {
-        throw new BrokenInvariant("a message between two nodes does not decode");
+        throw new BrokenInvariant("a message between two nodes cannot be decoded");
     }
 }

@@ -1,7 +1,7 @@
 /**
- * Whole nodes in the simulated world: each machine runs the node's real code ({@code io.gramme.node.app.Node} with its
- * real engine) on a simulated disk, with real encoded messages over the simulated network. A scenario takes a {@link
- * io.gramme.chaos.cluster.Cluster}, does things to its machines and asks its nodes:
+ * Runs complete nodes in the simulator. Each machine runs the real node ({@code io.gramme.node.app.Node} with its
+ * storage engine) on a simulated disk and sends encoded messages over the simulated network. A scenario creates a
+ * {@link io.gramme.chaos.cluster.Cluster}, injects faults and sends requests:
  *
  * <pre>{@code
  * Cluster cluster = Cluster.ready(new Simulation(seed, trace), ClusterShape.of(3), founded);
@@ -11,11 +11,12 @@
  * cluster.start(2);
  * }</pre>
  *
- * <p>Nodes talk through the transport that ships, hellos and all, on simulated sockets. Faults are those of {@link
- * io.gramme.chaos.sim.SimNode}, {@link io.gramme.node.transport.sim.SimNetwork}, and of the machine's disk and clock. {@link
- * io.gramme.chaos.cluster.FoundedDisks} keeps the disks of a founded cluster, so that a seed does not pay for founding.
+ * <p>Nodes use the production transport, including handshakes, on simulated sockets. Faults are injected through
+ * {@link io.gramme.chaos.sim.SimNode}, {@link io.gramme.node.transport.sim.SimNetwork} and each machine's disk and
+ * clock. {@link io.gramme.chaos.cluster.FoundedDisks} caches the disks of a bootstrapped cluster, so that a seed does
+ * not repeat the bootstrap.
  *
- * <p>Thread rule: one simulation, one thread; {@code FoundedDisks} may be shared by simulations of several threads.
+ * <p>Thread rule: each simulation is confined to one thread; {@code FoundedDisks} may be shared between threads.
  */
 @NullMarked
 package io.gramme.chaos.cluster;

@@ -2,16 +2,16 @@ package io.gramme.chaos.linear;
 
 import java.util.List;
 
-/** What the checker says of a history. */
+/** The checker's result for a history. */
 public sealed interface Finding {
-    /** One copy could have answered so. */
+    /** A single copy could have produced these responses. */
     record Linearizable() implements Finding {}
 
     /**
-     * No order of this key's operations explains the answers.
+     * No order of this key's operations explains the responses.
      *
-     * @param explained the longest order that was found, in that order
-     * @param stuck completed operations that fit nowhere behind it
+     * @param explained the longest valid order that was found
+     * @param stuck the completed operations that cannot follow it
      */
     record NotLinearizable(String key, List<? extends Operation<?>> explained, List<? extends Operation<?>> stuck)
             implements Finding {
@@ -21,6 +21,6 @@ public sealed interface Finding {
         }
     }
 
-    /** The search was given up: neither yes nor no. */
+    /** The search reached its limit without a result. */
     record Undecided(String key, long configurations) implements Finding {}
 }

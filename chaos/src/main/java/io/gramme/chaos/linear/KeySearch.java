@@ -14,14 +14,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The search for one key (Wing and Gong 1993, Lowe 2017).
+ * The linearizability search for one key (Wing and Gong 1993, Lowe 2017).
  *
- * <p>Calls and answers lie in a list by time. Whatever is called before the first answer of the list may come next: it is
- * taken out with its answer and the search begins again at the head. At an answer whose call is still in the list the last
- * choice was wrong and is put back. A configuration, what was taken and the state it led to, is tried once. The search
- * ends when every answered operation is out; operations without an answer may stay.
+ * <p>Calls and responses are kept in a list ordered by time. Any operation called before the list's first response may
+ * be linearized next: it is removed together with its response, and the search restarts at the head. Reaching a
+ * response whose call is still in the list means that the last choice was wrong, so it is undone. Each configuration
+ * (the chosen operations and the resulting state) is tried once. The search succeeds when all completed operations are
+ * removed; pending ones may remain.
  *
- * <p>Answers at the time of a call do not come before it: what a clock cannot tell apart is taken for concurrent.
+ * <p>A response and a call with the same time are treated as concurrent.
  */
 final class KeySearch<S, A> {
     private final Model<S, A> model;
@@ -35,7 +36,7 @@ final class KeySearch<S, A> {
     private int unexplained;
     private S state;
 
-    /** A call or an answer, in the list of those that are not explained yet. */
+    /** A call or response in the list of operations that are not linearized yet. */
     private static final class Entry {
         final int operation;
         final boolean call;
@@ -123,12 +124,12 @@ final class KeySearch<S, A> {
         return new Linearizable();
     }
 
-    /** Lets an operation come next, unless its answer would be wrong or all that could follow was tried. */
+    /** Linearizes an operation next, unless its response would be wrong or the configuration was already tried. */
     private boolean choose(Entry call) {
         S after = model.after(state, operations.get(call.operation).action());
         boolean changesNothing = call.answer == null && state.equals(after);
         if (after == null || changesNothing) {
-            return false; // an operation that may stay out for ever is only worth taking for what it changes
+            return false; // a pending operation is only worth choosing if it changes the state
         }
         taken.set(call.operation);
         if (!tried.add(new Configuration<>((BitSet) taken.clone(), after))) {

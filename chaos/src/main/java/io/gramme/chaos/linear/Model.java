@@ -3,18 +3,18 @@ package io.gramme.chaos.linear;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one copy does. States are values: equal states behave equally.
+ * The sequential specification of an object. States are values: equal states behave identically.
  *
- * @param <S> states
- * @param <A> actions, with their answers
+ * @param <S> the state type
+ * @param <A> the action type, which includes the response
  */
 public interface Model<S, A> {
-    /** Before the first action. */
+    /** Returns the initial state. */
     S initial();
 
     /**
-     * The state after an action, or {@code null} when the copy would not have answered so. An action of a pending
-     * operation has no answer to be wrong.
+     * Returns the state after an action, or {@code null} if its response is impossible in this state. The action of a
+     * pending operation has no response to check.
      */
     @Nullable
     S after(S state, A action);

@@ -1,27 +1,27 @@
 package io.gramme.chaos.linear;
 
 /**
- * One operation as a client saw it.
+ * One operation as a client observed it.
  *
- * @param key what it was about; operations of different keys have nothing to do with each other
- * @param client who asked, for reports only
- * @param action what was asked, with what was answered
- * @param start when it was asked
- * @param end when it was answered, {@link #PENDING} when it never was: it may then have taken effect at any time after
- *     its start, or never
+ * @param key the key; operations on different keys are independent
+ * @param client the client's name, for reports only
+ * @param action the request and its response
+ * @param start the time of the call
+ * @param end the time of the response, or {@link #PENDING} if there was none; the operation may then have taken effect
+ *     at any time after its start, or never
  */
 public record Operation<A>(String key, String client, A action, long start, long end) {
-    /** The end of an operation whose outcome nobody knows. */
+    /** The end time of an operation with an unknown outcome. */
     public static final long PENDING = Long.MAX_VALUE;
 
-    /** @throws IllegalArgumentException when it ends before it starts */
+    /** @throws IllegalArgumentException if the operation ends before it starts */
     public Operation {
         if (end < start) {
-            throw new IllegalArgumentException("answered at " + end + ", asked at " + start);
+            throw new IllegalArgumentException("the operation ends at " + end + ", before its start at " + start);
         }
     }
 
-    /** Whether nobody knows its outcome. */
+    /** Whether the outcome is unknown. */
     public boolean isPending() {
         return end == PENDING;
     }

@@ -2,19 +2,19 @@ package io.gramme.chaos.linear;
 
 import org.jspecify.annotations.Nullable;
 
-/** What can be done with a register that holds one value, or none. */
+/** An action on a register that holds at most one value. */
 public sealed interface RegisterAction {
-    /** Answered with a value, {@code null} for none. A read without an answer need not be in a history. */
+    /** A read that returned a value, or {@code null} for none. Pending reads can be omitted from a history. */
     record Read(@Nullable String seen) implements RegisterAction {}
 
-    /** Answered with success, or not at all. */
+    /** A write that succeeded or is pending. */
     record Write(String value) implements RegisterAction {}
 
     /**
-     * Puts a value in the place of an expected one.
+     * Replaces the value if it equals the expected one.
      *
-     * @param expected {@code null} for a register that holds none
-     * @param swapped the answer, {@code null} for a pending operation
+     * @param expected {@code null} for an empty register
+     * @param swapped the response, or {@code null} for a pending operation
      */
     record CompareAndSet(
             @Nullable String expected,

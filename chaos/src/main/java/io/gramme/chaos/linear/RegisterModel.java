@@ -6,7 +6,7 @@ import io.gramme.chaos.linear.RegisterAction.Write;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** One register that is read, written, and compared and set. */
+/** A register with read, write and compare-and-set. */
 public final class RegisterModel implements Model<RegisterModel.Holds, RegisterAction> {
     /** The value in the register, {@code null} for none. */
     public record Holds(@Nullable String value) {}

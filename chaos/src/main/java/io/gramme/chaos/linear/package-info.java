@@ -1,8 +1,8 @@
 /**
- * Whether a history could have happened on one copy that does one thing after the other: a checker of linearizability
- * (Herlihy and Wing 1990) by the algorithm of Wing and Gong with Lowe's memory of what was tried, one key after the other.
+ * A linearizability checker (Herlihy and Wing 1990): it decides whether a single sequential copy could have produced a
+ * history. It applies Wing and Gong's algorithm with Lowe's memoization to each key separately.
  *
- * <p>Pure: no clock, no thread, no randomness. A checker is made for one call and thrown away.
+ * <p>Thread rule: no clock, threads, randomness or shared state; each check creates its own search.
  */
 @NullMarked
 package io.gramme.chaos.linear;

@@ -21,9 +21,9 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 
-/** Where a mutation is made and hunted: a scratch directory, the compiler of this JDK, and a child process. */
+/** Compiles mutants in a scratch directory with this JDK's compiler, and runs them in child processes. */
 final class Bench {
-    /** What a patch may be about. */
+    /** Patches may change only files under this path. */
     private static final String SOURCES = "/src/main/java/";
 
     private final Path root;
@@ -32,17 +32,17 @@ final class Bench {
     private final long patienceMinutes;
 
     /**
-     * Which seeds of a scenario to look at, ascending.
+     * The range of seeds to run, in ascending order.
      *
      * @param last inclusive
-     * @param operations of each
+     * @param operations the number of operations per seed
      */
     record Seeds(long first, long last, int operations) {}
 
-    /** What a mutation is, compiled: one directory before all others of the class path. */
+    /** A compiled mutation: a directory that is placed first on the class path. */
     record Mutant(Path classes, Set<String> changed) {}
 
-    /** The hunt says nothing of the mutation: its process ended without a word, or never ran what was changed. */
+    /** The run is inconclusive: its process reported no result, or never loaded the changed code. */
     static final class NoVerdict extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -52,15 +52,15 @@ final class Bench {
     }
 
     /**
-     * @param root of the sources
+     * @param root the root of the source tree
      * @param scratch an empty directory
-     * @param classPath of the real classes, scenarios among them; relative names are from here
-     * @param patienceMinutes after which a hunt that goes on for ever is ended, without a verdict
+     * @param classPath the unmodified classes, including scenarios; relative to the working directory
+     * @param patienceMinutes the timeout after which a run is killed without a verdict
      */
     Bench(Path root, Path scratch, String classPath, long patienceMinutes) {
         this.root = root.toAbsolutePath().normalize();
         this.scratch = scratch;
-        // Hunts by a module's tests run in that module's directory.
+        // Entries must be absolute, because a module's tests run in that module's directory.
         this.classPath = Stream.of(classPath.split(File.pathSeparator, -1))
                 .filter(entry -> !entry.isEmpty())
                 .map(entry -> Path.of(entry).toAbsolutePath().normalize().toString())
@@ -69,15 +69,15 @@ final class Bench {
     }
 
     /**
-     * Makes the mutated classes.
+     * Applies a mutation and compiles the result.
      *
-     * @throws DoesNotApply when the patch does not fit or what it makes does not compile
+     * @throws DoesNotApply if the patch does not apply or the result does not compile
      */
     Mutant make(Mutation mutation) throws IOException, DoesNotApply {
         return compile(mutation.name(), mutation.apply(root));
     }
 
-    /** Compiles changed files against the real classes. */
+    /** Compiles changed files against the unmodified classes. */
     Mutant compile(String name, Map<String, List<String>> files) throws IOException, DoesNotApply {
         Path sources = scratch.resolve(name).resolve("sources");
         Path classes = Files.createDirectories(scratch.resolve(name).resolve("classes"));
@@ -86,7 +86,7 @@ final class Bench {
         for (Map.Entry<String, List<String>> file : files.entrySet()) {
             int at = file.getKey().indexOf(SOURCES);
             if (at < 0) {
-                throw new DoesNotApply(file.getKey() + " is no production source");
+                throw new DoesNotApply(file.getKey() + " is not a production source file");
             }
             String source = file.getKey().substring(at + SOURCES.length());
             Path target = sources.resolve(source);
@@ -103,7 +103,7 @@ final class Bench {
                             output, manager, null, options, null, manager.getJavaFileObjectsFromPaths(written))
                     .call();
             if (!compiled) {
-                throw new DoesNotApply("what " + name + " makes does not compile: " + output);
+                throw new DoesNotApply("the mutation " + name + " does not compile: " + output);
             }
         }
         return new Mutant(classes, changed);
@@ -112,16 +112,16 @@ final class Bench {
     private static Path parentOf(Path file) {
         Path parent = file.getParent();
         if (parent == null) {
-            throw new IllegalArgumentException(file + " is in no directory");
+            throw new IllegalArgumentException(file + " has no parent directory");
         }
         return parent;
     }
 
     /**
-     * Runs one hunt.
+     * Runs one scenario or test in a child process.
      *
-     * @param mutant {@code null} for the real code
-     * @param seeds passed over where the hunt is a test
+     * @param mutant {@code null} for the unmodified code
+     * @param seeds ignored for a test
      */
     Catch run(Hunt hunt, @Nullable Mutant mutant, Seeds seeds) throws IOException, InterruptedException, NoVerdict {
         Path output = scratch.resolve("output");
@@ -138,7 +138,7 @@ final class Bench {
             child.destroyForcibly();
         }
         if (!ended) {
-            throw new NoVerdict(hunt + " did not end within " + patienceMinutes + " minutes");
+            throw new NoVerdict(hunt + " did not finish within " + patienceMinutes + " minutes");
         }
         Catch caught = told(hunt, child.exitValue(), output);
         if (mutant != null) {
@@ -154,7 +154,7 @@ final class Bench {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx1g",
                 "-XX:+UseSerialGC",
-                // Most hunts are over before the better compiler has paid for itself.
+                // Most runs finish before the C2 compiler would pay off.
                 "-XX:TieredStopAtLevel=1",
                 "-Xlog:class+load:file=" + loaded + ":none:filecount=0",
                 "-cp",
@@ -182,10 +182,10 @@ final class Bench {
             }
             lastLine = line.isBlank() ? lastLine : line;
         }
-        throw new NoVerdict(hunt + " ended with " + exit + " and no word; its last line: " + lastLine);
+        throw new NoVerdict(hunt + " exited with code " + exit + " without a result; its last line: " + lastLine);
     }
 
-    /** A changed class that was never loaded, or not from the mutant, proves nothing by staying unnoticed. */
+    /** Checks that every changed class was loaded from the mutant; otherwise its survival proves nothing. */
     private static void checkLoaded(Hunt hunt, Mutant mutant, Path log) throws IOException, NoVerdict {
         Set<String> missing = new TreeSet<>(mutant.changed);
         String from = " source: " + mutant.classes.toUri();
@@ -195,7 +195,7 @@ final class Bench {
                     .forEach(missing::remove);
         }
         if (!missing.isEmpty()) {
-            throw new NoVerdict(hunt + " did not load " + missing + " as the patch makes it");
+            throw new NoVerdict(hunt + " did not load " + missing + " from the mutant");
         }
     }
 }

@@ -8,20 +8,17 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * Hunts mutations one after the other. A red run counts when the real code is green on the very same seed or test: else it
- * would be red without the mutation, too.
- */
+/** Tests mutations one by one. A failure counts only if the unmodified code passes the same seed or test. */
 final class Campaign {
     private final Bench bench;
     private final Seeds seeds;
     private final String commit;
-    /** What the real code said, by hunt and seed. */
+    /** The results of the unmodified code, by scenario or test and seed. */
     private final Map<String, Catch> real = new TreeMap<>();
 
     /**
-     * @param seeds at most these of each scenario
-     * @param commit of the sources, for the rows
+     * @param seeds the seeds to try for each scenario
+     * @param commit the commit of the sources, recorded in the results
      */
     Campaign(Bench bench, Seeds seeds, String commit) {
         this.bench = bench;
@@ -61,7 +58,7 @@ final class Campaign {
             real.put(key, known);
         }
         if (known.red()) {
-            throw new NoVerdict(key + " is red without the mutation, too: " + known.said());
+            throw new NoVerdict(key + " also fails without the mutation: " + known.said());
         }
     }
 

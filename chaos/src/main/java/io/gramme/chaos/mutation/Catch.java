@@ -3,13 +3,13 @@ package io.gramme.chaos.mutation;
 import java.time.Duration;
 
 /**
- * What came of a hunt.
+ * The result of running one scenario or test in a child process.
  *
- * @param red whether something was noticed
- * @param runs seeds or tests that were run
- * @param seed of the first red run; 0 for a test
- * @param cpuMillis what the hunt took of a core, start of its process included
- * @param said by the checker, one line
+ * @param red whether it failed, that is, detected a problem
+ * @param runs the number of seeds or tests that were run
+ * @param seed the first failing seed; 0 for a test
+ * @param cpuMillis the CPU time, including process startup
+ * @param said the failure message, in one line
  */
 record Catch(boolean red, long runs, long seed, long cpuMillis, String said) {
     private static final String RED = "RED";
@@ -33,7 +33,7 @@ record Catch(boolean red, long runs, long seed, long cpuMillis, String said) {
                 .orElse(0L);
     }
 
-    /** The line by which a child process tells it. */
+    /** Formats the line with which a child process reports this result. */
     String toLine() {
         return String.join(" ", red ? RED : GREEN, runs + "", seed + "", cpuMillis + "", oneLine(said));
     }
@@ -43,12 +43,12 @@ record Catch(boolean red, long runs, long seed, long cpuMillis, String said) {
         return line.length() <= MOST_CHARACTERS ? line : line.substring(0, MOST_CHARACTERS - 1) + "…";
     }
 
-    /** Whether a line of a child process tells what came of it. */
+    /** Whether a line of a child process's output is a result line. */
     static boolean isTold(String line) {
         return line.matches("(" + RED + "|" + GREEN + ")( [0-9]+){3} .*");
     }
 
-    /** Reads such a line. */
+    /** Parses a result line. */
     static Catch ofLine(String line) {
         String[] words = line.split(" ", WORDS);
         return new Catch(

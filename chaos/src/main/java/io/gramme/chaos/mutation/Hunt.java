@@ -5,18 +5,16 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Where a mutation is looked for.
+ * A scenario or test that is expected to detect a mutation.
  *
- * @param kind with what
- * @param what the scenario's name, or a module, a slash, and the full name of a test class in it, and of one of its tests
- *     after a #
+ * @param kind whether it is a scenario or a test
+ * @param what the scenario's name, or {@code MODULE/CLASS} with a fully qualified class and an optional {@code #method}
  */
 record Hunt(Kind kind, String what) {
-    /** With what to look. */
     enum Kind {
-        /** A scenario of the simulator, seed after seed. */
+        /** A simulator scenario, run with successive seeds. */
         SCENARIO,
-        /** A test class of a module, or one test of it, run once. */
+        /** A test class or method of a module, run once. */
         TEST
     }
 
@@ -31,14 +29,14 @@ record Hunt(Kind kind, String what) {
         throw new DoesNotApply("\"" + text + "\" is neither \"scenario NAME\" nor \"test MODULE/CLASS\"");
     }
 
-    /** The test's source, from the root of the sources. */
+    /** The path of the test's source file, relative to the root of the source tree. */
     String sourceOfTest() {
         int slash = what.indexOf('/');
         String test = what.substring(slash + 1).replaceFirst("#.*", "");
         return what.substring(0, slash) + "/src/test/java/" + test.replace('.', '/') + ".java";
     }
 
-    /** Where its process runs: tests look for their files from their module's directory. */
+    /** The working directory of the process. Tests resolve files against their module's directory. */
     Path directory(Path root) {
         return kind == Kind.TEST ? root.resolve(what.substring(0, what.indexOf('/'))) : root;
     }

@@ -6,15 +6,15 @@ import io.gramme.chaos.sim.Trace;
 import io.gramme.chaos.sim.Verdict;
 import java.util.List;
 
-/** The child process of a hunt: runs a scenario seed after seed until one is red, and prints a {@link Catch} line. */
+/** The child process that runs a scenario with successive seeds until one fails, and prints a {@link Catch} line. */
 public final class HuntMain {
     private HuntMain() {}
 
-    /** Arguments: the scenario's name, the first and the last seed, the operations of each. */
+    /** Arguments: the scenario's name, the first seed, the last seed, and the operations per seed. */
     public static void main(String[] arguments) {
         Scenario scenario = Scenarios.all().get(arguments[0]);
         if (scenario == null) {
-            throw new IllegalArgumentException("no scenario " + arguments[0]);
+            throw new IllegalArgumentException("unknown scenario " + arguments[0]);
         }
         Bench.Seeds seeds = new Bench.Seeds(
                 Long.parseLong(arguments[1]), Long.parseLong(arguments[2]), Integer.parseInt(arguments[3]));
@@ -33,7 +33,7 @@ public final class HuntMain {
         return Catch.green(seeds.last() - seeds.first() + 1);
     }
 
-    /** An exception is a red run: the check that threw it was always on. */
+    /** An exception counts as a failure, because it comes from a check that is always enabled. */
     private static List<String> problemsOf(Scenario scenario, long seed, int operations) {
         try {
             Verdict verdict = scenario.run(seed, operations, Trace.hashOnly());

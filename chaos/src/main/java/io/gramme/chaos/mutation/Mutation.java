@@ -13,18 +13,18 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /**
- * A rule taken out: a patch with a header of four lines.
+ * A patch that removes one rule from the code. It has a four-line header:
  *
  * <pre>
- * Rule: what holds in the real code
- * Written: where that is said
- * Removed: what the patch does
- * Seen by: which hunt should notice, the first one first
+ * Rule: the rule that the unmodified code follows
+ * Written: the place that documents the rule
+ * Removed: the change that the patch makes
+ * Seen by: the scenarios and tests that should detect it, in the order to try them
  * </pre>
  *
- * @param name the patch's file name without its ending
- * @param hunts in the order in which they are tried
- * @param fingerprint of what the patch changes: a verdict is of this patch and no other
+ * @param name the patch's file name without its extension
+ * @param hunts the scenarios and tests to run, in order
+ * @param fingerprint a checksum of the changed lines, which ties a verdict to this version of the patch
  */
 record Mutation(
         String name,
@@ -36,7 +36,7 @@ record Mutation(
         String fingerprint) {
     private static final String ENDING = ".patch";
 
-    /** Reads all patches of a directory, by name. */
+    /** Reads all patches in a directory, sorted by name. */
     static List<Mutation> readAll(Path directory) throws IOException, DoesNotApply {
         List<Path> files;
         try (Stream<Path> entries = Files.list(directory)) {
@@ -78,7 +78,7 @@ record Mutation(
                 fingerprintOf(lines));
     }
 
-    /** What surrounds the change may move without making it another one. */
+    /** Hashes only the added and removed lines, so that changes to the context keep the fingerprint. */
     private static String fingerprintOf(List<String> lines) {
         CRC32 crc = new CRC32();
         lines.stream()
@@ -95,7 +95,7 @@ record Mutation(
         return text;
     }
 
-    /** The changed files with their new lines, from the root of the sources. */
+    /** Returns the new lines of each changed file, by its path relative to the root. */
     Map<String, List<String>> apply(Path root) throws DoesNotApply {
         return diff.apply(file -> {
             try {

@@ -5,18 +5,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command line.
+ * The command-line options.
  *
- * @param seeds at most so many of a scenario
- * @param results the file that takes the verdicts, or {@code null}
- * @param resume whether what that file holds of this commit is left out
- * @param table whether to write the table into the docs instead
- * @param names of the mutations to hunt; none for all
+ * @param seeds the maximum number of seeds per scenario
+ * @param results the file that records the verdicts, or {@code null}
+ * @param resume whether to skip mutations that already have a verdict for this commit
+ * @param table whether to write the table into the documentation instead of running mutations
+ * @param names the mutations to test; empty for all
  */
 record MutationOptions(long seeds, @Nullable String results, boolean resume, boolean table, List<String> names) {
     private static final long SEEDS = 1_000;
 
-    /** @throws IllegalArgumentException when it makes no sense */
+    /** @throws IllegalArgumentException if the arguments are invalid */
     static MutationOptions parse(List<String> arguments) {
         long seeds = SEEDS;
         String results = null;
@@ -33,7 +33,7 @@ record MutationOptions(long seeds, @Nullable String results, boolean resume, boo
             }
         }
         if (seeds < 1 || (resume && results == null) || (table && arguments.size() > 1)) {
-            throw new IllegalArgumentException("at least one seed; --resume needs --results; --table stands alone");
+            throw new IllegalArgumentException("--seeds must be at least 1; --resume needs --results; --table takes no other arguments");
         }
         return new MutationOptions(seeds, results, resume, table, List.copyOf(names));
     }

@@ -12,8 +12,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * {@code ./chaos/run mutations}: exit code 0 if every mutation was noticed, 1 if one survived, no longer applies or could not
- * be judged, 2 for a wrong command line. Run from the root of the sources.
+ * The entry point of {@code ./chaos/run mutations}, run from the root of the source tree. Exits with 0 if every
+ * mutation was detected, 1 if one survived, no longer applies or has no verdict, and 2 for invalid arguments.
  */
 public final class MutationsMain {
     static final String DIRECTORY = "chaos/mutations";
@@ -22,8 +22,8 @@ public final class MutationsMain {
     static final String USAGE = """
             usage: ./chaos/run mutations [--seeds COUNT] [--results FILE [--resume]] [NAME ...]
                    ./chaos/run mutations --table
-            --results takes down each verdict as it comes; with --resume those that it holds of this commit are not hunted
-            again. --table writes the committed verdicts into the docs.""";
+            --results records each verdict immediately; --resume skips mutations that already have a verdict for this
+            commit. --table writes the committed verdicts into the docs.""";
 
     private static final int OPERATIONS = 500;
     private static final long PATIENCE_MINUTES = 90;
@@ -93,7 +93,7 @@ public final class MutationsMain {
     private static int tell(List<Row> rows, PrintStream out) {
         List<Row> unnoticed = rows.stream().filter(row -> !row.noticed()).toList();
         unnoticed.forEach(row -> out.println(row.progress()));
-        out.printf("%d mutations, %d not noticed%n", rows.size(), unnoticed.size());
+        out.printf("%d mutations, %d not detected%n", rows.size(), unnoticed.size());
         return unnoticed.isEmpty() ? 0 : 1;
     }
 
@@ -101,7 +101,7 @@ public final class MutationsMain {
         TreeSet<String> unknown = new TreeSet<>(names);
         all.forEach(mutation -> unknown.remove(mutation.name()));
         if (!unknown.isEmpty()) {
-            throw new IllegalArgumentException("no mutation " + unknown);
+            throw new IllegalArgumentException("unknown mutations " + unknown);
         }
         return all.stream()
                 .filter(mutation -> names.isEmpty() || names.contains(mutation.name()))

@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What came of every mutation the last time it was hunted, one line each by name. Written anew after every hunt. */
+/** The results file: the latest verdict of every mutation, sorted by name. Rewritten after each verdict. */
 final class Results {
     private static final String HEAD = "# mutation, patch, commit, state, hunt, runs, seed, cpu-ms, said";
 
@@ -21,7 +21,7 @@ final class Results {
         this.file = file;
     }
 
-    /** With what the file holds; none yet is as good as an empty one. */
+    /** Loads the file. A missing file is treated as empty. */
     static Results open(Path file) throws IOException {
         Results results = new Results(file);
         if (Files.exists(file)) {
@@ -40,7 +40,7 @@ final class Results {
         return rows.get(mutation.name());
     }
 
-    /** Whether this very patch has got its verdict in this very commit. */
+    /** Whether this version of the patch already has a verdict for this commit. */
     boolean isDone(Mutation mutation, String commit) {
         Row row = rows.get(mutation.name());
         return row != null
@@ -54,7 +54,7 @@ final class Results {
         write();
     }
 
-    /** Forgets mutations that are no longer there. */
+    /** Removes the results of mutations that no longer exist. */
     void keepOnly(List<Mutation> mutations) throws IOException {
         if (rows.keySet().retainAll(mutations.stream().map(Mutation::name).toList())) {
             write();

@@ -3,13 +3,13 @@ package io.gramme.chaos.mutation;
 import java.util.List;
 
 /**
- * What came of one mutation: a line of the result file and of the table in the docs.
+ * The result of one mutation: a line of the results file and of the table in the documentation.
  *
- * @param patch a fingerprint of the patch that was hunted
- * @param commit of the sources it was hunted in
- * @param hunt what noticed it; empty when nothing did
- * @param caught by the last hunt
- * @param said by the checker that noticed, or why there is no verdict
+ * @param patch the fingerprint of the tested patch
+ * @param commit the commit that it was tested on
+ * @param hunt the scenario or test that detected it; empty if none did
+ * @param caught the result of the last run
+ * @param said the failure message, or the reason that there is no verdict
  */
 record Row(String name, String patch, String commit, State state, String hunt, Catch caught, String said) {
     private static final String TAB = "\t";
@@ -19,11 +19,11 @@ record Row(String name, String patch, String commit, State state, String hunt, C
         said = said.replaceAll("\\s+", " ").trim();
     }
 
-    /** How it ended. */
+    /** The verdict. */
     enum State {
         NOTICED,
         SURVIVED,
-        /** It no longer applies, was not loaded, or the real code is red where it is. */
+        /** The patch no longer applies, the mutant was not loaded, or the unmodified code also fails. */
         BROKEN
     }
 
@@ -34,13 +34,13 @@ record Row(String name, String patch, String commit, State state, String hunt, C
     String progress() {
         return name + ": "
                 + switch (state) {
-                    case NOTICED -> "red after " + caught.runs() + " of " + hunt + ", " + seconds() + " s: " + said;
+                    case NOTICED -> "detected after " + caught.runs() + " runs of " + hunt + ", " + seconds() + " s: " + said;
                     case SURVIVED -> "SURVIVED " + seconds() + " s";
                     case BROKEN -> "BROKEN: " + said;
                 };
     }
 
-    /** Seconds of a core, one digit. */
+    /** The CPU time in seconds, with one decimal. */
     String seconds() {
         return String.format("%.1f", caught.cpuMillis() / 1_000.0);
     }
@@ -59,7 +59,7 @@ record Row(String name, String patch, String commit, State state, String hunt, C
                 said);
     }
 
-    /** @throws IllegalArgumentException when it is no such line */
+    /** @throws IllegalArgumentException if the line is malformed */
     static Row ofLine(String line) {
         List<String> fields = List.of(line.split(TAB, -1));
         if (fields.size() != FIELDS) {

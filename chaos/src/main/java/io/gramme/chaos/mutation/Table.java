@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
-/** The table in the docs, made of the result file: it says nothing that no hunt has said. */
+/** Generates the mutation table in the documentation from the results file. */
 final class Table {
     static final String DOCUMENT = "docs/explanation/simulation.md";
 
@@ -13,12 +13,12 @@ final class Table {
 
     private Table() {}
 
-    /** The document with the table renewed. */
+    /** Returns the document with the table regenerated. */
     static List<String> renew(List<String> document, List<Mutation> mutations, Results results) {
         int begin = document.indexOf(BEGIN);
         int end = document.indexOf(END);
         if (begin < 0 || end < begin) {
-            throw new IllegalArgumentException(DOCUMENT + " has no place for the table");
+            throw new IllegalArgumentException(DOCUMENT + " has no markers for the table");
         }
         List<String> renewed = new ArrayList<>(document.subList(0, begin + 1));
         renewed.add("");
@@ -37,17 +37,17 @@ final class Table {
         for (Mutation mutation : mutations) {
             Row row = results.of(mutation);
             boolean hunted = row != null && row.patch().equals(mutation.fingerprint());
-            String verdict = ": not hunted as it is now";
+            String verdict = ": not tested in its current form";
             if (row != null && hunted) {
                 commits.add(row.commit());
                 noticed += row.noticed() ? 1 : 0;
-                verdict = row.noticed() ? "" : row.state() == Row.State.BROKEN ? ": no verdict" : ": not noticed";
+                verdict = row.noticed() ? "" : row.state() == Row.State.BROKEN ? ": no verdict" : ": not detected";
             }
             lines.add("| " + mutation.rule() + " | " + mutation.name() + verdict + " |");
         }
         lines.add(
                 0,
-                mutations.size() + " rules, the removal of " + noticed + " noticed; last hunted in commit "
+                mutations.size() + " rules; mutation testing detected the removal of " + noticed + ". Last run on commit "
                         + String.join(", ", commits) + ".");
         lines.add(1, "");
         return lines;

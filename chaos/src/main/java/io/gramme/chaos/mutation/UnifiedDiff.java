@@ -7,8 +7,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A patch in the unified format. It applies where its lines are found word for word, at their line or at the nearest other
- * place: sources above may grow, the lines themselves may not change.
+ * A patch in unified diff format. Each hunk is applied at the nearest position at which its lines match exactly, so
+ * code may move but the hunk's own lines must not change.
  */
 final class UnifiedDiff {
     private static final String OLD_FILE = "--- a/";
@@ -18,7 +18,7 @@ final class UnifiedDiff {
 
     private record Hunk(int line, List<String> before, List<String> after) {}
 
-    /** The patch does not fit the sources, or is none. */
+    /** The patch is malformed or does not match the sources. */
     static final class DoesNotApply extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -27,7 +27,7 @@ final class UnifiedDiff {
         }
     }
 
-    /** @param lines what comes before the first file's header is passed over */
+    /** @param lines the patch; lines before the first file header are ignored */
     static UnifiedDiff parse(List<String> lines) throws DoesNotApply {
         UnifiedDiff diff = new UnifiedDiff();
         String file = "";
@@ -82,7 +82,7 @@ final class UnifiedDiff {
         }
     }
 
-    /** The files that it changes, from the root of the sources. */
+    /** The changed files, relative to the root of the source tree. */
     Iterable<String> files() {
         return hunksByFile.keySet();
     }
@@ -93,7 +93,7 @@ final class UnifiedDiff {
         List<String> linesOf(String file) throws DoesNotApply;
     }
 
-    /** The changed files with their new lines. */
+    /** Returns the new lines of each changed file. */
     Map<String, List<String>> apply(Source source) throws DoesNotApply {
         Map<String, List<String>> changed = new TreeMap<>();
         for (Map.Entry<String, List<Hunk>> entry : hunksByFile.entrySet()) {
@@ -113,7 +113,7 @@ final class UnifiedDiff {
         return changed;
     }
 
-    /** The place nearest to the wanted one where these lines are; -1 for none. */
+    /** Returns the matching position nearest to the wanted one, or -1 if there is none. */
     private static int place(List<String> lines, List<String> before, int wanted) {
         int best = -1;
         for (int at = 0; at + before.size() <= lines.size(); at++) {

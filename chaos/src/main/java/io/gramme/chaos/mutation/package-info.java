@@ -1,9 +1,9 @@
 /**
- * Breaks the rules on purpose, one at a time, and sees whether the simulator notices: a rule whose removal nothing notices
- * is not tested. A mutation is a patch of the production sources in {@code chaos/mutations/}; what it changes is compiled
- * aside and put before the real classes in a process of its own. Production code has no switch for any of it.
+ * Mutation testing: removes one rule at a time and checks that the simulator or a test detects it. A mutation is a
+ * patch of the production sources in {@code chaos/mutations/}. The changed classes are compiled separately and placed
+ * first on a child process's class path, so production code needs no switches.
  *
- * <p>Thread rule: one thread; each mutation runs in a child process.
+ * <p>Thread rule: single-threaded; each mutation runs in a child process.
  */
 @NullMarked
 package io.gramme.chaos.mutation;

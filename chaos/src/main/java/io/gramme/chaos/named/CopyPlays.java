@@ -9,18 +9,18 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.function.IntConsumer;
 
-/** Disks that are there twice, both with a process. */
+/** Scenarios in which two processes run on copies of one disk. */
 final class CopyPlays {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     private CopyPlays() {}
 
-    /** A node stops cleanly, its disk is copied, and both start with nobody in reach who knows of both. */
+    /** A node stops cleanly, its disk is copied, and both copies start while no node can reach them both. */
     static void twoCopiesThatHearNothingOfEachOther(Stage stage) throws IOException {
         twice(stage, machine -> {});
     }
 
-    /** The same, and both find that their disk has lost something, so that both raise their generation to the same. */
+    /** As above, but both copies detect data loss and raise their generation to the same value. */
     static void twoCopiesThatRaiseTheirGeneration(Stage stage) throws IOException {
         twice(stage, machine -> {
             stage.cluster()
@@ -30,7 +30,7 @@ final class CopyPlays {
                     .execute(() ->
                             stage.cluster().node(machine).node().membership().onDamage());
             stage.eventually(
-                    "it has a new generation",
+                    "the node has a new generation",
                     PATIENCE,
                     () -> stage.cluster().node(machine).generation() == 1
                             && stage.cluster().node(machine).serves());
@@ -41,7 +41,7 @@ final class CopyPlays {
         int original = stage.owner(0);
         CausalContext shown =
                 Objects.requireNonNull(stage.put(original, "v1").w(3).must().context());
-        stage.check(stage.cluster().stop(original, PATIENCE), "it does not stop");
+        stage.check(stage.cluster().stop(original, PATIENCE), "the node did not stop");
         SimFiles disk = stage.backup(original);
         int copy = stage.cluster().addMachine(NodeMetrics.NONE);
         stage.machine(copy).insert(disk);
@@ -49,12 +49,12 @@ final class CopyPlays {
         for (int machine : new int[] {original, copy}) {
             stage.start(machine);
             stage.eventually(
-                    "it serves", PATIENCE, () -> stage.cluster().node(machine).serves());
+                    "the node is serving", PATIENCE, () -> stage.cluster().node(machine).serves());
             beforeWriting.accept(machine);
         }
         Written one = stage.put(original, "original's").context(shown).must();
         Written other = stage.put(copy, "copy's").context(shown).must();
-        stage.check(!one.dot().equals(other.dot()), "dot %s names both writes", one.dot());
+        stage.check(!one.dot().equals(other.dot()), "dot %s identifies both writes", one.dot());
         stage.kill(copy);
         stage.machine(copy).insert(SimFiles.empty());
         stage.converge();

@@ -20,7 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Disks that lie, fill up, are slow, or are not the ones they were. */
+/** Scenarios with corrupt, full, slow or restored disks. */
 final class DiskPlays {
     private DiskPlays() {}
 
@@ -28,7 +28,7 @@ final class DiskPlays {
         return Key.of("stage", "other" + number);
     }
 
-    /** A disk from a backup: what the node wrote since is not lost, and none of its dots is used again. */
+    /** A disk is restored from a backup. The node's later writes are not lost, and none of its dots is reused. */
     static void restoredFromABackup(Stage stage) throws IOException {
         CausalContext shown = stage.put(stage.owner(0), "v1").w(3).must().context();
         SimFiles backup = stage.backup(stage.owner(0));
@@ -39,36 +39,36 @@ final class DiskPlays {
                     .must()
                     .context();
         }
-        // Long enough for the peers to hear how far this node's log has come.
+        // Long enough for the peers to learn this node's log position.
         stage.run(60);
         stage.restore(stage.owner(0), backup);
-        stage.eventually("it serves", Duration.ofMinutes(1), stage.cluster()::allServe);
+        stage.eventually("all nodes are serving", Duration.ofMinutes(1), stage.cluster()::allServe);
         Written written = stage.put(stage.owner(0), "restored").must();
         stage.check(Actor.generation(written.dot().actor()) > 0, "written under the old generation: %s", written.dot());
         stage.converge();
         stage.get(stage.owner(1)).mustShow("restored", "v5");
     }
 
-    /** What a restored disk brought is shown to nobody before every owner has said what it knows of it, the dead one too. */
+    /** A restored disk's records are not served until they have been checked with every owner, even a dead one. */
     static void aRestoredDiskWaitsForTheDead(Stage stage) throws IOException {
         int restored = stage.owner(0);
         CausalContext shown = stage.put(restored, "v1").w(3).must().context();
         SimFiles backup = stage.backup(restored);
         stage.put(restored, "v2").context(shown).w(3).must();
-        // Long enough for the peers to hear how far this node's log has come.
+        // Long enough for the peers to learn this node's log position.
         stage.run(60);
         stage.kill(stage.owner(2));
         stage.restore(restored, backup);
         stage.run(60);
-        stage.check(stage.holdsBack(restored), "it shows what it holds while an owner is silent");
+        stage.check(stage.holdsBack(restored), "the restored node serves its records while an owner is down");
         stage.get(restored).r(2).mustFail();
         stage.start(stage.owner(2));
-        stage.eventually("all owners have spoken", Duration.ofMinutes(1), () -> !stage.holdsBack(restored));
+        stage.eventually("the partition has been checked with all owners", Duration.ofMinutes(1), () -> !stage.holdsBack(restored));
         stage.converge();
         stage.get(restored).mustShow("v2");
     }
 
-    /** Peers hear of a run, and seconds later the power of the whole room goes; then a disk from before that run comes back. */
+    /** Seconds after peers learn of a restart, all nodes lose power. Then a disk from before that restart returns. */
     static void restoredAfterAMassRestart(Stage stage) throws IOException {
         int restored = stage.owner(0);
         stage.put(restored, "v1").w(3).must();
@@ -76,7 +76,7 @@ final class DiskPlays {
         CausalContext shown = stage.put(restored, "v2").w(3).must().context();
         stage.kill(restored);
         stage.start(restored);
-        stage.eventually("it serves", Duration.ofSeconds(20), stage.cluster()::allServe);
+        stage.eventually("all nodes are serving", Duration.ofSeconds(20), stage.cluster()::allServe);
         stage.put(restored, "v3").context(shown).w(3).must();
         for (int machine = 0; machine < 3; machine++) {
             stage.kill(machine);
@@ -89,7 +89,7 @@ final class DiskPlays {
         stage.get(stage.owner(1)).mustShow("restored", "v1", "v3");
     }
 
-    /** A disk some starts older comes back when all hold its newer run for dead: it is heard, and learns what it is. */
+    /** A disk from several starts ago returns after the node was declared dead. It rejoins and detects the restore. */
     static void anOlderDiskAfterADeath(Stage stage) throws IOException {
         int restored = stage.owner(0);
         SimFiles backup = stage.backup(restored);
@@ -97,25 +97,25 @@ final class DiskPlays {
         for (int start = 0; start < 2; start++) {
             stage.kill(restored);
             stage.start(restored);
-            stage.eventually("it serves", Duration.ofMinutes(1), stage.cluster()::allServe);
+            stage.eventually("all nodes are serving", Duration.ofMinutes(1), stage.cluster()::allServe);
         }
         stage.put(restored, "v1").w(3).must();
         stage.kill(restored);
         for (int slot = 1; slot < 3; slot++) {
             Membership peer = stage.cluster().node(stage.owner(slot)).node().membership();
             stage.eventually(
-                    "a peer holds it for dead", Duration.ofMinutes(2), () -> peer.liveness(node) == Liveness.DEAD);
+                    "a peer considers the node dead", Duration.ofMinutes(2), () -> peer.liveness(node) == Liveness.DEAD);
         }
         stage.machine(restored).insert(backup);
         stage.start(restored);
-        stage.eventually("it serves", Duration.ofMinutes(1), stage.cluster()::allServe);
+        stage.eventually("all nodes are serving", Duration.ofMinutes(1), stage.cluster()::allServe);
         Written written = stage.put(restored, "restored").must();
         stage.check(Actor.generation(written.dot().actor()) > 0, "written under the old generation: %s", written.dot());
         stage.converge();
         stage.get(stage.owner(1)).mustShow("restored", "v1");
     }
 
-    /** The power of the whole room goes, in the middle of writes. */
+    /** All nodes lose power during writes. */
     static void massRestart(Stage stage) throws IOException {
         List<Call<WriteResult>> calls = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
@@ -139,7 +139,7 @@ final class DiskPlays {
         }
     }
 
-    /** One disk of three is full: writes go on, that node serves reads and deletes, and says so when it is asked to write. */
+    /** One of three disks is full. Writes continue, and the full node still serves reads and deletes. */
     static void oneDiskIsFull(Stage stage) throws IOException {
         CausalContext shown = stage.put(stage.owner(0), "before").w(3).must().context();
         stage.kill(stage.owner(2));
@@ -147,7 +147,7 @@ final class DiskPlays {
                 - stage.machine(stage.owner(2)).disk().space().freeBytes();
         stage.machine(stage.owner(2)).disk().capacity(used + (64 << 10));
         stage.start(stage.owner(2));
-        stage.eventually("it serves", Duration.ofMinutes(1), stage.cluster()::allServe);
+        stage.eventually("all nodes are serving", Duration.ofMinutes(1), stage.cluster()::allServe);
         CausalContext during =
                 stage.put(stage.owner(0), "during").context(shown).must().context();
         stage.get(stage.owner(2)).r(2).mustShow("during");
@@ -157,7 +157,7 @@ final class DiskPlays {
         stage.get(stage.owner(2)).mustShow();
     }
 
-    /** A disk that takes a third of a second for each fsync is slow, not dead. */
+    /** A node whose fsyncs take 300 ms is slow, not dead. */
     static void aSlowDisk(Stage stage) throws IOException {
         stage.machine(stage.owner(1)).disk(new DiskSpeed(Duration.ofMillis(300), 1));
         CausalContext shown = null;
@@ -170,7 +170,7 @@ final class DiskPlays {
         stage.converge();
     }
 
-    /** An fsync fails: the node stops and nothing unforced was acknowledged as forced. */
+    /** An fsync fails. The node stops, and no unsynced write is acknowledged as durable. */
     static void aFailedFsync(Stage stage) throws IOException {
         stage.put(stage.owner(0), "before").w(3).must();
         ScriptedFaults faults = new ScriptedFaults();
@@ -186,7 +186,7 @@ final class DiskPlays {
         stage.get(stage.owner(1)).mustShow("before", "during");
     }
 
-    /** A bit flips in the log under a live record: not a not-found, and the record comes back from the others. */
+    /** A bit flips in a live record. It does not read as not-found, and the other owners supply the record. */
     static void aFlippedBit(Stage stage) throws IOException {
         stage.put(stage.owner(0), "value-to-be-damaged").w(3).must();
         damage(stage, stage.owner(0), "value-to-be-damaged");
@@ -198,7 +198,7 @@ final class DiskPlays {
                 "the damaged record reads as %s",
                 storage.read(Space.LIVE, stage.key()));
         stage.kill(stage.owner(2));
-        // Of the two that are left one cannot say: that is no vote, and no not-found.
+        // One of the two remaining owners has an unreadable copy, which counts neither towards R nor as not-found.
         stage.get(stage.owner(0)).r(2).mustFail();
         stage.get(stage.owner(0)).r(1).mustShow("value-to-be-damaged");
         stage.heal();
@@ -206,7 +206,7 @@ final class DiskPlays {
         stage.get(stage.owner(0)).r(2).mustShow("value-to-be-damaged");
     }
 
-    /** The local copy cannot be read: a write merges another owner's copy first, so that it forgets nothing. */
+    /** The coordinator's copy is unreadable. The write first merges another owner's copy, so no sibling is lost. */
     static void aWriteOnAnUnreadableCopy(Stage stage) throws IOException {
         stage.put(stage.owner(0), "sibling-to-be-damaged").w(3).must();
         damage(stage, stage.owner(0), "sibling-to-be-damaged");
@@ -215,9 +215,9 @@ final class DiskPlays {
         stage.get(stage.owner(0)).mustShow("blind", "sibling-to-be-damaged");
     }
 
-    /** Bits flip in a sealed segment while the node is down: what lies behind them is not taken for a torn tail. */
+    /** Bits flip in a sealed segment while the node is down. Later records are not mistaken for a torn tail. */
     static void damageInASealedSegment(Stage stage) throws IOException {
-        // Two or three segments of it, and no flush of the index behind which a start would not look.
+        // Fill two or three segments without an index flush, so that recovery has to replay them.
         for (int i = 0; i < 9; i++) {
             stage.put(stage.owner(0), "v" + i + "-" + "x".repeat(1_000))
                     .to(key(i))
@@ -228,17 +228,17 @@ final class DiskPlays {
         stage.kill(stage.owner(0));
         flip(stage.machine(stage.owner(0)).disk(), "v0-xxx");
         stage.start(stage.owner(0));
-        stage.eventually("it serves", Duration.ofMinutes(1), stage.cluster()::allServe);
+        stage.eventually("all nodes are serving", Duration.ofMinutes(1), stage.cluster()::allServe);
         Storage storage = java.util.Objects.requireNonNull(
                         stage.cluster().node(stage.owner(0)).records(0))
                 .storage();
         for (int i = 1; i < 9; i++) {
             Storage.ReadOutcome outcome = storage.read(Space.LIVE, key(i));
-            stage.check(outcome instanceof Storage.Found, "v%d, sound and behind the damage, reads as %s", i, outcome);
+            stage.check(outcome instanceof Storage.Found, "v%d, intact and after the damage, reads as %s", i, outcome);
         }
         stage.check(
                 stage.values(stage.owner(0)).contains("the last one"),
-                "what lay behind the damage is gone: %s",
+                "the records after the damage are lost: %s",
                 stage.values(stage.owner(0)));
         stage.converge();
     }
@@ -247,7 +247,7 @@ final class DiskPlays {
         flip(stage.machine(machine).disk(), text);
     }
 
-    /** Flips a bit of each place in the log where a text lies. */
+    /** Flips one bit in every occurrence of a string in the log. */
     private static void flip(SimFiles disk, String text) throws IOException {
         byte[] wanted = text.getBytes(java.nio.charset.StandardCharsets.UTF_8);
         for (String name : disk.list("log")) {

@@ -10,7 +10,7 @@ import io.gramme.ring.Key;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A read in the making. */
+/** Builds and executes a scenario's read. */
 final class Get {
     private final Stage stage;
     private final int machine;
@@ -27,10 +27,10 @@ final class Get {
     }
 
     /**
-     * What a read showed.
+     * The result of a read.
      *
-     * @param values texts of the siblings, sorted; none for a key that is not there
-     * @param context {@code null} when nothing is known of the key
+     * @param values the siblings' values, sorted; empty if the key is absent
+     * @param context {@code null} if no replica has a record of the key
      */
     record Seen(List<String> values, @Nullable CausalContext context, Achieved achieved) {}
 
@@ -64,7 +64,7 @@ final class Get {
         return stage.cluster().await(stage.cluster().node(machine).read(request, result -> {}));
     }
 
-    /** It must be answered. */
+    /** Executes the read, which must succeed. */
     Seen must() {
         ReadResult result = ask();
         if (result instanceof ReadResult.Found found) {
@@ -75,18 +75,18 @@ final class Get {
         return new Seen(List.of(), nothing.context(), nothing.achieved());
     }
 
-    /** It must be answered with exactly these, whose order does not matter. */
+    /** Executes the read, which must return exactly these values, in any order. */
     Seen mustShow(String... values) {
         Seen seen = must();
         List<String> wanted = List.of(values).stream().sorted().toList();
-        stage.check(seen.values().equals(wanted), "get at n%s showed %s, not %s", machine + 1, seen.values(), wanted);
+        stage.check(seen.values().equals(wanted), "get at n%s returned %s, not %s", machine + 1, seen.values(), wanted);
         return seen;
     }
 
-    /** It must fail. */
+    /** Executes the read, which must fail. */
     RequestFailure mustFail() {
         ReadResult result = ask();
-        stage.check(result instanceof RequestFailure, "get at n%s was answered: %s", machine + 1, result);
+        stage.check(result instanceof RequestFailure, "get at n%s unexpectedly succeeded: %s", machine + 1, result);
         return (RequestFailure) result;
     }
 }

@@ -9,14 +9,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
-/** Hints: who keeps them, who gets them, and how long they must stay. */
+/** Scenarios for hinted handoff: the storage, delivery and retention of hints. */
 final class HandoffPlays {
-    /** The {@code hints.maxAge} that {@link #aSoleCopyIsNeverDropped} is played with. */
+    /** The {@code hints.maxAge} for {@link #aSoleCopyIsNeverDropped}. */
     static final int MAX_AGE_SECONDS = 300;
 
     private HandoffPlays() {}
 
-    /** What a fallback coordinated is handed over as it is: nobody coordinates it a second time. */
+    /** A write coordinated by a fallback is handed off unchanged, not coordinated a second time. */
     static void nobodyCoordinatesTwice(Stage stage) throws IOException {
         stage.cutOffForLong(stage.fallback(0), stage.fallback(1));
         Dot dot = stage.put(stage.fallback(0), "once").must().dot();
@@ -32,7 +32,7 @@ final class HandoffPlays {
     static void aHintOlderThanADelete(Stage stage) throws IOException {
         stage.cutOffForLong(stage.owner(2));
         CausalContext shown = stage.put(stage.owner(0), "old").w(3).must().context();
-        // The fallback with the hint is gone before the owner is back.
+        // Kill the fallback that holds the hint before the owner returns.
         stage.kill(stage.fallback(0));
         stage.kill(stage.fallback(1));
         stage.reconnect();
@@ -42,7 +42,7 @@ final class HandoffPlays {
         stage.get(stage.owner(2)).mustShow();
     }
 
-    /** The only copy of a write is a hint, and the hint is older than hints may be. */
+    /** The only copy of a write is a hint that has exceeded the maximum age. */
     static void aSoleCopyIsNeverDropped(Stage stage) throws IOException {
         stage.cutOffForLong(stage.fallback(0));
         stage.put(stage.fallback(0), "only copy").w(1).must();
@@ -51,7 +51,7 @@ final class HandoffPlays {
         stage.get(stage.owner(0)).mustShow("only copy");
     }
 
-    /** Two writes of different clients meet in one hint; both arrive. */
+    /** Two clients' writes are merged in one hint, and both are delivered. */
     static void hintsMerge(Stage stage) throws IOException {
         stage.cutOffForLong(stage.fallback(0), stage.fallback(1));
         stage.put(stage.fallback(0), "one").must();
@@ -61,8 +61,8 @@ final class HandoffPlays {
     }
 
     /**
-     * A fallback holds the only copy of a write for all owners. Another write, which knows nothing of it, is kept there for
-     * two of them: the third one still gets what only the hint held.
+     * A fallback holds the only copy of a write, for all owners. A concurrent write is then added to that hint for two
+     * of them. The third owner must still receive the first write.
      */
     static void aHintThatGrowsForgetsNobody(Stage stage) throws IOException {
         stage.cutOffForLong(stage.fallback(0));
@@ -71,20 +71,20 @@ final class HandoffPlays {
         stage.kill(stage.owner(2));
         stage.run(30);
         stage.reconnect();
-        // Before the fallback delivers: it waits a second to see whether the owner is there to stay.
+        // Write before the fallback delivers: it first waits a second to confirm that the owner stays up.
         stage.eventually(
-                "both hear each other",
+                "both nodes consider each other alive",
                 Duration.ofMinutes(2),
                 () -> stage.hears(stage.fallback(0), stage.owner(0)) && stage.hears(stage.owner(0), stage.fallback(0)));
         stage.put(stage.owner(0), "second").w(1).must();
         stage.eventually(
-                "the owner that lives gets both",
+                "the live owner receives both writes",
                 Duration.ofMinutes(2),
                 () -> stage.values(stage.owner(0)).equals(List.of("only here", "second")));
         stage.converge();
     }
 
-    /** A fallback loses its power after it acknowledged a hint. */
+    /** A fallback loses power after acknowledging a hint. */
     static void aHintSurvivesAPowerCut(Stage stage) throws IOException {
         stage.cutOffForLong(stage.fallback(0), stage.fallback(1));
         stage.put(stage.fallback(0), "kept").must();
@@ -94,7 +94,7 @@ final class HandoffPlays {
         stage.get(stage.owner(0)).mustShow("kept");
     }
 
-    /** A fallback goes on with its own history of a key after the hint was delivered and written again. */
+    /** A fallback coordinates further writes of a key after delivering its earlier hint for that key. */
     static void aFallbackCoordinatesAgainAfterDelivery(Stage stage) throws IOException {
         stage.cutOffForLong(stage.fallback(0), stage.fallback(1));
         CausalContext shown = stage.put(stage.fallback(0), "v1").must().context();
@@ -106,7 +106,7 @@ final class HandoffPlays {
         stage.get(stage.owner(0)).mustShow("v2", "v3");
     }
 
-    /** The owner that a hint is for dies in the middle of its delivery, again and again. */
+    /** A hint's target owner repeatedly crashes during delivery. */
     static void aFlappingOwnerGetsItsHints(Stage stage) throws IOException {
         stage.kill(stage.owner(2));
         stage.run(20);

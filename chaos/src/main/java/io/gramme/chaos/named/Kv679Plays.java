@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The six ways in which Riak lost acknowledged writes by going on with a causal history that it had forgotten (riak_kv issue
- * 679, the names are riak_test's). What was a local not-found there, by reaping or a bad disk, is here a disk from a backup
- * made before the key was written.
+ * The six ways in which Riak lost acknowledged writes by continuing a causal history that it had forgotten (riak_kv
+ * issue 679; the names are from riak_test). Riak's local not-found, caused by reaping or a bad disk, is modelled as a
+ * restore from a backup that predates the key.
  */
 final class Kv679Plays {
     private Kv679Plays() {}
 
-    /** Reaped on the owners, a fallback keeps the tombstone, the key is written again, then the hint arrives. */
+    /** The owners reap a tombstone that a fallback still holds. The key is written again, and then the hint arrives. */
     static void tombstone(Stage stage) throws IOException {
         List<SimFiles> before = new ArrayList<>();
         for (int slot = 0; slot < 3; slot++) {
@@ -29,16 +29,16 @@ final class Kv679Plays {
             stage.restore(stage.owner(slot), before.get(slot));
         }
         stage.run(20);
-        // The third owner forgot, too, and is not back before the key is written anew.
+        // The third owner has also lost the key, and stays down until it is written again.
         stage.kill(stage.owner(2));
         stage.machine(stage.owner(2)).insert(before.get(2));
         stage.run(1);
         stage.put(stage.owner(0), "new").must();
         KeyRecord end = stage.converge();
-        stage.check(stage.values(stage.owner(0)).contains("new"), "the old tombstone killed the new value: %s", end);
+        stage.check(stage.values(stage.owner(0)).contains("new"), "the old tombstone deleted the new value: %s", end);
     }
 
-    /** One owner was down while the others forgot; it still has the tombstone of a long history. */
+    /** One owner is down while the others lose the key, so it still has the tombstone of a long history. */
     static void tombstoneOfACrashedOwner(Stage stage) throws IOException {
         SimFiles first = stage.backup(stage.owner(0));
         SimFiles second = stage.backup(stage.owner(1));
@@ -62,7 +62,7 @@ final class Kv679Plays {
         stage.get(stage.owner(1)).mustShow("new2");
     }
 
-    /** The coordinator's disk knows nothing of the key that it writes. */
+    /** The coordinator's disk has lost the key that it writes. */
     static void dataloss(Stage stage) throws IOException {
         SimFiles before = stage.backup(stage.owner(0));
         CausalContext one = stage.put(stage.owner(0), "v1").w(3).must().context();
@@ -74,7 +74,7 @@ final class Kv679Plays {
         stage.get(stage.owner(1)).mustShow("v2", "v3");
     }
 
-    /** Read repair brings a part of the history back, then the same node coordinates again. */
+    /** Read repair restores part of the history, and then the same node coordinates again. */
     static void datalossByReadRepair(Stage stage) throws IOException {
         SimFiles before = stage.backup(stage.owner(0));
         CausalContext one = stage.put(stage.owner(0), "v1").w(3).must().context();
@@ -82,7 +82,7 @@ final class Kv679Plays {
         stage.put(stage.owner(0), "v2").context(one).must();
         stage.kill(stage.owner(2));
         stage.reconnect();
-        // Hints for the second owner lie beside the first one's copy and are gone with it.
+        // The hints for the second owner are on the first owner's disk and are lost with it.
         stage.restore(stage.owner(0), before);
         stage.run(20);
         CausalContext shown = stage.get(stage.owner(0)).mustShow("v1").context();
@@ -92,7 +92,7 @@ final class Kv679Plays {
         stage.get(stage.owner(1)).mustShow("v2", "v3");
     }
 
-    /** A replica that forgot coordinates, and is refilled by hints of its own former writes afterwards. */
+    /** A replica that lost data coordinates a write, and afterwards receives hints with its own earlier writes. */
     static void datalossByHandoff(Stage stage) throws IOException {
         CausalContext one = stage.put(stage.owner(0), "v1").w(3).must().context();
         SimFiles early = stage.backup(stage.owner(0));
@@ -104,13 +104,13 @@ final class Kv679Plays {
         stage.machine(stage.owner(0)).insert(early);
         stage.start(stage.owner(0));
         stage.reconnect();
-        stage.eventually("it serves", java.time.Duration.ofMinutes(1), stage.cluster()::allServe);
+        stage.eventually("all nodes are serving", java.time.Duration.ofMinutes(1), stage.cluster()::allServe);
         stage.put(stage.owner(0), "v4").context(one).must();
         stage.converge();
         stage.get(stage.owner(1)).mustShow("v3", "v4");
     }
 
-    /** Two machines with one disk's identity: the second is refused, and the first never doubts its disk. */
+    /** Two machines share one disk's identity. The second is rejected, and the first keeps trusting its disk. */
     static void uid(Stage stage) throws IOException {
         stage.put(stage.owner(0), "v1").w(3).must();
         SimFiles copy = stage.backup(stage.owner(0));
@@ -120,9 +120,9 @@ final class Kv679Plays {
         stage.machine(clone).insert(copy);
         stage.start(clone);
         stage.run(30);
-        stage.check(!stage.machine(clone).isRunning(), "the copy runs beside its original");
+        stage.check(!stage.machine(clone).isRunning(), "the clone is running alongside the original");
         int generation = stage.cluster().node(stage.owner(0)).generation();
-        stage.check(generation == 0, "the original counts as restored %d times", generation);
+        stage.check(generation == 0, "the original was treated as restored %d times", generation);
         stage.put(stage.owner(0), "v2").context(shown).must();
         stage.machine(clone).insert(SimFiles.empty());
         stage.start(clone);

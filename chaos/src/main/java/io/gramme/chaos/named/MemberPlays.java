@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Who belongs to the cluster, and which cluster. */
+/** Scenarios for bootstrap and membership. */
 final class MemberPlays {
     private MemberPlays() {}
 
@@ -25,42 +25,42 @@ final class MemberPlays {
         return clusters;
     }
 
-    /** Empty disks and a network in two halves: never two clusters. */
+    /** Bootstrapping on a partitioned network never creates two clusters. */
     static void twoFounders(Stage stage) throws IOException {
         stage.cutOff(0, 1);
         stage.cluster().startAll();
         stage.run(60);
-        stage.check(clusters(stage).size() <= 1, "two clusters were founded: %s", clusters(stage));
+        stage.check(clusters(stage).size() <= 1, "two clusters were bootstrapped: %s", clusters(stage));
         stage.reconnect();
-        stage.eventually("every node serves", Duration.ofMinutes(5), stage.cluster()::allServe);
-        stage.check(clusters(stage).size() == 1, "one network, and clusters %s", clusters(stage));
+        stage.eventually("all nodes are serving", Duration.ofMinutes(5), stage.cluster()::allServe);
+        stage.check(clusters(stage).size() == 1, "expected one cluster after the partition healed, found %s", clusters(stage));
     }
 
-    /** Half of the nodes are cut off for long, declared dead by the others, and are members again afterwards. */
+    /** Some nodes are partitioned long enough to be declared dead, and are live members again afterwards. */
     static void theDeadComeBack(Stage stage) throws IOException {
         Ring before = Objects.requireNonNull(stage.cluster().node(0).ring());
         stage.cutOff(stage.owner(0), stage.fallback(0));
         stage.run(120);
         stage.reconnect();
         stage.eventually(
-                "everybody is alive for everybody",
+                "all nodes consider each other alive",
                 Duration.ofMinutes(5),
                 () -> stage.cluster().running().stream()
                         .allMatch(node -> node.node().membership().members().stream()
                                 .allMatch(member -> member.state() == io.gramme.gossip.MemberState.ALIVE)));
         Ring after = Objects.requireNonNull(stage.cluster().node(0).ring());
-        stage.check(before.epoch().equals(after.epoch()), "a detector's verdict changed the ring: %s", after);
+        stage.check(before.epoch().equals(after.epoch()), "the failure detector changed the ring: %s", after);
         stage.put(stage.owner(0), "back").w(3).must();
     }
 
-    /** A node that is suspected while it stands still is nobody's owner less: ownership is only ever decided. */
+    /** A paused, suspected node remains an owner, because only a ring change alters ownership. */
     static void aSuspectStaysAnOwner(Stage stage) throws IOException {
         stage.machine(stage.owner(1)).pause();
         stage.run(60);
         int owner = stage.put(stage.owner(0), "meanwhile").must().achieved().owners();
-        stage.check(owner >= 1, "no owner took the write");
+        stage.check(owner >= 1, "no owner stored the write");
         stage.machine(stage.owner(1)).resume();
         stage.converge();
-        stage.check(stage.values(stage.owner(1)).contains("meanwhile"), "the owner did not get what was its own");
+        stage.check(stage.values(stage.owner(1)).contains("meanwhile"), "the resumed owner did not receive the write");
     }
 }

@@ -10,13 +10,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A play under its name. The number of operations is the play's own.
+ * A scripted scenario with a name. It ignores the requested number of operations.
  *
- * @param founded {@code null} for a play that begins with empty disks and nothing started
+ * @param founded {@code null} if the scenario starts with empty disks and stopped machines
  */
 record NamedScenario(
         String name, ClusterShape shape, @Nullable FoundedDisks founded, Play play) implements Scenario {
-    /** What happens on the stage; the first expectation that fails ends it. */
+    /** The scenario's script, which ends at the first failed expectation. */
     @FunctionalInterface
     interface Play {
         void on(Stage stage) throws IOException;

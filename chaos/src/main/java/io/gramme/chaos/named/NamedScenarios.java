@@ -7,7 +7,7 @@ import io.gramme.chaos.sim.Scenario;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The list of plays. */
+/** The list of scripted scenarios. */
 public final class NamedScenarios {
     private static final ClusterShape FIVE = ClusterShape.of(5);
     private static final ClusterShape THREE = ClusterShape.of(3);
@@ -19,7 +19,7 @@ public final class NamedScenarios {
         this.founded = founded;
     }
 
-    /** @param founded keeps the disks that they start from */
+    /** @param founded the cache of the disks that they start from */
     public static List<Scenario> all(FoundedDisks founded) {
         NamedScenarios list = new NamedScenarios(founded);
         list.addKv679();
@@ -31,7 +31,7 @@ public final class NamedScenarios {
         return List.copyOf(list.all);
     }
 
-    /** All of them as one scenario. */
+    /** Combines all scripted scenarios into one. */
     public static Scenario together(FoundedDisks founded) {
         return new PlaysScenario(all(founded));
     }

@@ -5,7 +5,7 @@ import io.gramme.chaos.sim.Trace;
 import io.gramme.chaos.sim.Verdict;
 import java.util.List;
 
-/** All plays as one scenario: seed 1 gives the first one, and after the last they begin anew, each with another seed. */
+/** Cycles through all scripted scenarios: seed 1 runs the first, and each further cycle uses a new seed for each. */
 record PlaysScenario(List<Scenario> plays) implements Scenario {
     static final String NAME = "plays";
 

@@ -14,7 +14,7 @@ import io.gramme.ring.Key;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A write in the making: blind, with the defaults, unless it is told otherwise. */
+/** Builds and executes a scenario's write. By default it has no context and uses the default options. */
 final class Put {
     private final Stage stage;
     private final int machine;
@@ -91,14 +91,14 @@ final class Put {
         return stage.cluster().await(send());
     }
 
-    /** It must succeed. */
+    /** Executes the write, which must succeed. */
     Written must() {
         WriteResult result = ask();
         stage.check(result instanceof Written, "%s of %s to n%s ended with %s", this, key, machine + 1, result);
         return (Written) result;
     }
 
-    /** It must not. */
+    /** Executes the write, which must fail. */
     RequestFailure mustFail() {
         WriteResult result = ask();
         stage.check(result instanceof RequestFailure, "%s to n%s was acknowledged: %s", this, machine + 1, result);

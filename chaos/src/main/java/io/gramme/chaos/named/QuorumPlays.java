@@ -12,14 +12,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** What counts for R and W, and what does not. */
+/** Scenarios that check which responses count towards R and W. */
 final class QuorumPlays {
-    /** Longer than what travels in full where a digest was asked for. */
+    /** Large enough that a replica returns a digest instead of the value. */
     private static final String LARGE = "x".repeat(5_000);
 
     private QuorumPlays() {}
 
-    /** All owners are out of reach of two fallbacks that hold nothing: that is no not-found. */
+    /** Two empty fallbacks that cannot reach any owner must not report not-found. */
     static void anEmptyFallbackIsNoVote(Stage stage) throws IOException {
         stage.put(stage.owner(0), "there").w(3).must();
         stage.cutOffForLong(stage.fallback(0), stage.fallback(1));
@@ -28,38 +28,38 @@ final class QuorumPlays {
         stage.converge();
     }
 
-    /** A fallback that holds a hint is a vote for whom it keeps it. */
+    /** A fallback that holds a hint counts for the hint's owner. */
     static void aHintIsAVote(Stage stage) throws IOException {
         stage.cutOffForLong(stage.fallback(0), stage.fallback(1));
         Written written = stage.put(stage.fallback(0), "kept").must();
         Achieved achieved = written.achieved();
-        stage.check(achieved.owners() == 0 && achieved.hinted() == 2, "two fallbacks kept it: %s", achieved);
+        stage.check(achieved.owners() == 0 && achieved.hinted() == 2, "expected two fallbacks to store it: %s", achieved);
         stage.get(stage.fallback(1)).mustShow("kept");
         RequestFailure failure = stage.put(stage.fallback(0), "primaries").pw(1).mustFail();
         stage.check(
                 failure.reason() == RequestFailure.Reason.PRIMARIES_UNAVAILABLE,
-                "no owner, and not told so: %s",
+                "expected primaries-unavailable: %s",
                 failure);
         stage.converge();
-        stage.check(stage.get(stage.owner(0)).must().values().contains("kept"), "what two fallbacks kept is lost");
+        stage.check(stage.get(stage.owner(0)).must().values().contains("kept"), "the write stored by two fallbacks is lost");
     }
 
-    /** One fallback stands in for three owners and is one node. */
+    /** A fallback for three owners counts as one node. */
     static void aNodeCountsOnce(Stage stage) throws IOException {
         stage.cutOffForLong(stage.fallback(0));
         stage.put(stage.fallback(0), "alone").mustFail();
         stage.put(stage.fallback(0), "one").w(1).must();
         stage.get(stage.fallback(0)).mustFail();
         List<String> kept = stage.get(stage.fallback(0)).r(1).must().values();
-        stage.check(kept.contains("one"), "what one fallback keeps is no vote: %s", kept);
+        stage.check(kept.contains("one"), "the fallback's hint did not count towards R: %s", kept);
         stage.converge();
-        stage.check(stage.get(stage.owner(0)).must().values().contains("one"), "what one fallback kept is lost");
+        stage.check(stage.get(stage.owner(0)).must().values().contains("one"), "the write stored by one fallback is lost");
     }
 
-    /** An owner and who stands in for it are one slot: a stand-in makes up W=3 only for the owner that is away. */
+    /** An owner and its fallback share one slot, so only the missing owner's fallback can complete W=3. */
     static void anOwnerAndItsStandInAreOneSlot(Stage stage) throws IOException {
         stage.cutOffForLong(stage.owner(2), stage.fallback(1));
-        // The second owner is slow enough for a stand-in, and answers after all.
+        // The second owner is slow enough to trigger a fallback, but still responds.
         stage.machine(stage.owner(1)).disk(new DiskSpeed(Duration.ofMillis(600), 1));
         Call<WriteResult> call = stage.put(stage.owner(0), "three").w(3).send();
         WriteResult result = stage.cluster().await(call);
@@ -74,22 +74,22 @@ final class QuorumPlays {
                     .selfIndex();
             boolean kept = stage.cluster().node(stage.fallback(0)).node().hints(0).stream()
                     .anyMatch(target -> target.node() == third);
-            stage.check(kept, "two owners and a stand-in for one of them made up W=3: %s", result);
+            stage.check(kept, "two owners and a fallback for one of them satisfied W=3: %s", result);
         }
         stage.converge();
     }
 
-    /** With three nodes there is no stand-in: what the coordinator keeps beside its copy counts for nothing. */
+    /** With three nodes there is no fallback. A hint on the coordinator does not count in addition to its copy. */
     static void aHintBesideTheOwnCopyCountsForNothing(Stage stage) throws IOException {
         stage.cutOffForLong(stage.owner(0));
         stage.put(stage.owner(0), "alone").mustFail();
         Achieved achieved = stage.put(stage.owner(0), "one").w(1).must().achieved();
-        stage.check(achieved.replies() == 1 && achieved.hinted() == 0, "alone, with %s", achieved);
+        stage.check(achieved.replies() == 1 && achieved.hinted() == 0, "an isolated coordinator reported %s", achieved);
         stage.converge();
         stage.check(stage.values(stage.owner(1)).contains("one"), "the hint was not delivered");
     }
 
-    /** A digest that equals nothing that was seen is no vote for what was seen. */
+    /** A digest that matches no received record does not count towards R until its record is fetched. */
     static void anUnknownDigestIsFetched(Stage stage) throws IOException {
         CausalContext old = stage.put(stage.owner(0), LARGE + "old").w(3).must().context();
         stage.cutOffForLong(stage.owner(0), stage.fallback(0), stage.fallback(1));
@@ -97,10 +97,10 @@ final class QuorumPlays {
         stage.kill(stage.owner(2));
         stage.reconnect();
         stage.eventually(
-                "the two hear each other",
+                "both nodes consider each other alive",
                 Duration.ofMinutes(2),
                 () -> stage.hears(stage.owner(0), stage.owner(1)) && stage.hears(stage.owner(1), stage.owner(0)));
-        // A connection from before the cut may still have to break.
+        // A connection from before the partition may not have failed yet.
         ReadResult result = stage.get(stage.owner(0)).pr(2).ask();
         for (int attempt = 0; attempt < 100 && result instanceof RequestFailure; attempt++) {
             stage.cluster().run(Duration.ofMillis(200));
@@ -114,18 +114,15 @@ final class QuorumPlays {
         stage.converge();
     }
 
-    /**
-     * After a consistent read, R owners hold what it showed, safe from a power cut: a further read shows no less, whoever
-     * answers it.
-     */
+    /** After a consistent read, R owners durably hold its result, so no later quorum read returns older data. */
     static void aConsistentReadIsWrittenBack(Stage stage) throws IOException {
         CausalContext old = stage.put(stage.owner(0), "old").w(3).must().context();
-        // The third owner is silent, and the first one is away only as long as its write takes.
+        // The third owner is paused, and the first is partitioned only for the duration of its write.
         stage.machine(stage.owner(2)).pause();
         stage.cutOff(stage.owner(0));
         stage.put(stage.owner(0), "new").context(old).w(1).must();
         stage.reconnect();
-        stage.check(stage.values(stage.owner(1)).contains("old"), "the second owner has heard of it");
+        stage.check(stage.values(stage.owner(1)).contains("old"), "the second owner already received the new value");
         stage.machine(stage.owner(1)).disk(new DiskSpeed(Duration.ofMillis(300), 1));
         Get.Seen seen = stage.get(stage.owner(1)).r(2).consistent().must();
         stage.kill(stage.owner(0));
@@ -134,7 +131,7 @@ final class QuorumPlays {
         stage.machine(stage.owner(2)).resume();
         stage.start(stage.owner(1));
         stage.eventually(
-                "the second owner serves",
+                "the second owner is serving",
                 Duration.ofMinutes(1),
                 () -> stage.cluster().node(stage.owner(1)).serves());
         Get.Seen later = stage.get(stage.owner(1)).r(2).must();
@@ -142,7 +139,7 @@ final class QuorumPlays {
         stage.converge();
     }
 
-    /** Who reads after its own write sees it, or hears that what is in reach is stale. */
+    /** A read after the client's own write returns that write or fails as stale. */
     static void readAfterASession(Stage stage) throws IOException {
         CausalContext old = stage.put(stage.owner(0), "old").w(3).must().context();
         stage.cutOffForLong(stage.owner(0), stage.owner(1), stage.fallback(0));
@@ -157,7 +154,7 @@ final class QuorumPlays {
         stage.converge();
     }
 
-    /** What a read is answered with was asked of owners that could answer: an owner's not-found is a vote. */
+    /** An owner's not-found counts towards R. */
     static void anOwnersNotFoundIsAVote(Stage stage) throws IOException {
         stage.kill(stage.owner(2));
         stage.get(stage.owner(0)).r(2).mustShow();

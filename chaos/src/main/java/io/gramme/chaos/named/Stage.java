@@ -34,8 +34,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster that serves, one key that a play is about, and its machines by their parts in it: {@code owner(0..2)} in the
- * order of the row, {@code fallback(0..)} in the order in which they stand in.
+ * The fixture of a scripted scenario: a running cluster, one key, and the machines by their role for that key.
+ * {@code owner(0..2)} follows the order of the replica set, and {@code fallback(0..)} that of the preference list.
  */
 final class Stage {
     private static final Duration START_PATIENCE = Duration.ofMinutes(2);
@@ -65,12 +65,12 @@ final class Stage {
         Cluster cluster = Cluster.founded(simulation, shape, founded, NodeMetrics.NONE);
         Stage stage = new Stage(cluster, Key.of("stage", "key"));
         cluster.startAll();
-        stage.eventually("every node serves", START_PATIENCE, cluster::allServe);
+        stage.eventually("all nodes are serving", START_PATIENCE, cluster::allServe);
         stage.assign();
         return stage;
     }
 
-    /** Machines with empty disks, none started; nobody has a part yet. */
+    /** Creates stopped machines with empty disks; no roles are assigned. */
     static Stage empty(long seed, Trace trace, ClusterShape shape) {
         return new Stage(Cluster.empty(new Simulation(seed, trace), shape), Key.of("stage", "key"));
     }
@@ -111,7 +111,7 @@ final class Stage {
         return cluster.machine(number);
     }
 
-    /** A write of a text to the key, or to another, to be sent to a machine. */
+    /** Starts building a write of a string, to be sent to the given machine. */
     Put put(int machine, String value) {
         return new Put(this, machine, value);
     }
@@ -130,9 +130,9 @@ final class Stage {
         }
     }
 
-    /** Runs until a condition holds; fails when it does not within the patience. */
+    /** Runs until a condition holds; fails on timeout. */
     void eventually(String what, Duration patience, BooleanSupplier condition) {
-        check(cluster.runUntil(patience, condition), "not within %s: %s", patience, what);
+        check(cluster.runUntil(patience, condition), "timed out after %s waiting until %s", patience, what);
     }
 
     void run(int seconds) {
@@ -141,7 +141,7 @@ final class Stage {
 
     // Faults
 
-    /** Nothing passes between these machines and all others. */
+    /** Partitions these machines from all others. */
     void cutOff(Integer... machines) {
         List<String> side = names(List.of(machines));
         List<String> rest = cluster.machines().stream()
@@ -151,7 +151,7 @@ final class Stage {
         cluster.simulation().network().partition(side, rest);
     }
 
-    /** As {@link #cutOff}, until either side holds the other for dead. */
+    /** Like {@link #cutOff}, and runs until each side considers the other dead. */
     void cutOffForLong(Integer... machines) {
         cutOff(machines);
         Set<Integer> side = Set.of(machines);
@@ -166,12 +166,12 @@ final class Stage {
 
     private void holdsForDead(int one, int other) {
         eventually(
-                names(List.of(one)) + " holds " + names(List.of(other)) + " for dead",
+                names(List.of(one)) + " considers " + names(List.of(other)) + " dead",
                 HEAL_PATIENCE,
                 () -> liveness(one, other) == Liveness.DEAD);
     }
 
-    /** Whether a machine holds another, which runs, for alive. */
+    /** Whether one machine considers another running machine alive. */
     boolean hears(int one, int other) {
         return liveness(one, other) == Liveness.ALIVE;
     }
@@ -189,7 +189,7 @@ final class Stage {
         cluster.simulation().network().heal();
     }
 
-    /** A power cut. */
+    /** Simulates a power failure. */
     void kill(int machine) {
         machine(machine).kill(Crash.syncedOnly());
     }
@@ -198,7 +198,7 @@ final class Stage {
         cluster.start(machine);
     }
 
-    /** What a machine's disk would be after a power cut now: a backup. */
+    /** Takes a backup: the machine's disk as it would be after a power failure now. */
     SimFiles backup(int machine) {
         return machine(machine).disk().image(Crash.syncedOnly());
     }
@@ -210,7 +210,7 @@ final class Stage {
         start(machine);
     }
 
-    /** Ends all faults, starts whoever is down, and waits until every node serves. */
+    /** Ends all faults, starts all stopped machines, and waits until all nodes are serving. */
     void heal() throws IOException {
         reconnect();
         for (SimNode<RunningNode> machine : cluster.machines()) {
@@ -221,17 +221,17 @@ final class Stage {
         }
         cluster.run(Duration.ofSeconds(2));
         cluster.startAll();
-        eventually("every node serves again", HEAL_PATIENCE, cluster::allServe);
+        eventually("all nodes are serving again", HEAL_PATIENCE, cluster::allServe);
     }
 
-    /** Heals, lets hints and repair do their work, and checks that all owners then hold the same. */
+    /** Heals the cluster, lets handoff and repair finish, and checks that all owners hold the same record. */
     KeyRecord converge() throws IOException {
         heal();
         eventually(
                 "no hints are left",
                 HEAL_PATIENCE,
                 () -> cluster.running().stream().allMatch(node -> hintsOf(node).isEmpty()));
-        // Anti-entropy would do it in its own time; a read of all owners does it now.
+        // Anti-entropy would converge eventually; reading from all owners is faster.
         for (int attempt = 0; attempt < 10 && !isEqual(); attempt++) {
             get(owner(attempt % 3)).r(3).consistent().ask();
             run(5);
@@ -261,9 +261,9 @@ final class Stage {
                 .toList();
     }
 
-    // What lies where
+    // Inspection
 
-    /** The record of the key that a running machine holds as an owner; {@code null} for none, or for none that is readable. */
+    /** Returns the key's record on a running owner, or {@code null} if it is missing or unreadable. */
     @Nullable
     KeyRecord record(int machine) {
         RecordStore records =
@@ -274,13 +274,13 @@ final class Stage {
         return null;
     }
 
-    /** Whether a running machine shows others nothing of the key's partition yet. */
+    /** Whether a running machine still withholds the key's partition as untrusted. */
     boolean holdsBack(int machine) {
         int partition = Objects.requireNonNull(cluster.node(machine).ring()).partition(key);
         return cluster.node(machine).inspection().holdsBack(partition);
     }
 
-    /** The texts of the live siblings that a machine holds. */
+    /** Returns the values of the live siblings on a machine. */
     List<String> values(int machine) {
         KeyRecord record = record(machine);
         return record == null
@@ -295,7 +295,7 @@ final class Stage {
                 .toList();
     }
 
-    /** Two values never share a dot, wherever they lie. */
+    /** Checks that no dot identifies two values on any machines. */
     void checkDots() {
         Map<Dot, Sibling> byDot = new TreeMap<>();
         for (int number = 0; number < cluster.machines().size(); number++) {

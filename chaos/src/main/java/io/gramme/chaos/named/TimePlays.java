@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
-/** Clocks that jump, and messages that come late, twice or only one way. */
+/** Scenarios with clock jumps and with delayed, duplicated or one-way messages. */
 final class TimePlays {
     private static final long HOUR_MILLIS = 3_600_000;
 
@@ -40,7 +40,10 @@ final class TimePlays {
                                 == BucketSettings.Siblings.LWW));
     }
 
-    /** A clock a little ahead, too little to be corrected, writes; who has read that writes later with a right clock, and wins. */
+    /**
+     * A node whose clock is slightly ahead, too little to be corrected, writes. A causally later write on a node with a
+     * correct clock must still win.
+     */
     static void stampsGrowAlongCausality(Stage stage) throws IOException {
         lastWriterWins(stage);
         stage.machine(stage.owner(0)).clock().stepWall(900);
@@ -50,7 +53,7 @@ final class TimePlays {
         stage.get(stage.owner(2)).mustShow("after it");
     }
 
-    /** As before, but the writer's coordinator has not heard of the version that the context covers. */
+    /** As above, but the second coordinator has not received the version that the context covers. */
     static void stampsGrowAlongTheContextAlone(Stage stage) throws IOException {
         lastWriterWins(stage);
         stage.machine(stage.owner(0)).clock().stepWall(900);
@@ -62,16 +65,16 @@ final class TimePlays {
                 .siblings()
                 .get(0)
                 .hlc();
-        // Else a third write, stamped between the two, would win or lose by the order in which they meet.
-        stage.check(stamp > shown.hlc(), "stamped %d after %d was shown", stamp, shown.hlc());
+        // Otherwise a third write with a timestamp between the two would win or lose depending on merge order.
+        stage.check(stamp > shown.hlc(), "timestamp %d is not later than the context's %d", stamp, shown.hlc());
         stage.converge();
         stage.get(stage.owner(2)).mustShow("after it");
     }
 
     /**
-     * A node stands still before it takes up a write. Its client tries again elsewhere, and another one writes after that:
-     * the first try is done late, and must not take the newer value's place. After the longer pause the others hold the
-     * node for dead, and have closed their connections to it.
+     * A node is paused before it processes a write. The client retries elsewhere, and another client then writes. The
+     * delayed first attempt must not replace the newer value. During the longer pause, the other nodes declare the node
+     * dead and close their connections to it.
      */
     static void aLateFirstTry(Stage stage) throws IOException {
         lastWriterWins(stage);
@@ -89,8 +92,8 @@ final class TimePlays {
     }
 
     /**
-     * A clock jumps by an hour: from that moment other nodes stamp what comes to this one, so that a later write that has not
-     * seen it wins all the same.
+     * A clock jumps ahead by an hour. Other nodes then timestamp the writes that this node receives, so a later
+     * concurrent write still wins.
      */
     static void aClockJumpsByAnHour(Stage stage) throws IOException {
         lastWriterWins(stage);
@@ -111,8 +114,8 @@ final class TimePlays {
     }
 
     /**
-     * A value whose life is over by a clock that is a little ahead, too little to be corrected, is hidden there, and nothing
-     * else becomes of it: not in its record either.
+     * A node whose clock is slightly ahead, too little to be corrected, hides a value that it considers expired, but
+     * must not remove it from the record.
      */
     static void expiryByAClockAheadRemovesNothing(Stage stage) throws IOException {
         stage.machine(stage.owner(0)).clock().stepWall(900);
@@ -124,10 +127,10 @@ final class TimePlays {
         stage.put(stage.owner(0), "third").w(3).must();
         stage.get(stage.owner(1)).r(3).mustShow("mortal", "other", "third");
         List<String> kept = Stage.texts(stage.converge().siblings());
-        stage.check(kept.contains("mortal"), "a clock ahead removed a value: %s", kept);
+        stage.check(kept.contains("mortal"), "a fast clock removed a value: %s", kept);
     }
 
-    /** Messages come twice, late by up to ten minutes, and in any order. */
+    /** Messages are duplicated, reordered and delayed by up to ten minutes. */
     static void messagesTenMinutesLate(Stage stage) throws IOException {
         stage.cluster()
                 .simulation()
@@ -153,7 +156,7 @@ final class TimePlays {
         stage.run(700);
         stage.converge();
         List<String> values = stage.get(stage.owner(1)).must().values();
-        // A later write without an answer may have arrived all the same; it replaces what its context names.
+        // A later unacknowledged write may still have been applied, replacing the versions in its context.
         int last = acknowledged;
         stage.check(
                 values.stream().anyMatch(value -> Integer.parseInt(value.substring(1)) >= last),
@@ -162,7 +165,7 @@ final class TimePlays {
                 values);
     }
 
-    /** One direction between two owners is cut: writes and reads go on, and both end with the same. */
+    /** One direction between two owners is cut. Writes and reads continue, and the owners converge. */
     static void anAsymmetricPartition(Stage stage) throws IOException {
         stage.cluster()
                 .simulation()
@@ -179,7 +182,7 @@ final class TimePlays {
         stage.get(stage.owner(2)).mustShow("a14", "b14");
     }
 
-    /** A process stands still for a while and goes on as if nothing had been. */
+    /** A coordinator is paused during a write and later resumes, unaware of the pause. */
     static void aPausedCoordinator(Stage stage) throws IOException {
         CausalContext shown = stage.put(stage.owner(0), "v1").w(3).must().context();
         stage.put(stage.owner(0), "stalled").context(shown).send();

@@ -11,13 +11,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** What writers are promised: contexts, siblings, retries, and the truth about what was reached. */
+/** Scenarios for the guarantees of writes: contexts, siblings, retries and reported outcomes. */
 final class WritePlays {
     private static final int MANY = 1_000;
 
     private WritePlays() {}
 
-    /** Two clients, each one write behind the other: with one entry for a server there would be a sibling for each write. */
+    /** Two clients write alternately. Plain per-server version vectors would create a sibling for every write. */
     static void siblingExplosion(Stage stage) throws IOException {
         CausalContext mine = stage.put(stage.owner(0), "a0").must().context();
         CausalContext theirs = stage.put(stage.owner(0), "b0").must().context();
@@ -34,7 +34,7 @@ final class WritePlays {
         stage.get(stage.owner(1)).mustShow("a" + (MANY / 2 - 1), "b" + (MANY / 2 - 1));
     }
 
-    /** A put's context covers what it was given and its own dot, not what else the coordinator knows. */
+    /** A put's context covers its input context and its own dot, but no other versions on the coordinator. */
     static void putContextCoversNoMore(Stage stage) throws IOException {
         CausalContext mine = stage.put(stage.owner(0), "mine1").w(3).must().context();
         stage.put(stage.owner(0), "theirs").w(3).must();
@@ -45,7 +45,7 @@ final class WritePlays {
         stage.get(stage.owner(2)).mustShow("mine3", "theirs");
     }
 
-    /** With the body, the context covers the whole merged record, for it was shown. */
+    /** If the body is returned, the context covers the whole merged record, because the client has seen it. */
     static void returnedBodyIsCovered(Stage stage) throws IOException {
         stage.put(stage.owner(0), "theirs").w(3).must();
         Written written = stage.put(stage.owner(0), "mine").returnBody().must();
@@ -64,7 +64,7 @@ final class WritePlays {
         stage.get(stage.owner(2)).mustShow("v2", "v4");
     }
 
-    /** The answer is lost with its coordinator, the client tries again elsewhere: still one write. */
+    /** The coordinator crashes before responding, and the client retries elsewhere. The result is still one write. */
     static void lostAckAndRetryElsewhere(Stage stage) throws IOException {
         CausalContext shown = stage.put(stage.owner(0), "old").w(3).must().context();
         stage.put(stage.owner(0), "once").context(shown).id(7).send();
@@ -75,7 +75,7 @@ final class WritePlays {
         stage.get(stage.owner(2)).mustShow("once");
     }
 
-    /** As before, and another client has overwritten it meanwhile: the retry must not bring it back. */
+    /** As above, but another client has overwritten the value in between. The retry must not resurrect it. */
     static void retryAfterAnOverwrite(Stage stage) throws IOException {
         CausalContext shown = stage.put(stage.owner(0), "old").w(3).must().context();
         Written first =
@@ -89,7 +89,7 @@ final class WritePlays {
         stage.get(stage.owner(2)).mustShow("newer");
     }
 
-    /** Two coordinators get the same request while they cannot hear each other: one version with two names. */
+    /** Two partitioned coordinators receive the same request. The result is one version with two dots. */
     static void retryOnBothSidesOfAPartition(Stage stage) throws IOException {
         CausalContext shown = stage.put(stage.owner(0), "old").w(3).must().context();
         stage.cutOffForLong(stage.owner(0), stage.fallback(0));
@@ -103,7 +103,7 @@ final class WritePlays {
         stage.get(stage.owner(0)).mustShow("next");
     }
 
-    /** Concurrent writes of one actor are siblings; each context removes exactly what it covers. */
+    /** Concurrent writes of one actor are siblings; each context replaces exactly the versions that it covers. */
     static void siblingsOfOneActor(Stage stage) throws IOException {
         CausalContext first = stage.put(stage.owner(0), "v1").must().context();
         stage.put(stage.owner(0), "v2").must();
@@ -112,7 +112,7 @@ final class WritePlays {
         stage.get(stage.owner(1)).mustShow("v2", "v3");
     }
 
-    /** Writes at the same moment at all owners: each is kept, though their stamps may be equal. */
+    /** Simultaneous writes at all owners are all kept, even if their timestamps are equal. */
     static void writesAtOneMoment(Stage stage) throws IOException {
         for (int round = 0; round < 5; round++) {
             CausalContext shown = stage.get(stage.owner(0)).r(3).must().context();
@@ -127,9 +127,9 @@ final class WritePlays {
         }
     }
 
-    /** Nobody is in reach: the writer is told that its write may have happened, never that it did not. */
+    /** If no replica responds, the reported outcome must allow that the write was applied. */
     static void aTimeoutIsNotAFailure(Stage stage) throws IOException {
-        // Requests arrive, answers do not.
+        // Requests arrive, but responses do not.
         stage.cluster()
                 .simulation()
                 .network()
@@ -138,22 +138,22 @@ final class WritePlays {
                         stage.names(List.of(stage.owner(0))));
         RequestFailure failure =
                 stage.put(stage.owner(0), "perhaps").w(2).budgetMillis(1_000).mustFail();
-        stage.check(failure.outcome() != Outcome.NONE, "a write that was sent is said to have had no outcome");
+        stage.check(failure.outcome() != Outcome.NONE, "a write that was sent was reported with outcome none");
         stage.converge();
         stage.get(stage.owner(1)).mustShow("perhaps");
     }
 
-    /** A coordinator dies in the middle: what it sent is a write, and its dot is never used again. */
+    /** A coordinator crashes during a write. Any version that it sent is valid, and its dot is never reused. */
     static void aCoordinatorDiesInTheMiddle(Stage stage) throws IOException {
         CausalContext shown = stage.put(stage.owner(0), "v0").w(3).must().context();
         for (int round = 1; round <= 10; round++) {
             Call<WriteResult> call =
                     stage.put(stage.owner(0), "v" + round).context(shown).send();
-            // From before anything was sent to after all was acknowledged.
+            // The crash time ranges from before the first message to after the last acknowledgement.
             stage.cluster().run(Duration.ofNanos(150_000L * round));
             stage.kill(stage.owner(0));
             stage.start(stage.owner(0));
-            stage.eventually("it serves", Duration.ofMinutes(1), stage.cluster()::allServe);
+            stage.eventually("all nodes are serving", Duration.ofMinutes(1), stage.cluster()::allServe);
             boolean acknowledged = call.result() instanceof Written;
             stage.converge();
             stage.checkDots();
@@ -168,8 +168,8 @@ final class WritePlays {
     }
 
     /**
-     * A coordinator's disk fails to keep a write that others got: what it writes next, before it hears of the lost one, has
-     * a dot of its own.
+     * A coordinator's disk loses a write that other replicas stored. Its next write must get a new dot, even before it
+     * has received the lost one.
      */
     static void aCoordinatorForgetsItsLastWrite(Stage stage) throws IOException {
         int coordinator = stage.owner(0);
@@ -183,14 +183,14 @@ final class WritePlays {
                 Duration.ofSeconds(30),
                 () -> !stage.machine(coordinator).isRunning());
         stage.kill(coordinator);
-        stage.check(stage.values(stage.owner(1)).contains("v1"), "the second owner has not got it");
+        stage.check(stage.values(stage.owner(1)).contains("v1"), "the second owner did not receive v1");
         stage.cutOff(stage.owner(1), stage.owner(2));
         stage.start(coordinator);
         stage.eventually(
-                "it serves",
+                "the coordinator is serving",
                 Duration.ofMinutes(1),
                 () -> stage.cluster().node(coordinator).serves());
-        stage.check(stage.values(coordinator).contains("v0"), "it holds %s", stage.values(coordinator));
+        stage.check(stage.values(coordinator).contains("v0"), "the coordinator holds %s", stage.values(coordinator));
         stage.put(coordinator, "v2").context(shown).w(1).must();
         stage.checkDots();
         stage.converge();

@@ -1,9 +1,9 @@
 /**
- * Stories told about stores like this one, each played on whole nodes in the simulated world: the histories that lost
- * acknowledged writes elsewhere, the interleavings that designs of this kind fear, and the faults that happen once a year. A play
- * says step by step who does what and what must come out; the seed only shuffles the turns between.
+ * Scripted scenarios on complete simulated nodes: histories that lost acknowledged writes in other stores, dangerous
+ * interleavings, and rare faults. A script specifies each step and the expected result; the seed varies only the
+ * scheduling in between.
  *
- * <p>{@code ./chaos/run sim --scenario NAME --seed N} plays one. Thread rule: one play, one thread.
+ * <p>{@code ./chaos/run sim --scenario NAME --seed N} runs one. Thread rule: each run is confined to one thread.
  */
 @NullMarked
 package io.gramme.chaos.named;

@@ -16,20 +16,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Judges at the moment of an acknowledgement whether what it says was reached is there. */
+/** Checks, when a write is acknowledged, that the reported replicas really hold it. */
 public final class AckCheck {
     private final Oracle oracle;
     private final Cluster cluster;
     private final boolean durable;
 
-    /** @param durable whether nothing is acknowledged before it is durable */
+    /** @param durable whether writes must be durable before they are acknowledged */
     public AckCheck(Oracle oracle, Cluster cluster, boolean durable) {
         this.oracle = oracle;
         this.cluster = cluster;
         this.durable = durable;
     }
 
-    /** How often each machine had been started when the write was sent. */
+    /** The start count of each machine when the write was sent. */
     public record Before(List<Integer> starts) {}
 
     public Before before() {
@@ -49,12 +49,12 @@ public final class AckCheck {
                 || achieved.owners() + achieved.hinted() > achieved.replies() + achieved.hinted()
                 || achieved.durable() > achieved.replies();
         if (short1 || long1) {
-            oracle.problem(write + " with w=" + w + " pw=" + pw + " was answered by " + achieved);
+            oracle.problem(write + " with w=" + w + " pw=" + pw + " was acknowledged with " + achieved);
         }
         checkOwners(write.key(), written, before, write);
     }
 
-    /** So many owners hold it, unless a process that might have held it has died or lost the partition since. */
+    /** Checks the reported owner count. A node that has restarted or changed ring may have held it, so it counts. */
     private void checkOwners(Key key, WriteResult.Written written, Before before, LogicalWrite write) {
         int holding = 0;
         for (int i = 0; i < cluster.machines().size(); i++) {
@@ -82,13 +82,13 @@ public final class AckCheck {
     private static boolean holds(RunningNode node, Key key, Dot dot) {
         RecordStore records = recordsOf(node, key);
         RecordStore.Lookup lookup = records == null ? RecordStore.Missing.MISSING : records.lookup(Space.LIVE, key);
-        // A store that closes, or a damaged record, does not say.
+        // A closing store or a corrupt record is inconclusive.
         return lookup instanceof RecordStore.Broken
                 || (lookup instanceof RecordStore.Held held
                         && held.stored().record().context().covers(dot));
     }
 
-    /** The records of a node's shard that a key belongs to, {@code null} while there are none. */
+    /** Returns the record store of the key's shard on a node, or {@code null} if there is none yet. */
     static @Nullable RecordStore recordsOf(RunningNode node, Key key) {
         Ring ring = node.ring();
         int shards = node.loops().size();

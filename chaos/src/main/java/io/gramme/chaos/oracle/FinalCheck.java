@@ -7,18 +7,18 @@ import io.gramme.node.coordinator.Achieved;
 import io.gramme.ring.Key;
 import org.jspecify.annotations.Nullable;
 
-/** Judges what all owners agree on in the end: every promise kept, every replaced version gone. */
+/** Checks the converged state: acknowledged writes are preserved, and replaced versions are gone. */
 public final class FinalCheck {
     private final Oracle oracle;
     private final int durableNeeded;
 
-    /** @param durableNeeded durable acknowledgements that make a write safe from the disks that this run lost */
+    /** @param durableNeeded the durable copies that a write needs to survive this run's disk losses */
     public FinalCheck(Oracle oracle, int durableNeeded) {
         this.oracle = oracle;
         this.durableNeeded = durableNeeded;
     }
 
-    /** @param record what the owners hold, {@code null} for nothing */
+    /** @param record the owners' record, or {@code null} if they have none */
     public void check(Key key, @Nullable KeyRecord record, Object where) {
         KeyHistory history = oracle.history(key);
         if (record != null) {
@@ -34,7 +34,7 @@ public final class FinalCheck {
         SeenDot hidden = history.hidden(record.context(), record.siblings(), Long.MIN_VALUE);
         if (hidden != null) {
             oracle.problem(where + ": " + key + " lost " + KeyHistory.text(hidden.sibling())
-                    + ": it is covered, and no write that was shown it took its place");
+                    + ": the context covers it, but no write that had seen it replaced it");
         }
     }
 

@@ -22,11 +22,11 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Everything known of one key: the writes that were tried and the dots that were seen. */
+/** The history of one key: all attempted writes and all observed dots. */
 final class KeyHistory {
     private static final int NAME = 12;
 
-    /** A node that stood still for less looks for nothing that it may have missed. */
+    /** After a shorter pause, a node does not check for writes that it may have missed. */
     private static final long PAUSE_NANOS = 1_000_000_000L;
 
     private final Key key;
@@ -38,15 +38,15 @@ final class KeyHistory {
     private final Map<ValueBytes, LogicalWrite> byValue = new HashMap<>();
     private final Map<RequestId, LogicalWrite> byId = new HashMap<>();
     private final TreeMap<Dot, SeenDot> dots = new TreeMap<>();
-    /** Every dot under which a write is known, whether or not a version was ever seen under it. */
+    /** All known dots of each write, even if no version was observed with that dot. */
     private final Map<LogicalWrite, Set<Dot>> names = new HashMap<>();
-    /** Dots that an acknowledged write replaced: nothing changes that any more. */
+    /** Dots that an acknowledged write has permanently replaced. */
     private final Set<Dot> replaced = new HashSet<>();
-    /** All that clients were told. */
+    /** The union of all contexts returned to clients. */
     private CausalContext told = CausalContext.EMPTY;
 
     /**
-     * How it may change.
+     * The rules that apply to the key.
      *
      * @param lww whether the last writer wins
      */
@@ -85,7 +85,7 @@ final class KeyHistory {
         return write;
     }
 
-    /** A node holds or shows this version: it must be somebody's, and its dot nobody else's. */
+    /** Checks a version that a node holds or returns: a client must have written it, and its dot must be unique. */
     void see(Sibling sibling, Object where) {
         if (!sibling.aliases().isEmpty()) {
             LogicalWrite write = writeOf(sibling);
@@ -99,7 +99,7 @@ final class KeyHistory {
         if (known == null) {
             meet(sibling, where);
         } else if (!isSameWrite(known.sibling(), sibling)) {
-            problems.accept(where + ": dot " + sibling.dot() + " of " + key + " names two writes: "
+            problems.accept(where + ": dot " + sibling.dot() + " of " + key + " identifies two writes: "
                     + text(known.sibling()) + " and " + text(sibling));
         }
     }
@@ -107,7 +107,7 @@ final class KeyHistory {
     private void meet(Sibling sibling, Object where) {
         LogicalWrite write = writeOf(sibling);
         if (write == null && !sibling.content().tombstone()) {
-            problems.accept(where + ": " + key + " holds " + text(sibling) + ", which nobody wrote");
+            problems.accept(where + ": " + key + " holds " + text(sibling) + ", which no client wrote");
         }
         dots.put(sibling.dot(), new SeenDot(sibling, write));
         if (write == null) {
@@ -120,14 +120,14 @@ final class KeyHistory {
         }
         CausalContext context = write.context();
         if (context != null && sibling.hlc() <= context.hlc()) {
-            problems.accept(where + ": " + write + " of " + key + " has stamp " + sibling.hlc()
+            problems.accept(where + ": " + write + " of " + key + " has timestamp " + sibling.hlc()
                     + ", its context covers " + context.hlc());
         }
     }
 
     /**
-     * Whoever does a try of a write that was acknowledged elsewhere, a pause of a second after its client's time, must have
-     * heard of it: its version would be later than what others have written since.
+     * Checks that a delayed attempt of a write that was acknowledged elsewhere did not create a new version. A node
+     * that executes it more than a second late must detect the duplicate, or it would override newer writes.
      */
     private void checkNotLate(LogicalWrite write, Sibling sibling, Object where) {
         long settled = write.settledNanos();
@@ -141,8 +141,8 @@ final class KeyHistory {
                     && newer.beganNanos() > settled
                     && dot.sibling().hlc() < sibling.hlc()
                     && newer.beganNanos() - settled + nanosBetween(dot.sibling(), sibling) > PAUSE_NANOS) {
-                problems.accept(where + ": a late try of " + write + " of " + key + " made " + text(sibling)
-                        + ", later than " + text(dot.sibling()) + " of " + newer + ", which began after it was over");
+                problems.accept(where + ": a late attempt of " + write + " of " + key + " created " + text(sibling)
+                        + ", later than " + text(dot.sibling()) + " of " + newer + ", which began after it had completed");
                 return;
             }
         }
@@ -152,10 +152,10 @@ final class KeyHistory {
         return (HybridClock.millis(later.hlc()) - HybridClock.millis(one.hlc())) * 1_000_000;
     }
 
-    /** A write that the node denied must not be seen. */
+    /** A write that was reported as not applied must never be observed. */
     void checkNotDenied(LogicalWrite write) {
         if (!write.mayHaveApplied() && isSeen(write)) {
-            problems.accept(write + " of " + key + " was said to have done nothing, yet it is there");
+            problems.accept(write + " of " + key + " was reported as not applied, but was observed");
         }
     }
 
@@ -189,12 +189,12 @@ final class KeyHistory {
         return (sibling.content().tombstone() ? "a deletion" : name) + "@" + sibling.dot();
     }
 
-    /** A write is known under this dot too: an answer or an alias says so. */
+    /** Records another dot of a write, learned from a response or an alias. */
     void name(LogicalWrite write, Dot dot) {
         names.computeIfAbsent(write, unused -> new TreeSet<>()).add(dot);
     }
 
-    /** Whether no client was told all of this before; they were from now on. */
+    /** Records a context returned to a client, and returns whether it covers anything new. */
     boolean isNews(CausalContext context) {
         if (told.covers(context)) {
             return false;
@@ -208,7 +208,7 @@ final class KeyHistory {
         return write == null ? List.of(dot.dot()) : names.getOrDefault(write, Set.of(dot.dot()));
     }
 
-    /** Whether a write that may have happened was given a context that covers this version, under any of its names. */
+    /** Whether a possibly applied write had a context that covers any dot of this version. */
     boolean mayBeOverwritten(SeenDot dot) {
         if (replaced.contains(dot.dot())) {
             return true;
@@ -235,8 +235,8 @@ final class KeyHistory {
     }
 
     /**
-     * Whether a write may have left every owner by a purge: it is dead, or something took its place that may have left too.
-     * Where the last writer wins, a later deletion takes every earlier version with it.
+     * Whether a purge may have removed a write from all owners: it is a delete or has a TTL, or it was replaced by a
+     * write that may have been purged. With LWW, a later delete also removes all earlier versions.
      */
     boolean mayBePurged(LogicalWrite write) {
         return purges && mayBePurged(write, new HashSet<>());
@@ -261,7 +261,7 @@ final class KeyHistory {
         return write.content().tombstone() || write.content().expiryMillis() != 0;
     }
 
-    /** The acknowledged write that was given a context that covers this very dot, if there is one. */
+    /** Returns an acknowledged write whose context covers this exact dot, or {@code null}. */
     @Nullable
     LogicalWrite overwriterOf(Dot dot) {
         for (LogicalWrite write : writes) {
@@ -272,7 +272,7 @@ final class KeyHistory {
         return null;
     }
 
-    /** The latest of what a context covers, by stamp and dot. */
+    /** Returns the latest version that a context covers, ordered by timestamp and dot. */
     @Nullable
     SeenDot latest(CausalContext context) {
         SeenDot latest = null;
@@ -284,7 +284,9 @@ final class KeyHistory {
         return latest;
     }
 
-    /** A version that a context covers and that is missing without reason from what is shown with it, if there is one. */
+    /**
+     * Returns a version that the context covers but that is unjustifiably missing from the siblings, or {@code null}.
+     */
     @Nullable
     SeenDot hidden(CausalContext context, List<Sibling> shown, long wallMillis) {
         if (lww && wallMillis != Long.MIN_VALUE && !knowsAllOf(context)) {
@@ -301,8 +303,8 @@ final class KeyHistory {
     }
 
     /**
-     * Whether every dot of a context has been seen. One that lies only in the hints of the node that made it has not; where
-     * the last writer wins it may be the one that hides all others. What all owners hold in the end is judged without this.
+     * Whether every dot of a context has been observed. A dot that exists only in its coordinator's hints has not, and
+     * with LWW it may be the version that hides all others. The final check does not use this exemption.
      */
     private boolean knowsAllOf(CausalContext context) {
         VersionVector vector = context.vector();
@@ -317,9 +319,9 @@ final class KeyHistory {
     }
 
     /**
-     * Whether a version that a context covers may be missing from what is shown with it.
+     * Whether a version that a context covers may legitimately be missing from the siblings.
      *
-     * @param wallMillis the clock by which expired versions were left out, {@link Long#MIN_VALUE} when none were
+     * @param wallMillis the time at which expired versions were filtered out, or {@link Long#MIN_VALUE} if none were
      */
     private boolean mayBeHidden(SeenDot dot, List<Sibling> shown, long wallMillis) {
         if (mayBeGone(dot) || (wallMillis != Long.MIN_VALUE && dot.isTombstone()) || dot.mayBeExpired(wallMillis)) {
@@ -329,14 +331,14 @@ final class KeyHistory {
     }
 
     /**
-     * Whether a version may have been purged: it leaves its dot in clocks and no stamp, so that where the last writer wins a
-     * node whose clock lags behind may write after it with an earlier one.
+     * Whether a version may have been purged. Its dot remains in contexts but its timestamp is lost, so with LWW a node
+     * with a slow clock may later write an earlier timestamp.
      */
     boolean mayBeGone(SeenDot dot) {
         return purges && dot.isMortal();
     }
 
-    /** Whether siblings show a version, be it under another name of its write. */
+    /** Whether the siblings contain a version, under any dot of its write. */
     boolean isShown(SeenDot dot, List<Sibling> shown) {
         for (Sibling sibling : shown) {
             if (sibling.dot().equals(dot.dot()) || sibling.aliases().contains(dot.dot())) {

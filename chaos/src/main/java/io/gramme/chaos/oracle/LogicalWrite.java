@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One write that a client wants, with every try of it: retries carry the same id, content and context. */
+/** One logical write and all its attempts. Retries carry the same id, content and context. */
 public final class LogicalWrite {
     private final int number;
     private final Key key;
@@ -21,11 +21,11 @@ public final class LogicalWrite {
     private final List<Try> tries = new ArrayList<>();
 
     /**
-     * What a client asks.
+     * The write as the client specifies it.
      *
-     * @param context what it was shown, {@code null} for a blind write
-     * @param judged whether it is written only on a key that a quorum shows as not found: then it takes the place of the
-     *     deletions and expired versions that the quorum showed
+     * @param context the client's causal context, or {@code null} for a blind write
+     * @param judged whether it is conditional on a quorum read finding no value; it then replaces the tombstones and
+     *     expired versions that this read returned
      */
     public record Wish(
             Key key,
@@ -34,19 +34,19 @@ public final class LogicalWrite {
             @Nullable RequestId id,
             boolean judged) {}
 
-    /** How one try stands. */
+    /** The state of one attempt. */
     public enum State {
-        /** No answer yet, or none for ever. */
+        /** No response so far; there may never be one. */
         OPEN,
-        /** The node said that it reached W. */
+        /** The node acknowledged the write. */
         ACKED,
-        /** The node said that nothing was sent or applied. */
+        /** The node reported that nothing was sent or applied. */
         NONE,
-        /** The node said that it may have happened. */
+        /** The node reported that the write may have been applied. */
         MAYBE
     }
 
-    /** One time that it was sent to a node. */
+    /** One attempt, sent to one node. */
     public static final class Try {
         private final long beganNanos;
         private final long budgetNanos;
@@ -64,7 +64,7 @@ public final class LogicalWrite {
             return state;
         }
 
-        /** The dot that the answer named. */
+        /** The dot in the response. */
         public @Nullable Dot dot() {
             return dot;
         }
@@ -77,7 +77,7 @@ public final class LogicalWrite {
             return beganNanos;
         }
 
-        /** When it was acknowledged. */
+        /** The time of the acknowledgement. */
         public long ackedNanos() {
             return ackedNanos;
         }
@@ -115,12 +115,12 @@ public final class LogicalWrite {
         return content;
     }
 
-    /** What its writer was shown; {@code null} for a blind write. */
+    /** The client's causal context, or {@code null} for a blind write. */
     public @Nullable CausalContext context() {
         return context;
     }
 
-    /** Whether it had no context of its own and took that of what its coordinator read as not found. */
+    /** Whether the write had no context and used that of the coordinator's not-found read. */
     public boolean isJudged() {
         return judged;
     }
@@ -139,22 +139,22 @@ public final class LogicalWrite {
         return next;
     }
 
-    /** Whether any try may have changed something. */
+    /** Whether any attempt may have been applied. */
     public boolean mayHaveApplied() {
         return tries.stream().anyMatch(one -> one.state != State.NONE);
     }
 
-    /** Whether any try was acknowledged. */
+    /** Whether any attempt was acknowledged. */
     public boolean isAcked() {
         return tries.stream().anyMatch(one -> one.state == State.ACKED);
     }
 
-    /** When it was first sent. */
+    /** The time of the first attempt. */
     long beganNanos() {
         return tries.isEmpty() ? Long.MAX_VALUE : tries.get(0).beganNanos;
     }
 
-    /** From when on its client waits for no try of it any more; never, unless two owners have acknowledged it. */
+    /** The time at which all attempts have timed out, or never unless two owners acknowledged the write. */
     long settledNanos() {
         boolean known = tries.stream().anyMatch(one -> one.achieved != null && one.achieved.owners() > 1);
         return known

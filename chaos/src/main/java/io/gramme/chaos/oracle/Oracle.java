@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What every key may and must hold. Problems are gathered, the first ones only. */
+/** Tracks which versions each key may and must hold, and collects the first violations. */
 public final class Oracle {
     private static final int MOST_PROBLEMS = 20;
 
@@ -27,10 +27,10 @@ public final class Oracle {
     private int writes;
 
     /**
-     * What the faults of a run leave of what is promised.
+     * The conditions of a run that determine which guarantees apply.
      *
-     * @param purges whether what is dead may go without a trace
-     * @param oneTime whether all clocks agree, so that where the last writer wins the order of writes can be told
+     * @param purges whether tombstones and expired versions may be purged
+     * @param oneTime whether all clocks agree, so that the LWW order can be checked against real time
      */
     public record Promises(boolean purges, boolean oneTime) {}
 
@@ -40,7 +40,7 @@ public final class Oracle {
         this.promises = promises;
     }
 
-    /** What is wrong so far, one line each. */
+    /** The violations found so far, one line each. */
     public List<String> problems() {
         return List.copyOf(problems);
     }
@@ -60,7 +60,7 @@ public final class Oracle {
         return List.copyOf(histories.keySet());
     }
 
-    /** Writes so far. */
+    /** The number of writes so far. */
     public int writes() {
         return writes;
     }
@@ -74,22 +74,22 @@ public final class Oracle {
         return lwwBuckets.contains(new String(key.bucket(), java.nio.charset.StandardCharsets.UTF_8));
     }
 
-    /** The number that the next write will have; values made of it are unique. */
+    /** The number of the next write, from which a unique value can be built. */
     public int nextNumber() {
         return writes + 1;
     }
 
-    /** A client is about to write. */
+    /** Registers a new logical write. */
     public LogicalWrite begin(LogicalWrite.Wish wish) {
         return history(wish.key()).add(++writes, wish);
     }
 
-    /** A client sends a write to a node. */
+    /** Registers an attempt of a write. */
     public LogicalWrite.Try send(LogicalWrite write, long nowNanos, int budgetMillis) {
         return write.newTry(nowNanos, budgetMillis);
     }
 
-    /** A node answered a try. */
+    /** Records and checks the response to an attempt. */
     public void answered(LogicalWrite write, LogicalWrite.Try one, WriteResult result, long nowNanos) {
         if (result instanceof WriteResult.Written written) {
             one.ack(written.dot(), written.achieved(), nowNanos);
@@ -103,7 +103,7 @@ public final class Oracle {
         }
     }
 
-    /** A PUT with a body shows what its coordinator holds, as a read does: whoever writes on its context has seen that. */
+    /** Checks a PUT's returned body like a read, because a write with its context has seen those versions. */
     private void checkView(LogicalWrite write, @Nullable LiveView view) {
         if (view == null) {
             return;
@@ -111,17 +111,17 @@ public final class Oracle {
         for (Sibling sibling : view.siblings()) {
             history(write.key()).see(sibling, write);
             if (!view.context().covers(sibling.dot())) {
-                problem(write + ": the body shows " + KeyHistory.text(sibling) + ", its context " + view.context()
+                problem(write + ": the body contains " + KeyHistory.text(sibling) + ", but its context " + view.context()
                         + " does not cover it");
             }
         }
     }
 
-    /** A PUT without body answers with the given context and the new dot, or with less of its isolated dots. */
+    /** A PUT without a body must return its input context plus the new dot; only isolated dots may be dropped. */
     private void checkContext(LogicalWrite write, WriteResult.Written written) {
         CausalContext answer = written.context();
         if (!answer.covers(written.dot())) {
-            problem(write + ": the answer's context " + answer + " does not cover its dot " + written.dot());
+            problem(write + ": the response's context " + answer + " does not cover its dot " + written.dot());
         }
         if (write.isJudged()) {
             checkJudged(write, written);
@@ -132,14 +132,14 @@ public final class Oracle {
         CausalContext given = write.context() == null ? CausalContext.EMPTY : write.context();
         CausalContext expected = given.with(written.dot(), answer.hlc());
         if (!expected.covers(answer)) {
-            problem(write + ": the answer's context " + answer + " covers more than the given " + given + " and "
+            problem(write + ": the response's context " + answer + " covers more than the given " + given + " and "
                     + written.dot());
         } else if (!answer.covers(expected) && expected.isolated().size() <= 64) {
-            problem(write + ": the answer's context " + answer + " covers less than " + expected);
+            problem(write + ": the response's context " + answer + " covers less than " + expected);
         }
     }
 
-    /** A write on what was read as not found covers nothing that is still to be seen, but what its own answer shows. */
+    /** A write conditional on not-found must not cover any live version that its response does not include. */
     private void checkJudged(LogicalWrite write, WriteResult.Written written) {
         KeyHistory history = history(write.key());
         LiveView view = written.view();
@@ -156,9 +156,9 @@ public final class Oracle {
     }
 
     /**
-     * A node sent or holds a record.
+     * Checks a record that a node sent or holds.
      *
-     * @param where for messages
+     * @param where the location, for messages
      */
     public void see(Key key, KeyRecord record, Object where) {
         KeyHistory history = history(key);

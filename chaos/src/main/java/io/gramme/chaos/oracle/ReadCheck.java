@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Judges what a read showed: nothing invented, nothing hidden, nothing older than the quorums allow. */
+/** Checks that a read returns no invented version, hides none, and is as fresh as the quorums require. */
 public final class ReadCheck {
     private final Oracle oracle;
     private final int replicas;
@@ -18,10 +18,10 @@ public final class ReadCheck {
     private final Consumer<Key> lookAround;
 
     /**
-     * @param lookAround shows the oracle every node's own copy of a key; asked where the messages alone do not explain an
-     *     answer, and where a client is told of something new
-     * @param replicas owners of a key
-     * @param overlap where quorums of owners must overlap
+     * @param lookAround passes every node's copy of a key to the oracle; called if the observed messages do not explain
+     *     a response, or if a client receives a new context
+     * @param replicas the number of owners per key
+     * @param overlap the conditions under which quorums of owners must intersect
      */
     public ReadCheck(Oracle oracle, int replicas, Overlap overlap, Consumer<Key> lookAround) {
         this.oracle = oracle;
@@ -30,24 +30,24 @@ public final class ReadCheck {
         this.lookAround = lookAround;
     }
 
-    /** Between which a quorum that wrote and a quorum that reads must have an owner in common. */
+    /** The conditions under which a write quorum and a later read quorum must intersect. */
     public enum Overlap {
-        /** Disks may lose what they had. */
+        /** Never, because disks may lose data. */
         NOWHERE,
-        /** The same owners. */
+        /** Within one epoch. */
         ONE_EPOCH,
-        /** Owners and those who followed them: nobody was away, so that newcomers compared with everybody before they began. */
+        /** Also across moves: no node was unavailable, so new owners synchronized with all previous owners first. */
         MOVES
     }
 
     /**
-     * @param after what the answer had to cover, or {@code null}
-     * @param wallMillis the answering node's wall clock
-     * @param r replies that were asked for, 0 for the default
+     * @param after the context that the response must cover, or {@code null}
+     * @param wallMillis the responding node's wall clock
+     * @param r the requested R, or 0 for the default
      */
     public record Asked(Key key, long beganNanos, @Nullable CausalContext after, int r, long wallMillis) {}
 
-    /** Judges an answer that is no failure. */
+    /** Checks a successful read. */
     public void check(Asked asked, ReadResult result, Object where) {
         Achieved achieved;
         List<Sibling> shown;
@@ -70,13 +70,13 @@ public final class ReadCheck {
         checkCounts(asked, achieved, where);
         CausalContext after = asked.after();
         if (after != null && !context.covers(after)) {
-            oracle.problem(where + ": a read of " + asked.key() + " after " + after + " answered " + context);
+            oracle.problem(where + ": a read of " + asked.key() + " after " + after + " returned " + context);
         }
     }
 
     /**
-     * A client is told a context. What is new in it may name a write that only the hints of the teller know by that name,
-     * and that others know by another: whoever writes on the context replaces it under both.
+     * Records a context returned to a client. A new dot in it may be an alias that exists only in the responding node's
+     * hints, and a write with this context replaces that version under both dots.
      */
     public void told(Key key, CausalContext context) {
         if (oracle.history(key).isNews(context)) {
@@ -88,10 +88,10 @@ public final class ReadCheck {
         for (Sibling sibling : shown) {
             long expiry = sibling.content().expiryMillis();
             if (!context.covers(sibling.dot())) {
-                oracle.problem(where + ": " + KeyHistory.text(sibling) + " is shown, the context does not cover it");
+                oracle.problem(where + ": " + KeyHistory.text(sibling) + " was returned, but the context does not cover it");
             }
             if (sibling.content().tombstone() || (expiry != 0 && expiry + 1_000 <= asked.wallMillis())) {
-                oracle.problem(where + ": " + KeyHistory.text(sibling) + " is shown though it is deleted or expired");
+                oracle.problem(where + ": " + KeyHistory.text(sibling) + " was returned although it is deleted or expired");
             }
         }
         long expired = asked.wallMillis() + 1_000;
@@ -101,15 +101,12 @@ public final class ReadCheck {
         SeenDot hidden = history.hidden(context, shown, expired);
         if (hidden != null) {
             oracle.problem(where + ": the context " + context + " of " + asked.key() + " covers "
-                    + KeyHistory.text(hidden.sibling()) + ", which was not shown and which nothing replaced; shown: "
+                    + KeyHistory.text(hidden.sibling()) + ", which was neither returned nor replaced; returned: "
                     + shown.stream().map(KeyHistory::text).toList());
         }
     }
 
-    /**
-     * Owners that took a write before the read began, and owners that answered the read: one was both, or has what one of
-     * the others had.
-     */
+    /** If the owners that acknowledged an earlier write must intersect the read quorum, the read must cover it. */
     private void checkFresh(Asked asked, KeyHistory history, Achieved achieved, CausalContext context, Object where) {
         if (overlap == Overlap.NOWHERE) {
             return;
@@ -139,7 +136,7 @@ public final class ReadCheck {
 
     private void checkCounts(Asked asked, Achieved achieved, Object where) {
         if (achieved.replies() < asked.r() || achieved.owners() > replicas || achieved.replies() > achieved.asked()) {
-            oracle.problem(where + ": a read with r=" + asked.r() + " was answered by " + achieved);
+            oracle.problem(where + ": a read with r=" + asked.r() + " completed with " + achieved);
         }
     }
 }

@@ -6,7 +6,7 @@ import io.gramme.node.causality.RecordCodec;
 import io.gramme.node.transport.Message;
 import io.gramme.node.transport.ReplicaMessage.ReplicaWrite;
 
-/** Shows the oracle every record that one node sends to another to be stored: each once, however many it is sent to. */
+/** Passes every replicated record to the oracle, once regardless of the number of recipients. */
 public final class RecordTap implements MessageTap {
     private final Oracle oracle;
     private byte[] last = {};
@@ -26,7 +26,7 @@ public final class RecordTap implements MessageTap {
             oracle.see(write.key(), RecordCodec.decode(last), machine);
         } catch (MalformedRecordException malformed) {
             oracle.problem(
-                    machine + " sends a record of " + write.key() + " that does not decode: " + malformed.getMessage());
+                    machine + " sent a record of " + write.key() + " that cannot be decoded: " + malformed.getMessage());
         }
     }
 }

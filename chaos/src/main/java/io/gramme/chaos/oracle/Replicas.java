@@ -18,12 +18,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Looks at what the running owners hold, past every protocol. Between two steps of the simulation. */
+/** Inspects the running owners' stores directly, bypassing all protocols. Use only between simulation steps. */
 public final class Replicas {
     private final Cluster cluster;
     private final Apart apart;
 
-    /** Says whose copy of which partition is not looked at. */
+    /** Selects the replicas to exclude from inspection. */
     @FunctionalInterface
     public interface Apart {
         boolean is(RunningNode node, Ring ring, int partition);
@@ -41,11 +41,11 @@ public final class Replicas {
     /**
      * One owner's copy.
      *
-     * @param record {@code null} for nothing, or for what cannot be read
-     * @param damage why it cannot be read, {@code null} when it can
+     * @param record {@code null} if it is missing or unreadable
+     * @param damage the reason that it is unreadable, or {@code null}
      */
     public record Copy(@Nullable KeyRecord record, @Nullable String damage) {
-        /** Whether both hold the same versions with the same values, and know the same. */
+        /** Whether both copies have the same context, versions and values. */
         public boolean isEqualTo(Copy other) {
             if (damage != null || other.damage != null) {
                 return false;
@@ -79,7 +79,7 @@ public final class Replicas {
         }
     }
 
-    /** The copies of the owners that run, by machine. */
+    /** Returns the copies of the running owners, by machine. */
     public Map<String, Copy> of(Key key) {
         Map<String, Copy> copies = new TreeMap<>();
         for (RunningNode node : cluster.running()) {
@@ -91,7 +91,7 @@ public final class Replicas {
         return copies;
     }
 
-    /** A node's own live record, {@code null} when it has none, or none that can be read. */
+    /** Returns a node's live record, or {@code null} if it is missing or unreadable. */
     public static @Nullable KeyRecord held(RunningNode node, Key key) {
         RecordStore records = AckCheck.recordsOf(node, key);
         return records != null && records.lookup(Space.LIVE, key) instanceof RecordStore.Held held
@@ -99,7 +99,7 @@ public final class Replicas {
                 : null;
     }
 
-    /** Shows the oracle what the running nodes hold, as owners and for others. */
+    /** Passes the running nodes' records and hints for a key to the oracle. */
     public void show(Key key, Oracle oracle) {
         of(key).forEach((machine, copy) -> {
             KeyRecord record = copy.record();
@@ -115,7 +115,7 @@ public final class Replicas {
         }
     }
 
-    /** What nodes hold in their live key space without owning it, in words. */
+    /** Describes the nodes that hold a live record of a key without owning it. */
     public List<String> strays(Key key) {
         List<String> strays = new ArrayList<>();
         for (RunningNode node : cluster.running()) {
@@ -131,7 +131,7 @@ public final class Replicas {
         return strays;
     }
 
-    /** Where trees of one partition differ between its running owners, in words; empty where all are equal. */
+    /** Describes the partitions whose Merkle trees differ between running owners. */
     public List<String> unlikeTrees() {
         List<String> unlike = new ArrayList<>();
         Map<Integer, String> roots = new TreeMap<>();
@@ -171,7 +171,7 @@ public final class Replicas {
         return ring != null && apart.is(node, ring, ring.partition(key));
     }
 
-    /** The index of a node in its ring, -1 without a seat. */
+    /** Returns a node's index in its ring, or -1 if it is not a ring member. */
     private static int seat(RunningNode node, Ring ring) {
         NodeId self = node.node().views(0).current().self();
         return ring.members().byId(self).map(Member::index).orElse(-1);

@@ -5,10 +5,10 @@ import io.gramme.node.causality.Sibling;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A dot that some node put into a record.
+ * A dot that was observed in some node's record.
  *
- * @param sibling the version as it was first seen
- * @param write whose it is, {@code null} where nothing tells
+ * @param sibling the version as it was first observed
+ * @param write the write that created it, or {@code null} if unknown
  */
 record SeenDot(Sibling sibling, @Nullable LogicalWrite write) {
     Dot dot() {
@@ -19,18 +19,18 @@ record SeenDot(Sibling sibling, @Nullable LogicalWrite write) {
         return sibling.content().tombstone();
     }
 
-    /** Whether it is dead, or will be some day. */
+    /** Whether it is a tombstone or has a TTL. */
     boolean isMortal() {
         return isTombstone() || sibling.content().expiryMillis() != 0;
     }
 
-    /** Whether it may have expired by a clock that reads so much. */
+    /** Whether it may have expired at the given wall-clock time. */
     boolean mayBeExpired(long wallMillis) {
         long expiry = sibling.content().expiryMillis();
         return expiry != 0 && expiry <= wallMillis;
     }
 
-    /** Last writer wins: whether the other is later. */
+    /** Whether the other version wins under LWW. */
     boolean isBefore(SeenDot other) {
         int byStamp = Long.compare(sibling.hlc(), other.sibling.hlc());
         return byStamp < 0 || (byStamp == 0 && dot().compareTo(other.dot()) < 0);

@@ -1,12 +1,13 @@
 /**
- * What the simulated cluster owes its clients. The oracle knows every write that was tried with the context its writer gave,
- * and every dot that any node ever put into a message or showed; from that it tells what a key may and must hold.
+ * Checks the simulated cluster's guarantees to its clients. The oracle records every attempted write with its context,
+ * and every dot that a node sent or returned. From these it derives which versions a key may and must hold.
  *
- * <p>It knows nothing of quorums, hints or repair: only that a dot names one write for ever, that a version goes only
- * when a write whose writer had been shown it takes its place, and that an acknowledged write stays until then. After kv679's
- * oracle (riak_kv, eqc/kv679_eqc.erl), with unknown outcomes, last writer wins, expiry and request ids added.
+ * <p>It does not model quorums, hints or repair. Its invariants are that a dot always identifies one write, that a
+ * version disappears only when a write that has seen it replaces it, and that an acknowledged write survives until
+ * then. It is based on the kv679 oracle (riak_kv, eqc/kv679_eqc.erl), extended with unknown outcomes, LWW, expiry and
+ * request ids.
  *
- * <p>Thread rule: that of the simulation.
+ * <p>Thread rule: confined to the simulation's thread.
  */
 @NullMarked
 package io.gramme.chaos.oracle;

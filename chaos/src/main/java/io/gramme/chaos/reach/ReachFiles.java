@@ -5,7 +5,7 @@ import io.gramme.node.storage.log.SegmentFile;
 import java.io.IOException;
 import java.util.List;
 
-/** A disk that counts what an engine does to its files. */
+/** Wraps a disk to count coverage events in the storage engine's file operations. */
 final class ReachFiles implements Files {
     private static final String LOG = "log/";
     private static final String INDEX = "index/";

@@ -11,7 +11,7 @@ import io.gramme.node.metrics.ObjectiveMetrics;
 import io.gramme.node.metrics.PurgeMetrics;
 import io.gramme.node.metrics.StorageMetrics;
 
-/** Counts what the node itself counts. */
+/** Derives coverage events from the node's own metrics. */
 final class ReachMetrics {
     private ReachMetrics() {}
 

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
 
-/** Counts what shows in the messages between nodes, and hands them on. */
+/** Counts coverage events in the messages between nodes, and passes the messages on. */
 final class ReachTap implements MessageTap {
     private final Reached reached;
     private final MessageTap next;
@@ -31,7 +31,7 @@ final class ReachTap implements MessageTap {
     private final Set<Dot> aliased = new HashSet<>();
     private byte[] last = {};
 
-    /** @param heldByAnOwner whether some running owner of the key knows all of a record */
+    /** @param heldByAnOwner whether some running owner's context covers a record */
     ReachTap(Reached reached, MessageTap next, BiPredicate<Key, KeyRecord> heldByAnOwner) {
         this.reached = reached;
         this.next = next;
@@ -85,7 +85,7 @@ final class ReachTap implements MessageTap {
             }
             look(write.key(), record);
         } catch (MalformedRecordException malformed) {
-            // Others complain of it.
+            // RecordTap reports malformed records.
         }
     }
 

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** How often each event happened. Several runs may add to one at once; a run's own belongs to its thread. */
+/** Counts coverage events. Concurrent runs may add to a shared instance; a run's own is confined to its thread. */
 public final class Reached {
-    /** In a thousand seeds each event happens at least so often. */
+    /** The minimum number of occurrences of each event per thousand seeds. */
     public static final long LEAST_PER_THOUSAND = 10;
 
     private final Map<Event, Long> counts = new EnumMap<>(Event.class);
@@ -18,7 +18,7 @@ public final class Reached {
         this(Set.of());
     }
 
-    /** @param impossible what cannot happen in these runs, so that nobody misses it */
+    /** @param impossible events that cannot occur in these runs and are therefore not required */
     public Reached(Set<Event> impossible) {
         this.impossible = impossible;
     }
@@ -31,19 +31,19 @@ public final class Reached {
         return counts.getOrDefault(event, 0L);
     }
 
-    /** Adds what another run met. */
+    /** Adds the counts of another run. */
     public synchronized void add(Reached other) {
         other.counts.forEach((event, count) -> counts.merge(event, count, Long::sum));
     }
 
-    /** What happened too seldom in so many seeds, one line each; nothing is asked of fewer than a thousand. */
+    /** Describes the events that were too rare for this many seeds. There is no minimum below a thousand seeds. */
     public List<String> missing(long seeds) {
         List<String> missing = new ArrayList<>();
         long least = LEAST_PER_THOUSAND * (seeds / 1_000);
         for (Event event : Event.values()) {
             if (of(event) < least && !impossible.contains(event)) {
                 missing.add(
-                        event.text() + ": " + of(event) + " times in " + seeds + " seeds, " + least + " are the least");
+                        event.text() + ": " + of(event) + " times in " + seeds + " seeds, at least " + least + " required");
             }
         }
         return missing;

@@ -6,7 +6,7 @@ import io.gramme.node.storage.log.SegmentScan;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** A segment that a start reads: looks for frames that compaction moved, from where the start begins to read on. */
+/** Wraps a segment read during recovery, to detect frames moved by compaction in the part that is replayed. */
 final class ReplayRead implements ReadFile {
     private final ReadFile file;
     private final int segment;

@@ -9,16 +9,16 @@ import io.gramme.node.app.NodeMetrics;
 import io.gramme.node.causality.KeyRecord;
 import io.gramme.ring.Key;
 
-/** Watches one simulated cluster. */
+/** Collects the coverage events of one simulated cluster. */
 public final class Watch {
     private final Reached reached = new Reached();
 
-    /** For its nodes. */
+    /** Returns the metrics to give to the cluster's nodes. */
     public NodeMetrics metrics() {
         return ReachMetrics.of(reached);
     }
 
-    /** For its messages and disks; another one sees the messages too. */
+    /** Returns a tap for the cluster's messages and disks, which delegates to {@code next}. */
     public MessageTap tap(MessageTap next, Cluster cluster) {
         Replicas replicas = new Replicas(cluster);
         return new ReachTap(reached, next, (key, record) -> isHeld(replicas, key, record));
@@ -30,17 +30,17 @@ public final class Watch {
                 .anyMatch(held -> held != null && held.context().covers(record.context()));
     }
 
-    /** Something that shows outside of the nodes. */
+    /** Counts an event that is observed outside the nodes. */
     public void count(Event event) {
         reached.count(event);
     }
 
-    /** How often something happened so far. */
+    /** Returns how often an event has occurred so far. */
     public long of(Event event) {
         return reached.of(event);
     }
 
-    /** The run is over: what it met. */
+    /** Ends the run and returns its counts. */
     public Reached finish(Cluster cluster) {
         for (SimNode<RunningNode> machine : cluster.machines()) {
             machine.fatalFaults().forEach(fault -> reached.count(Event.FAULT_STOPPED_A_NODE));

@@ -1,9 +1,9 @@
 /**
- * What a thousand seeds must have met: a run in which a mechanism never had its chance proves nothing about it. Each
- * {@link io.gramme.chaos.reach.Event} is counted where it shows, in the node's own metrics, in its messages and in what it
- * does to its disk; nothing in the node knows that it is watched.
+ * Measures which mechanisms the simulation exercises, because a run proves nothing about one that it never triggers.
+ * Each {@link io.gramme.chaos.reach.Event} is counted from the node's metrics, messages or file operations; the node
+ * needs no instrumentation for it.
  *
- * <p>Thread rule: one simulation's {@link io.gramme.chaos.reach.Reached} belongs to its thread.
+ * <p>Thread rule: a simulation's {@link io.gramme.chaos.reach.Reached} is confined to its thread.
  */
 @NullMarked
 package io.gramme.chaos.reach;

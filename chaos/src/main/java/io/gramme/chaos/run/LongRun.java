@@ -8,7 +8,7 @@ import io.gramme.chaos.swarm.SwarmScenario;
 import java.io.PrintStream;
 import java.util.List;
 
-/** {@code ./chaos/run long}: five nodes for many virtual hours under a swarm of faults, and the figures of it. */
+/** {@code ./chaos/run long}: runs five nodes under random faults for many virtual hours and prints statistics. */
 final class LongRun {
     private static final String USAGE = "usage: ./chaos/run long [--seed N] [--hours H]";
     private static final int HOURS = 24;
@@ -40,7 +40,7 @@ final class LongRun {
                 plan.operations(),
                 verdict.virtualMillis() / 3_600_000.0,
                 verdict.events(),
-                verdict.isGreen() ? "converged, every promise kept" : "RED");
+                verdict.isGreen() ? "converged, all checks passed" : "RED");
         figures.counts().forEach((name, count) -> out.printf("%12d  %s%n", count, name));
         verdict.problems().forEach(out::println);
         return verdict.isGreen() ? 0 : 1;

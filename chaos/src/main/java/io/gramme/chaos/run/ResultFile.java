@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The verdicts of a run, one line a seed in ascending order, so that a run that was ended goes on where it stopped. What it
- * holds depends on the scenario, the operations and the code alone.
+ * Records one verdict per seed in ascending order, so that an interrupted run can resume. The content depends only on
+ * the scenario, the number of operations and the code.
  */
 final class ResultFile implements AutoCloseable {
     private final PrintWriter writer;
@@ -21,12 +21,12 @@ final class ResultFile implements AutoCloseable {
         this.writer = writer;
     }
 
-    /** Where there is none. */
+    /** Returns an instance that discards all results. */
     static ResultFile none() {
         return new ResultFile(new PrintWriter(Writer.nullWriter()));
     }
 
-    /** A new file, or with {@code resume} the one that is there. */
+    /** Creates the file, or appends to it when resuming. */
     static ResultFile open(Path file, SimOptions options) throws IOException {
         if (options.output().resume() && Files.exists(file)) {
             return new ResultFile(new PrintWriter(Files.newBufferedWriter(file, StandardOpenOption.APPEND), false));
@@ -46,9 +46,9 @@ final class ResultFile implements AutoCloseable {
     }
 
     /**
-     * The first seed that is not in the file.
+     * Returns the first seed that is not in the file.
      *
-     * @throws SimOptions.WrongUsage when the file is of another run
+     * @throws SimOptions.WrongUsage if the file belongs to a different run
      */
     static long firstMissing(@Nullable Path file, SimOptions options) throws IOException, SimOptions.WrongUsage {
         if (file == null || !options.output().resume() || !Files.exists(file)) {

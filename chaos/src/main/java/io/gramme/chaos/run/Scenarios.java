@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Every scenario there is, by the name it has on the command line. */
+/** All scenarios, by their command-line names. */
 public final class Scenarios {
     private Scenarios() {}
 

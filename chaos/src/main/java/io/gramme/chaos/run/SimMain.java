@@ -7,7 +7,7 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.SortedMap;
 
-/** {@code ./chaos/run sim}: exit code 0 if every seed is green, 1 if one is red, 2 for a wrong command line. */
+/** The entry point of {@code ./chaos/run sim}. Exits with 0 if all seeds pass, 1 if one fails, 2 for bad usage. */
 public final class SimMain {
     private SimMain() {}
 
@@ -25,7 +25,7 @@ public final class SimMain {
             Scenario scenario = scenarios.get(options.scenario());
             if (scenario == null) {
                 throw new SimOptions.WrongUsage(
-                        "no scenario " + options.scenario() + "; there are " + scenarios.keySet());
+                        "unknown scenario " + options.scenario() + "; valid names are " + scenarios.keySet());
             }
             return new SimRunner(scenario, options, out).run() == 0 ? 0 : 1;
         } catch (SimOptions.WrongUsage wrong) {

@@ -4,13 +4,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command line of a run.
+ * The command-line options of a run.
  *
- * @param first first seed
- * @param last last seed, inclusive
- * @param operations drawn by each seed
- * @param jobs seeds that run at once, each on a thread of its own
- * @param output what is printed and written
+ * @param first the first seed
+ * @param last the last seed, inclusive
+ * @param operations the number of operations per seed
+ * @param jobs the number of seeds to run concurrently, each on its own thread
+ * @param output the output options
  */
 record SimOptions(String scenario, long first, long last, int operations, int jobs, Output output) {
     private static final int MOST_JOBS = 64;
@@ -18,19 +18,19 @@ record SimOptions(String scenario, long first, long last, int operations, int jo
     static final String USAGE = """
             usage: ./chaos/run sim --seeds A..B | --seed N [--trace] [--shrink]
                        [--scenario NAME] [--operations COUNT] [--jobs COUNT] [--results FILE [--resume]]
-            exit codes: 0 all green, 1 a red seed, 2 wrong usage""";
+            exit codes: 0 all seeds passed, 1 a seed failed, 2 wrong usage""";
 
     /**
-     * What comes out.
+     * The output options.
      *
-     * @param trace whether the trace goes to the standard output
-     * @param shrink whether red seeds are shrunk
-     * @param results the file that takes the verdicts, or {@code null}
-     * @param resume whether seeds that are in that file already are left out
+     * @param trace whether to print the trace to standard output
+     * @param shrink whether to shrink failing seeds
+     * @param results the file that records the verdicts, or {@code null}
+     * @param resume whether to skip seeds that are already in that file
      */
     record Output(boolean trace, boolean shrink, @Nullable String results, boolean resume) {}
 
-    /** A command line that makes no sense. */
+    /** An invalid command line. */
     static final class WrongUsage extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -62,16 +62,16 @@ record SimOptions(String scenario, long first, long last, int operations, int jo
             }
         }
         if (seeds == null) {
-            throw new WrongUsage("which seeds?");
+            throw new WrongUsage("--seed or --seeds is required");
         }
         if (jobs < 1 || jobs > MOST_JOBS || (trace && jobs > 1) || (resume && results == null)) {
-            throw new WrongUsage("1 to 64 jobs, one with --trace; --resume needs --results");
+            throw new WrongUsage("--jobs must be 1 to 64, and 1 with --trace; --resume needs --results");
         }
         int dots = seeds.indexOf("..");
         long first = number(dots < 0 ? seeds : seeds.substring(0, dots));
         long last = dots < 0 ? first : number(seeds.substring(dots + 2));
         if (first > last || operations < 1) {
-            throw new WrongUsage("no seed in " + seeds + ", or no operations");
+            throw new WrongUsage("the seed range " + seeds + " is empty, or --operations is less than 1");
         }
         return new SimOptions(scenario, first, last, operations, jobs, new Output(trace, shrink, results, resume));
     }

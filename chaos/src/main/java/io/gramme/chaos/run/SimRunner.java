@@ -15,10 +15,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Runs a scenario seed by seed, prints what is red with the command that repeats it, and writes the result file. */
+/** Runs a scenario for each seed, prints failures with a command to reproduce them, and writes the result file. */
 final class SimRunner {
     private static final int PROGRESS_EVERY = 1000;
-    /** Verdicts that may wait for that of an earlier seed, for each job. */
+    /** The number of verdicts per job that may be pending behind an earlier seed. */
     private static final int AHEAD = 4;
 
     private final Scenario scenario;
@@ -35,13 +35,13 @@ final class SimRunner {
         this.out = out;
     }
 
-    /** Returns the number of red seeds. */
+    /** Returns the number of failed seeds. */
     long run() throws IOException, SimOptions.WrongUsage {
         String name = options.output().results();
         Path file = name == null ? null : Path.of(name);
         long first = ResultFile.firstMissing(file, options);
         if (first > options.first()) {
-            out.printf("seeds %d..%d are in %s already%n", options.first(), first - 1, file);
+            out.printf("seeds %d..%d are already in %s%n", options.first(), first - 1, file);
         }
         try (ResultFile results = file == null ? ResultFile.none() : ResultFile.open(file, options)) {
             if (options.jobs() == 1) {
@@ -59,16 +59,16 @@ final class SimRunner {
         return red;
     }
 
-    /** A long run that met too little is as good as red. */
+    /** Counts insufficient coverage as a failure. */
     private void judgeReach() {
         Reached reached = scenario.reached();
         if (reached == null) {
             return;
         }
-        out.println("what these seeds met:");
+        out.println("coverage of these seeds:");
         reached.lines().forEach(out::println);
         List<String> missing = reached.missing(seeds);
-        missing.forEach(line -> out.println("met too seldom: " + line));
+        missing.forEach(line -> out.println("insufficient coverage: " + line));
         red += missing.size();
     }
 
@@ -109,19 +109,19 @@ final class SimRunner {
         if (!verdict.isGreen()) {
             red++;
             verdict.problems().forEach(out::println);
-            out.printf("seed %d is red; repeat: %s%n", seed, options.repeatCommand(seed));
+            out.printf("seed %d failed; repeat: %s%n", seed, options.repeatCommand(seed));
             if (options.output().shrink()) {
                 scenario.shrink(seed, options.operations()).forEach(out::println);
             }
         }
         if (seeds % PROGRESS_EVERY == 0) {
-            out.printf("%d seeds, %d red%n", seeds, red);
+            out.printf("%d seeds, %d failed%n", seeds, red);
         }
     }
 
     private String summary(long first) {
         return String.format(
-                "%s: seeds %d..%d, %d operations each: %d red; %d events, %d virtual seconds",
+                "%s: seeds %d..%d, %d operations each: %d failed; %d events, %d virtual seconds",
                 scenario.name(), first, options.last(), options.operations(), red, events, virtualMillis / 1000);
     }
 

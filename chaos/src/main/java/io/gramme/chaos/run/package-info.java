@@ -1,7 +1,8 @@
 /**
- * Runs scenarios over seeds: the command behind {@code ./chaos/run sim}, its exit codes and its result file.
+ * Runs scenarios over ranges of seeds: the {@code ./chaos/run sim} command, its exit codes and its result file.
  *
- * <p>Invariant: a verdict depends on the scenario and the seed alone. Thread rule: one thread.
+ * <p>Invariant: a verdict depends only on the scenario and the seed. Thread rule: each seed runs on one thread, and the
+ * main thread collects the results.
  */
 @NullMarked
 package io.gramme.chaos.run;

@@ -5,11 +5,11 @@ import io.gramme.node.runtime.sim.SimLoop;
 import java.time.Duration;
 
 /**
- * How long a disk takes: for each force and change of names, and per byte appended or read. A thread that waits for the
- * disk is busy for that long; nobody else is.
+ * The latency of a simulated disk, per fsync or directory change and per byte appended. Only the thread that waits for
+ * the disk is delayed.
  */
 public record DiskSpeed(Duration force, long nanosPerByte) {
-    /** An SSD: half a millisecond a force, 1 GB/s. */
+    /** An SSD: 0.5 ms per fsync, 1 GB/s. */
     public static final DiskSpeed FAST = new DiskSpeed(Duration.ofNanos(500_000), 1);
 
     DiskLatency on(SimLoop loop) {

@@ -3,16 +3,16 @@ package io.gramme.chaos.sim;
 import java.io.IOException;
 
 /**
- * Builds a node out of its ports: the composition hook of the simulator.
+ * Builds a node from its ports: the simulator's composition hook.
  *
- * @param <P> what stands for the running node in workloads and checkers
+ * @param <P> the handle of the running node, for workloads and checkers
  */
 @FunctionalInterface
 public interface NodeProgram<P> {
     /**
-     * Starts the node on a process. Called at each start, on the disk that the last process left.
+     * Starts the node in a process, on the disk that the previous process left.
      *
-     * @throws IOException when its disk does not let it start; the process is then dead
+     * @throws IOException if the node cannot start on this disk; the process then ends
      */
     P start(SimProcess process) throws IOException;
 }

@@ -4,27 +4,27 @@ import io.gramme.chaos.reach.Reached;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Something that a seed decides wholly, and that is right or wrong. */
+/** A test that passes or fails, and whose execution is fully determined by a seed. */
 public interface Scenario {
-    /** Its name on the command line. */
+    /** The scenario's name on the command line. */
     String name();
 
     /**
-     * Runs it. An exception is a red run too.
+     * Runs one seed. An exception counts as a failure.
      *
-     * @param operations how many operations and faults to draw
+     * @param operations the number of operations and faults to generate
      */
     Verdict run(long seed, int operations, Trace trace);
 
-    /** What the runs of this instance have met so far, {@code null} where nothing must be met. */
+    /** The coverage of this instance's runs so far, or {@code null} if it has no coverage requirements. */
     default @Nullable Reached reached() {
         return null;
     }
 
     /**
-     * Looks for a smaller run that is red too.
+     * Searches for a smaller run that also fails.
      *
-     * @return what is left of the run and what is wrong with it, one line each; empty when this scenario cannot shrink
+     * @return the remaining steps and their problems, one line each; empty if this scenario cannot shrink
      */
     default List<String> shrink(long seed, int operations) {
         return List.of();

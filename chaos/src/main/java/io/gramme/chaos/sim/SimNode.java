@@ -10,9 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A machine: its clock, its disk, and at most one process of its program. Clock and disk outlive the process.
+ * A simulated machine: a clock, a disk, and at most one process. The clock and the disk outlive the process.
  *
- * @param <P> what stands for the running node
+ * @param <P> the handle of the running node
  */
 public final class SimNode<P> {
     private final Simulation simulation;
@@ -42,17 +42,17 @@ public final class SimNode<P> {
         return clock;
     }
 
-    /** How often a process was started here. */
+    /** The number of processes started on this machine. */
     public int starts() {
         return starts;
     }
 
-    /** When the last process was done with its start, which may be later than now. */
+    /** The time at which the last process finished starting, which may be in the future. */
     public long upSinceNanos() {
         return upSinceNanos;
     }
 
-    /** What stopped processes of their own accord, oldest first. */
+    /** The fatal faults with which processes stopped themselves, oldest first. */
     public List<String> fatalFaults() {
         return List.copyOf(fatalFaults);
     }
@@ -61,40 +61,40 @@ public final class SimNode<P> {
         return running != null;
     }
 
-    /** The running node; a broken invariant when there is none. */
+    /** Returns the running node; throws if there is none. */
     public P process() {
         P node = running;
         if (node == null) {
-            throw new Invariants.BrokenInvariant(name + " does not run");
+            throw new Invariants.BrokenInvariant(name + " is not running");
         }
         return node;
     }
 
-    /** The disk as it is now, to inject faults into; after a crash it is another one. */
+    /** The current disk, for fault injection. A crash replaces the instance. */
     public SimFiles disk() {
         return disk;
     }
 
     /** Puts another disk into a stopped machine: an older image, another machine's, or an empty one. */
     public void insert(SimFiles newDisk) {
-        Invariants.check(process == null, "%s runs: its disk cannot be changed", name);
+        Invariants.check(process == null, "cannot change the disk of %s while it is running", name);
         disk = newDisk;
         disk.slowDown(speed.on(simulation.loop()));
     }
 
-    /** How fast this machine's disks are from now on. */
+    /** Sets the speed of this machine's current and future disks. */
     public void disk(DiskSpeed newSpeed) {
         speed = newSpeed;
         disk.slowDown(speed.on(simulation.loop()));
     }
 
     /**
-     * Starts the program on the disk as it is.
+     * Starts the program on the current disk.
      *
-     * @throws IOException as the program does; the machine is then without a process
+     * @throws IOException if the program fails to start; the machine then has no process
      */
     public void start() throws IOException {
-        Invariants.check(process == null, "%s runs already", name);
+        Invariants.check(process == null, "%s is already running", name);
         starts++;
         simulation.trace().note("start", name, starts);
         SimFiles files = disk;
@@ -102,7 +102,7 @@ public final class SimNode<P> {
         files.slowDown(speed.on(simulation.loop()));
         process = started;
         IOException[] refused = new IOException[1];
-        // What the start reads and forces takes time on this machine, and does not hold up the others.
+        // Startup I/O takes time on this machine but does not delay the others.
         simulation.loop().runNow(() -> {
             try {
                 running = program.start(started);
@@ -118,12 +118,12 @@ public final class SimNode<P> {
         }
     }
 
-    /** Cuts the power of a machine whose process runs, and leaves of its unsynced writes what the crash says. */
+    /** Cuts the power of a running machine. {@code crash} determines which unsynced writes survive. */
     public void kill(Crash crash) {
         kill(crash, true);
     }
 
-    /** Kills the process, if one runs. The machine lives on: it writes to the disk what it was given, and closes sockets. */
+    /** Kills the process, if any. The machine stays up, so it flushes pending writes and closes the sockets. */
     public void endProcess() {
         kill(Crash.everything(), false);
     }
@@ -139,7 +139,7 @@ public final class SimNode<P> {
         }
     }
 
-    /** Stops the process for a while; its messages and timers wait. */
+    /** Pauses the process. Its messages and timers are delayed until it resumes. */
     public void pause() {
         simulation.trace().note("pause", name, 0);
         if (process != null) {

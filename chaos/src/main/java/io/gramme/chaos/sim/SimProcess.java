@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One run of a node's program on its machine, with every port it may use. Dead once killed: nothing of it runs again. */
+/** One process of a node on a machine, with all its ports. Once it is killed, none of its code runs again. */
 public final class SimProcess {
     private final Simulation simulation;
     private final String machine;
@@ -51,17 +51,17 @@ public final class SimProcess {
         return files;
     }
 
-    /** This process's own source: another at each start. */
+    /** This process's source of randomness, which differs for each start. */
     public Randomness randomness() {
         return randomness;
     }
 
-    /** Kills the process, but not the machine, once the running event is over. */
+    /** A handler that kills the process, but not the machine, after the current event. */
     public FatalHandler fatal() {
         return fatal;
     }
 
-    /** A new loop or thread of this process. */
+    /** Creates an event loop or thread of this process. */
     public SimExecutor newExecutor(String name) {
         SimExecutor executor = new SimExecutor(loop(), machine + "/" + name);
         executors.add(executor);
@@ -74,9 +74,9 @@ public final class SimProcess {
     }
 
     /**
-     * Opens this process's sockets, once.
+     * Opens this process's sockets. Called once.
      *
-     * @param loops of this process; the first is the control loop
+     * @param loops this process's event loops; the first is the control loop
      */
     public SimSockets openSockets(int port, List<SimExecutor> loops) {
         SimSockets opened = simulation.network().open(new PeerAddress(machine, port), loops);
@@ -84,7 +84,7 @@ public final class SimProcess {
         return opened;
     }
 
-    /** Looks other machines up for one of this process's loops. */
+    /** Returns the name resolver for one of this process's event loops. */
     public NameLookup names(SimExecutor executor) {
         return simulation.network().names(executor);
     }
@@ -97,7 +97,7 @@ public final class SimProcess {
         return simulation.loop();
     }
 
-    /** The start took until now, so that nothing of the process runs before. */
+    /** Marks the end of startup; none of the process's tasks runs earlier. */
     void started() {
         executors.forEach(executor -> executor.busyUntil(loop().nowNanos()));
     }
@@ -114,7 +114,7 @@ public final class SimProcess {
         executors.forEach(SimExecutor::resume);
     }
 
-    /** @param powerCut whether the machine went with it and closes nothing */
+    /** @param powerCut whether the machine also stopped, so that its sockets are not closed */
     void end(boolean powerCut) {
         dead = true;
         executors.forEach(SimExecutor::end);

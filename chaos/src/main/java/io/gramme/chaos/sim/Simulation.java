@@ -5,9 +5,9 @@ import io.gramme.node.runtime.SeededRandomness;
 import io.gramme.node.runtime.sim.SimLoop;
 import io.gramme.node.transport.sim.SimNetwork;
 
-/** A world made from one seed: virtual time, a network, a trace, and the machines that are put into it. */
+/** A simulation derived from one seed: virtual time, a network, a trace and machines. */
 public final class Simulation {
-    /** Executors take up to this long to turn, so that their interleaving differs from seed to seed. */
+    /** The maximum random scheduling delay of executors, which varies their interleaving between seeds. */
     private static final int MAX_TURN_NANOS = 20_000;
 
     private final Randomness randomness;
@@ -23,7 +23,7 @@ public final class Simulation {
         loop.observe(trace::event);
     }
 
-    /** A source of the seed for a component of that name; the same name gives the same source again. */
+    /** Forks the seed's randomness for a named component. The same name always gives the same sequence. */
     public Randomness fork(String name) {
         return randomness.fork(name);
     }
@@ -40,7 +40,7 @@ public final class Simulation {
         return network;
     }
 
-    /** A new machine with an empty disk, not started. */
+    /** Creates a stopped machine with an empty disk. */
     public <P> SimNode<P> machine(String name, NodeProgram<P> program) {
         return new SimNode<>(this, name, program);
     }

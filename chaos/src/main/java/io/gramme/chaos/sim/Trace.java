@@ -3,7 +3,7 @@ package io.gramme.chaos.sim;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What happened, as lines with a running hash. The hash is kept always, the lines are made only for a reader. */
+/** The event trace of a simulation. Its running hash is always computed; lines are formatted only for a reader. */
 public final class Trace {
     private static final long FNV_OFFSET = 0xcbf29ce484222325L;
     private static final long FNV_PRIME = 0x100000001b3L;
@@ -27,7 +27,7 @@ public final class Trace {
         return new Trace(reader);
     }
 
-    /** An event of the loop is about to run. */
+    /** Records an event that is about to run. */
     void event(long timeNanos, long sequence, String name) {
         nowNanos = timeNanos;
         mix(timeNanos);
@@ -38,7 +38,7 @@ public final class Trace {
         }
     }
 
-    /** Something worth a line happened: what, to whom, and a number that matters. */
+    /** Records a notable event with its subject and a relevant number. */
     public void note(String what, String whom, long number) {
         mix(what);
         mix(whom);

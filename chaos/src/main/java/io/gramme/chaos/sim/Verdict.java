@@ -3,12 +3,12 @@ package io.gramme.chaos.sim;
 import java.util.List;
 
 /**
- * How one run ended.
+ * The result of one run.
  *
- * @param problems what was wrong, one line each; empty for a green run
- * @param traceHash equal for equal runs
- * @param events that the loop ran
- * @param virtualMillis how much virtual time passed
+ * @param problems the violations, one line each; empty if the run passed
+ * @param traceHash the hash of the trace, which is equal for identical runs
+ * @param events the number of events executed
+ * @param virtualMillis the elapsed virtual time
  */
 public record Verdict(List<String> problems, String traceHash, long events, long virtualMillis) {
     public boolean isGreen() {

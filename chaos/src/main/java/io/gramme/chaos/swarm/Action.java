@@ -1,42 +1,42 @@
 package io.gramme.chaos.swarm;
 
-/** What a step does. */
+/** The client operation or fault that a step performs. */
 public enum Action {
     READ(false),
-    /** A read that must cover what this client was last told. */
+    /** A read that must cover the contexts that this client has received. */
     READ_AFTER(false),
     READ_CONSISTENT(false),
     /** A write without a context. */
     WRITE_BLIND(false),
-    /** A write on the context of this client's last read. */
+    /** A write with the context of this client's last read. */
     WRITE_ON_READ(false),
-    /** A write on the context that this client's last write was answered with. */
+    /** A write with the context returned by this client's last write. */
     WRITE_ON_WRITE(false),
-    /** A write on an old context of any client. */
+    /** A write with one of this client's older contexts. */
     WRITE_ON_OLD(false),
-    /** Reads, then writes on what it was shown: the union of the siblings, or one more. */
+    /** A read, followed by a write with the returned context. */
     READ_MODIFY_WRITE(false),
     DELETE(false),
-    /** A value that expires. */
+    /** A write with a TTL. */
     WRITE_EXPIRING(false),
-    /** Writes, ignores the answer, and sends the same again to another node. */
+    /** A write whose response is ignored and which is retried on another node. */
     WRITE_TWICE(false),
 
-    /** A power cut: what was not synced may be lost, pages and names one by one. */
+    /** A power failure: any unsynced page or directory entry may be lost. */
     POWER_CUT(true),
-    /** The process dies, the machine lives. */
+    /** The process dies, but the machine stays up. */
     PROCESS_DEATH(true),
     CLEAN_STOP(true),
     START(true),
     PAUSE(true),
     RESUME(true),
-    /** Two groups that do not hear each other. */
+    /** Two groups cannot reach each other. */
     PARTITION(true),
     ONE_WAY_PARTITION(true),
-    /** Two groups and one machine that hears both. */
+    /** A partition with one machine that can reach both groups. */
     BRIDGE(true),
     HEAL_PARTITIONS(true),
-    /** Every link loses, doubles, delays and misreports. */
+    /** Links drop, duplicate and delay packets, and report spurious errors. */
     ROUGH_LINKS(true),
     /** One machine's links are slow. */
     SLOW_LINKS(true),
@@ -45,29 +45,29 @@ public enum Action {
     FAST_DISK(true),
     FULL_DISK(true),
     ROOMY_DISK(true),
-    /** The next fsync fails, and with it what it should have kept. */
+    /** An upcoming fsync fails and loses the data that it should have persisted. */
     FSYNC_ERROR(true),
-    /** An append stops short. */
+    /** An append writes only part of its data. */
     SHORT_APPEND(true),
     CLOCK_DRIFT(true),
     /** The wall clock steps by up to an hour. */
     CLOCK_STEP(true),
-    /** Remembers the disk as it is, for a later restore. */
+    /** Takes a copy of the disk for a later restore. */
     BACKUP(true),
-    /** Power cut, and the older disk put in. */
+    /** A power failure, after which the disk is restored from the backup. */
     RESTORE(true),
-    /** Power cut, and an empty disk put in: its node comes back as a new one. */
+    /** A power failure, after which the machine starts with an empty disk as a new node. */
     LOST_DISK(true),
-    /** A copy of a running machine's disk is put into another machine and started there. */
+    /** Another machine starts on a copy of a running machine's disk. */
     CLONED_DISK(true),
     CLONE_ENDS(true),
-    /** A bit of what was synced rots. */
+    /** A bit flips in synced data. */
     BIT_FLIP(true),
-    /** An operator changes the ring, or takes a change back. */
+    /** An operator changes the ring or cancels a change. */
     RING_CHANGE(true),
-    /** A machine gets the newest release, and its process begins anew. */
+    /** A machine is upgraded to the newest release and restarted. */
     NEW_RELEASE(true),
-    /** An operator wants what the newest release brings; refused as long as an older one is about. */
+    /** An operator tries to raise the feature level, which is rejected while an older release is running. */
     RAISE_LEVEL(true);
 
     private final boolean fault;
@@ -76,7 +76,7 @@ public enum Action {
         this.fault = fault;
     }
 
-    /** Whether it is not a client's. */
+    /** Whether this is anything other than a client operation. */
     public boolean isFault() {
         return fault;
     }

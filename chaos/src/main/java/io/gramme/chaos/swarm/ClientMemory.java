@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What one client was told of each key. */
+/** The contexts that one client has received, by key. */
 final class ClientMemory {
     private static final int MOST_OLD = 8;
 
@@ -42,7 +42,7 @@ final class ClientMemory {
         return read.get(key);
     }
 
-    /** The context that the last write was answered with. */
+    /** The context returned by the last write. */
     @Nullable
     CausalContext ofWrite(Key key) {
         return written.get(key);
@@ -55,7 +55,7 @@ final class ClientMemory {
         return contexts == null ? null : contexts.get(draw % contexts.size());
     }
 
-    /** Everything this client was ever told: what a session goes on from. */
+    /** The union of all contexts that this client has received, used for session reads. */
     @Nullable
     CausalContext session(Key key) {
         return told.get(key);

@@ -19,19 +19,22 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** After healing: the owners of every key come to hold the same, with equal trees, nobody else holds anything, and nobody keeps hints for the living. */
+/**
+ * Checks convergence after healing: all owners of a key have equal records and Merkle trees, no other node holds the
+ * key, and no hints for live nodes remain.
+ */
 final class Convergence {
-    /** In seconds, in the shapes of plans. */
+    /** The setting for the repair interval; plans must give its value in seconds. */
     static final String REPAIR_INTERVAL = "repair.interval";
 
-    /** Gossip's suspicion and push-pull, a link's longest back-off, and a hint's turns with their rests. */
+    /** Allows for gossip suspicion and push-pull, the longest reconnect backoff, and hint delivery with retries. */
     private static final Duration GOSSIP_AND_HINTS = Duration.ofMinutes(2);
-    /** Each pair of owners is compared within an interval; a pair that failed just before rests, and is compared again. */
+    /** Each pair of owners is compared once per interval; a pair that has just failed backs off first. */
     private static final int REPAIR_ROUNDS = 3;
 
     private static final Duration STEP = Duration.ofMillis(500);
     private static final int LOOKS_UNTIL_RESTART = 90;
-    /** As far as a clock may have stood ahead, and a while. */
+    /** The largest forward clock step, plus a margin. */
     private static final Duration FAR_AHEAD = Duration.ofMinutes(65);
 
     private final Cluster cluster;
@@ -51,7 +54,7 @@ final class Convergence {
         this.dead = crippled < 0 ? "" : cluster.machine(crippled).name();
     }
 
-    /** Runs until everything is equal; {@code false} with a problem told when the bound is over. */
+    /** Runs until the cluster has converged. On timeout, reports a problem and returns {@code false}. */
     boolean reach() {
         long end = cluster.simulation().loop().nowNanos() + bound.toNanos();
         boolean waited = false;
@@ -76,9 +79,8 @@ final class Convergence {
     }
 
     /**
-     * Whether what differs are deletions, or values that end, which some owners have purged and some have not, with stamps that
-     * no clock has reached yet: they were written and purged while clocks stood far ahead, and the others go on when their
-     * clocks are there.
+     * Whether the only differences are partly purged tombstones or TTL values with future timestamps. These were
+     * written and purged while clocks were far ahead; the other owners purge them when their clocks catch up.
      */
     private boolean onlyPurgesWaitForTheirTime() {
         List<Map<String, Replicas.Copy>> unlike = oracle.keys().stream()
@@ -102,7 +104,7 @@ final class Convergence {
                                 > machine.clock().wallMillis());
     }
 
-    /** What still differs, in words; a few of them. */
+    /** Describes some of the remaining differences. */
     private List<String> differences() {
         List<String> found = new ArrayList<>();
         for (RunningNode node : cluster.running()) {
@@ -114,8 +116,8 @@ final class Convergence {
                 for (HintTarget target : node.node().hints(shard)) {
                     Member member = ring == null ? null : ring.member(target.node());
                     if (member == null || !member.name().equals(dead)) {
-                        found.add(node.machine() + " keeps " + target.pending() + " hints for node " + target.node()
-                                + " (" + (member == null ? "no member" : member.name()) + ")");
+                        found.add(node.machine() + " holds " + target.pending() + " hints for node " + target.node()
+                                + " (" + (member == null ? "not a member" : member.name()) + ")");
                     }
                 }
             }
@@ -134,8 +136,8 @@ final class Convergence {
     }
 
     /**
-     * Whether somebody waits for the one that stays dead. What a restored disk brought is shown to nobody before every other
-     * owner has said what it knows of it (docs/adr/0015): the dead one's word is to be had when it is back.
+     * Whether any node is waiting for the machine that stays dead. A restored disk's records are not served until they
+     * have been checked with every other owner (docs/adr/0015), which requires that machine to return.
      */
     boolean someWaitForTheDead() {
         return cluster.running().stream().anyMatch(node -> {
@@ -168,7 +170,7 @@ final class Convergence {
         return first == null || first.damage() == null;
     }
 
-    /** What the owners agree on. */
+    /** Returns the record that the owners agree on. */
     @Nullable
     KeyRecord agreed(Key key) {
         for (Replicas.Copy copy : replicas.of(key).values()) {

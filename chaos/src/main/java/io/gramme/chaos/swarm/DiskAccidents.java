@@ -23,7 +23,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What happens to whole disks, and to bits of them. All of a run's happen to one machine: two would lose what was promised. */
+/**
+ * Injects disk loss, restores, clones and bit rot. A run targets one machine, because two could lose acknowledged
+ * writes.
+ */
 final class DiskAccidents {
     private final Cluster cluster;
     private final Faults machines;
@@ -41,7 +44,7 @@ final class DiskAccidents {
         backup = cluster.machine(machine).disk().image(Crash.syncedOnly());
     }
 
-    /** The last backup is put in. */
+    /** Restores the last backup. */
     void restore(int machine) {
         SimFiles old = backup;
         if (old != null) {
@@ -52,7 +55,7 @@ final class DiskAccidents {
         }
     }
 
-    /** An empty disk is put in. */
+    /** Replaces the disk with an empty one and restarts the machine. */
     void lose(int machine) {
         cluster.machine(machine).kill(Crash.syncedOnly());
         empty(machine);
@@ -60,14 +63,14 @@ final class DiskAccidents {
         machines.start(machine);
     }
 
-    /** An empty disk is put into a machine that does not run. */
+    /** Gives a stopped machine an empty disk. */
     void empty(int machine) {
         cluster.machine(machine).insert(SimFiles.empty());
         damaged.clear(machine);
         clones.clear(machine);
     }
 
-    /** A copy of a machine's disk starts in the last spare machine, if that was never used for anything else. */
+    /** Starts the last spare machine on a copy of a machine's disk, unless the spare was used for anything else. */
     void copy(int machine) {
         int last = cluster.machines().size() - 1;
         SimNode<RunningNode> spare = cluster.machine(last);
@@ -79,7 +82,7 @@ final class DiskAccidents {
         }
     }
 
-    /** Somebody sees what he has done, and pulls the plug. */
+    /** Powers off all clones, as an operator would on noticing the mistake. */
     void endCopies() {
         clones.stream().forEach(number -> cluster.machine(number).kill(Crash.syncedOnly()));
     }
@@ -89,7 +92,7 @@ final class DiskAccidents {
         return clones.get(machine);
     }
 
-    /** A machine's own disk runs as this node. */
+    /** Records the node that runs on a machine's own disk. */
     void runs(int machine, NodeId node) {
         if (!clones.get(machine)) {
             homes.put(node, cluster.machine(machine).name());
@@ -97,19 +100,19 @@ final class DiskAccidents {
     }
 
     /**
-     * Whose disk a member is on, or was. The name says it of founders; whoever joined while a copy ran may have been given the
-     * name of the machine that ran the copy.
+     * Returns the machine that has or had a member's disk. The name is reliable only for initial members: a node that
+     * joined while a clone ran may have been given the name of the clone's machine.
      */
     String home(Member member) {
         return homes.getOrDefault(member.id(), member.name().split("~", 2)[0]);
     }
 
-    /** Whether bits of a machine's disk have rotted. */
+    /** Whether a machine's disk has bit rot. */
     boolean isDamaged(int machine) {
         return damaged.get(machine);
     }
 
-    /** One bit of what was written to the log or the index, and synced; or of a value that is read. */
+    /** Flips one bit in a live value, or anywhere in the synced log or index. */
     void flip(int machine, Randomness random) {
         if (random.nextInt(3) > 0 && flipLive(machine, random)) {
             return;
@@ -123,17 +126,17 @@ final class DiskAccidents {
             }
             String path = files.get(random.nextInt(files.size()));
             int offset = written(synced, path, random);
-            // A file that replaced it since has not been synced yet.
+            // The file may have been replaced by one that is not synced yet.
             if (offset >= 0 && disk.exists(path) && offset < disk.syncedSize(path)) {
                 disk.flipBit(path, offset, random.nextInt(8));
                 damaged.set(machine);
             }
         } catch (IOException impossible) {
-            throw new IllegalStateException("a simulated disk cannot be looked at", impossible);
+            throw new IllegalStateException("cannot inspect a simulated disk", impossible);
         }
     }
 
-    /** One bit of a value that a running node's records hold; {@code false} where none was found. */
+    /** Flips one bit in a live value of a running node. Returns {@code false} if none was found. */
     boolean flipLive(int machine, Randomness random) {
         byte[] value = liveValue(machine, random);
         try {
@@ -141,12 +144,12 @@ final class DiskAccidents {
                 damageValue(machine, cluster.machine(machine).disk().image(Crash.syncedOnly()), value);
             }
         } catch (IOException impossible) {
-            throw new IllegalStateException("a simulated disk cannot be looked at", impossible);
+            throw new IllegalStateException("cannot inspect a simulated disk", impossible);
         }
         return value != null;
     }
 
-    /** A value that a running node's records hold, so that whoever reads or looks it through meets the damage. */
+    /** Picks a live value of a running node, so that a read or a scrub will encounter the damage. */
     private byte @Nullable [] liveValue(int machine, Randomness random) {
         byte[] value = null;
         for (int attempt = 0; attempt < 6 && value == null; attempt++) {
@@ -202,7 +205,7 @@ final class DiskAccidents {
         return files;
     }
 
-    /** Where something is written: the first byte that is not zero from some place on; -1 when there is none. */
+    /** Returns the offset of the first non-zero byte from a random position, or -1 if there is none. */
     private static int written(SimFiles disk, String path, Randomness random) throws IOException {
         byte[] bytes = content(disk, path);
         int length = bytes.length;

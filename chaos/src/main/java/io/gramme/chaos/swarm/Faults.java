@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Carries out the faults of a plan, and heals. */
+/** Injects the faults of a plan, and heals them afterwards. */
 final class Faults {
     private final Cluster cluster;
     private final SimNetwork network;
@@ -29,7 +29,7 @@ final class Faults {
     private final BitSet paused = new BitSet();
     private final Map<Integer, String> refusedStarts = new TreeMap<>();
 
-    /** @param longestDelay of a message, on the worst of links */
+    /** @param longestDelay the maximum message delay on the worst link */
     Faults(Cluster cluster, Duration longestDelay) {
         this.cluster = cluster;
         this.network = cluster.simulation().network();
@@ -38,12 +38,12 @@ final class Faults {
         this.disturbedNanos = new long[cluster.machines().size()];
     }
 
-    /** When a machine was last stopped, started, resumed or had its clock changed; for ever while it is paused. */
+    /** The time at which a machine was last stopped, started, resumed or had its clock changed; infinite if paused. */
     long disturbedNanos(int machine) {
         return paused.get(machine) ? Long.MAX_VALUE : disturbedNanos[machine];
     }
 
-    /** Why machines did not start when they last should have. */
+    /** The error of each machine whose last start failed. */
     Map<Integer, String> refusedStarts() {
         return refusedStarts;
     }
@@ -77,7 +77,7 @@ final class Faults {
             case CLONE_ENDS -> disks.endCopies();
             case BIT_FLIP -> disks.flip(step.machine(), random);
             case NEW_RELEASE -> renew(step.machine());
-            default -> throw new IllegalArgumentException("no fault: " + step);
+            default -> throw new IllegalArgumentException("not a fault: " + step);
         }
     }
 
@@ -122,14 +122,14 @@ final class Faults {
         }
     }
 
-    /** A process that has stopped is gone. */
+    /** Ends the process of a node that has stopped cleanly. */
     private void ended(int number, RunningNode node) {
         if (cluster.machine(number).isRunning() && cluster.node(number) == node) {
             cluster.machine(number).endProcess();
         }
     }
 
-    /** Starts a machine that does not run; a refusal is remembered. */
+    /** Starts a stopped machine and records any failure. */
     void start(int number) {
         if (cluster.machine(number).isRunning()) {
             return;
@@ -146,7 +146,7 @@ final class Faults {
         }
     }
 
-    /** Starts a machine with an empty disk, whatever it did before. */
+    /** Restarts a machine with an empty disk, regardless of its state. */
     void startAfresh(int number) {
         if (cluster.machine(number).isRunning()) {
             cluster.machine(number).endProcess();
@@ -220,7 +220,7 @@ final class Faults {
         return Link.HEALTHY.with(delay).with(new Link.Loss(loss, random.nextInt(2) == 0 ? 0.05 : 0, loss / 2));
     }
 
-    /** The whole network is bad, or what leads to one machine. */
+    /** Degrades either the whole network or one machine's links. */
     private void roughen(String machine, Randomness random) {
         Link link = rough(random);
         if (random.nextInt(2) == 0) {
@@ -253,7 +253,7 @@ final class Faults {
         }
     }
 
-    /** Everything becomes well, and every machine runs the newest release but one that stays dead. */
+    /** Ends all faults and upgrades every machine to the newest release. The {@code crippled} one stays dead. */
     void heal(int crippled) {
         network.heal();
         disks.endCopies();
@@ -277,7 +277,7 @@ final class Faults {
         return stopAsked.get(number) && cluster.machine(number).isRunning();
     }
 
-    /** Starts again what died, or did not start before; a damaged disk that does not let its node start is replaced. */
+    /** Restarts dead machines. A corrupt disk on which the node cannot start is replaced. */
     void startDead(int crippled) {
         for (int i = 0; i < cluster.machines().size(); i++) {
             SimNode<RunningNode> machine = cluster.machine(i);
@@ -292,7 +292,7 @@ final class Faults {
         }
     }
 
-    /** Damage of an index is mended by a start. */
+    /** Restarts machines with bit rot, because a corrupt index is rebuilt at startup. */
     void restartDamaged() {
         for (int i = 0; i < cluster.machines().size(); i++) {
             if (disks.isDamaged(i) && cluster.machine(i).isRunning()) {

@@ -11,11 +11,11 @@ import io.gramme.node.metrics.PurgeMetrics;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Counts what all nodes of a simulated cluster did, over all their processes. One thread. */
+/** Aggregates statistics over all nodes and processes of a simulated cluster. Not thread-safe. */
 public final class Figures {
     private final Map<String, Long> counts = new TreeMap<>();
 
-    /** What the nodes count into. */
+    /** Returns the metrics to give to the nodes. */
     public NodeMetrics metrics() {
         return new NodeMetrics(
                 new Membership(),
@@ -27,7 +27,7 @@ public final class Figures {
                 new Purge());
     }
 
-    /** Every figure by its name; what never happened is missing. */
+    /** Returns all non-zero statistics by name. */
     public Map<String, Long> counts() {
         return java.util.Collections.unmodifiableMap(counts);
     }
@@ -41,13 +41,13 @@ public final class Figures {
     private final class Coordination implements CoordinatorMetrics {
         @Override
         public void finished(Operation operation, Result result, long nanos) {
-            add("requests that ended " + result.text(), 1);
+            add("requests with result " + result.text(), 1);
         }
 
         @Override
         public void siblings(int count) {
-            add("reads that showed siblings", count > 1 ? 1 : 0);
-            counts.merge("siblings shown at most", (long) count, Math::max);
+            add("reads that returned siblings", count > 1 ? 1 : 0);
+            counts.merge("maximum siblings returned", (long) count, Math::max);
         }
 
         @Override
@@ -67,7 +67,7 @@ public final class Figures {
 
         @Override
         public void staleRing() {
-            add("requests that met another epoch", 1);
+            add("requests that encountered a different epoch", 1);
         }
 
         @Override
@@ -101,7 +101,7 @@ public final class Figures {
     private final class Repair implements AntiEntropyMetrics {
         @Override
         public void exchanged(Outcome outcome, long nanos) {
-            add("exchanges of trees that ended " + outcome.text(), 1);
+            add("Merkle tree exchanges with outcome " + outcome.text(), 1);
         }
 
         @Override
@@ -123,7 +123,7 @@ public final class Figures {
 
         @Override
         public void fenced(long records) {
-            add("records set aside by the fence", records);
+            add("records quarantined by the purge horizon", records);
         }
     }
 

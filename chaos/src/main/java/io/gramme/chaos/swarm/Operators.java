@@ -20,9 +20,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Those who change the ring: they join, remove, replace and weigh nodes and take changes back, at any node, without waiting
- * for what was begun before. They give up a member only while it lives, or when its disk is lost: what died with a member
- * that was thrown out is nobody's promise.
+ * Simulates operators who join, remove, replace and reweight nodes and cancel changes, on any node and without waiting
+ * for earlier changes. They remove a member only if it is alive or its disk is lost, because data that exists only on a
+ * forcibly removed member is not guaranteed to survive.
  */
 final class Operators {
     private static final int LEAST_SEATED = 3;
@@ -37,8 +37,8 @@ final class Operators {
     private @Nullable PlanAnswer lastAnswer;
 
     /**
-     * @param founders how many of the machines founded the cluster; the others are spare
-     * @param crippled a machine that will stay dead and is not to be thrown out, or -1
+     * @param founders the number of initial members; the other machines are spares
+     * @param crippled a machine that will stay dead and must not be removed, or -1
      */
     Operators(Cluster cluster, Faults machines, Watch watch, int founders, int crippled) {
         this.cluster = cluster;
@@ -48,12 +48,12 @@ final class Operators {
         this.crippled = crippled;
     }
 
-    /** The dead machine runs again. */
+    /** Records that the dead machine is running again. */
     void everybodyLives() {
         crippled = -1;
     }
 
-    /** One operator's turn; now and then a second one has another idea at the same moment. */
+    /** Performs one operator's change, occasionally with a second operator's concurrent change. */
     void change(Randomness random) {
         turn(random.fork("first"), true);
         if (random.nextInt(4) == 0) {
@@ -88,7 +88,7 @@ final class Operators {
         }
     }
 
-    /** Wants the newest feature level, at any node. */
+    /** Requests the newest feature level on a random node. */
     void raise(Randomness random) {
         RunningNode desk = desk(random);
         if (desk != null) {
@@ -129,7 +129,7 @@ final class Operators {
         return seated.get(random.nextInt(seated.size()));
     }
 
-    /** A node with a seat that serves, to work at. */
+    /** Picks a serving ring member to send the operator's commands to. */
     private @Nullable RunningNode desk(Randomness random) {
         List<RunningNode> desks = cluster.running().stream()
                 .filter(RunningNode::serves)
@@ -149,7 +149,7 @@ final class Operators {
         return all.isEmpty() ? null : all.get(random.nextInt(all.size()));
     }
 
-    /** Nobody plans with one that will be dead, nor with a copy of another one's disk, which somebody will take away. */
+    /** Plans exclude the machine that will stay dead, and clones, which will be switched off. */
     private boolean isToStay(RunningNode node) {
         boolean isCrippled = crippled >= 0 && cluster.machine(crippled).name().equals(node.machine());
         return !isCrippled && !isCopy(node);
@@ -161,7 +161,7 @@ final class Operators {
                         machines.disks().isCopy(i) && cluster.machine(i).name().equals(node.machine()));
     }
 
-    /** A node without a seat that runs. */
+    /** Picks a running node that has not joined the ring. */
     private @Nullable NodeId newcomer(Ring ring, Randomness random) {
         List<NodeId> all = newcomers(ring);
         return all.isEmpty() ? null : all.get(random.nextInt(all.size()));
@@ -180,7 +180,7 @@ final class Operators {
         return nodes.isEmpty() ? null : nodes.get(0);
     }
 
-    /** Starts a spare machine, or gives one whose node was removed an empty disk: there will be a newcomer. */
+    /** Provides a node that can join, by starting a spare or wiping a machine whose node was removed. */
     private boolean hire(Ring ring, Randomness random) {
         List<Integer> idle = new ArrayList<>();
         for (int i = 0; i < cluster.machines().size(); i++) {
@@ -239,9 +239,9 @@ final class Operators {
     }
 
     /**
-     * The replacement of a member whose machine has another disk since, by the node that it runs now. Where that is a member
-     * itself the lost one only leaves; if too few would stay, anybody without a seat takes its place. (One that leaves is no
-     * newcomer, and may be waiting for the lost one, for which it keeps hints.)
+     * Returns the edit that replaces a member whose disk was lost with the node now on its machine. If that node is
+     * already a member, the lost one leaves; if too few members would remain, any node that has not joined replaces it.
+     * A leaving node is not eligible, and may be waiting to deliver hints to the lost member.
      */
     private @Nullable PlanEdit ofLostDisk(Ring ring) {
         boolean mayLeave = ring.members().seated().size() > LEAST_SEATED;
@@ -260,7 +260,7 @@ final class Operators {
         return null;
     }
 
-    /** Whether a lost disk's seat can neither be left nor be taken by anybody who runs. */
+    /** Whether a member with a lost disk can neither leave nor be replaced by a running node. */
     private boolean lacksNewcomer(Ring ring) {
         return ofLostDisk(ring) == null
                 && cluster.running().stream()
@@ -268,7 +268,7 @@ final class Operators {
                                 ring.members().byId(node.id()).isPresent() && seatOfLostDisk(ring, node) != null);
     }
 
-    /** The seat of a machine's earlier disk, which is gone; or {@code null}. */
+    /** Returns the member that was on a machine's previous, lost disk, or {@code null}. */
     private @Nullable Member seatOfLostDisk(Ring ring, RunningNode node) {
         for (Member member : ring.members().seated()) {
             boolean itsMachine = machines.disks().home(member).equals(node.machine());
@@ -281,7 +281,7 @@ final class Operators {
         return null;
     }
 
-    /** A machine that lost its disk and whose node of now a plan has removed: that one never comes back; -1 when there is none. */
+    /** Returns a machine that lost its disk and whose new node was permanently removed by a plan, or -1. */
     private int removedOnLostDisk(Ring ring) {
         for (int i = 0; i < cluster.machines().size(); i++) {
             if (cluster.machine(i).isRunning()
@@ -294,9 +294,9 @@ final class Operators {
     }
 
     /**
-     * A turn after healing: replaces what lost its disk, and takes back what cannot be finished.
+     * Takes one step after healing: replaces members with lost disks and cancels moves that cannot finish.
      *
-     * @param impatient whether moves have had their time
+     * @param impatient whether pending moves are overdue
      */
     void settle(Randomness random, boolean impatient) {
         RunningNode desk = desk(random);
@@ -319,15 +319,15 @@ final class Operators {
         }
     }
 
-    /** What keeps the ring from resting, in words; empty when it rests. */
+    /** Describes why the ring is not stable yet; empty if it is. */
     List<String> unrest() {
         List<String> found = new ArrayList<>();
         Ring newest = newest();
         if (newest == null) {
-            return List.of("nobody knows a ring");
+            return List.of("no node has a ring");
         }
         if (newest.ownership().pending() > 0) {
-            found.add(newest.ownership().pending() + " partitions move");
+            found.add(newest.ownership().pending() + " partitions are moving");
         }
         newest.members().all().stream()
                 .filter(member -> !member.seated() && !isHeldUp(member))
@@ -336,12 +336,12 @@ final class Operators {
             Ring ring = node.ring();
             boolean seated = newest.members().byId(node.id()).isPresent();
             if (seated && (ring == null || !ring.epoch().equals(newest.epoch()))) {
-                found.add(node.machine() + " knows " + (ring == null ? "no ring" : ring.epoch()) + ", not "
+                found.add(node.machine() + " has " + (ring == null ? "no ring" : ring.epoch()) + ", not "
                         + newest.epoch());
             }
         }
         if (crippled < 0 && newest.level().number() < FeatureLevel.NEWEST) {
-            found.add("the cluster is at feature level " + newest.level() + ", last answer " + lastAnswer);
+            found.add("the cluster is at feature level " + newest.level() + ", last response " + lastAnswer);
         }
         int removed = removedOnLostDisk(newest);
         if (removed >= 0) {
@@ -349,12 +349,12 @@ final class Operators {
         }
         PlanEdit lost = ofLostDisk(newest);
         if (lost != null) {
-            found.add("still to do: " + lost.text() + ", last answer " + lastAnswer);
+            found.add("still to do: " + lost.text() + ", last response " + lastAnswer);
         }
         return found;
     }
 
-    /** Whoever keeps hints for the dead has to keep them, and stays until they are delivered. */
+    /** A leaving member with hints for the dead machine must stay until they are delivered. */
     private boolean isHeldUp(Member leaving) {
         return crippled >= 0
                 && cluster.running().stream()
@@ -366,15 +366,15 @@ final class Operators {
     private String doings(Member member) {
         return cluster.running().stream()
                 .filter(node -> node.id().equals(member.id()))
-                .map(node -> " and has " + node.node().moves().transfers() + " and keeps "
+                .map(node -> " and has the transfers " + node.node().moves().transfers() + " and the hints "
                         + IntStream.range(0, node.loops().size())
                                 .mapToObj(shard -> node.node().hints(shard).toString())
                                 .toList())
                 .findFirst()
-                .orElse(" and does not run");
+                .orElse(" and is not running");
     }
 
-    /** The newest ring that any running node knows. */
+    /** Returns the newest ring of any running node. */
     @Nullable
     Ring newest() {
         Ring newest = null;
@@ -387,7 +387,7 @@ final class Operators {
         return newest;
     }
 
-    /** Whether a machine's node has no seat any more, or none yet. */
+    /** Whether a machine's node is a ring member. */
     boolean isSeated(int machine) {
         Ring newest = newest();
         if (newest == null) {

@@ -11,20 +11,20 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The drawing of one plan. What is drawn for one purpose comes from a source of its own. */
+/** Generates one plan from a seed. Independent choices use separate forks of the randomness. */
 final class PlanDrawing {
     private static final int[] SIZES = {3, 3, 4, 5};
     private static final long MILLI = 1_000_000;
-    /** A move of sixteen small partitions takes about as long. */
+    /** The approximate duration of moving sixteen small partitions. */
     private static final int MOVE_MILLIS = 4_000;
 
     private static final int REQUESTS_AN_HOUR = 180;
     private static final int HOURS_BETWEEN_CHANGES = 3;
-    /** In requests of a long run, three a minute: longer than any of its faults lasts. */
+    /** Measured in requests of a long run (three per minute); longer than any of its faults. */
     private static final int CALM_BEFORE = 30;
 
     private static final int CALM_AFTER = 45;
-    /** How often an operator asks for the newest feature level while releases are mixed, or after. */
+    /** The number of attempts to raise the feature level during or after an upgrade. */
     private static final int RAISES = 6;
 
     private final long seed;
@@ -44,11 +44,11 @@ final class PlanDrawing {
     private long now;
 
     /**
-     * How fast things happen.
+     * The pace of a run.
      *
-     * @param paceNanos mean time between two requests
-     * @param faultsPerThousand faults for each thousand requests
-     * @param stretch how many times longer than usual faults last
+     * @param paceNanos the mean time between two requests
+     * @param faultsPerThousand faults per thousand requests
+     * @param stretch the factor by which faults last longer than usual
      */
     private record Tempo(long paceNanos, int faultsPerThousand, int stretch) {}
 
@@ -60,7 +60,7 @@ final class PlanDrawing {
         this.machines = SIZES[random.nextInt(SIZES.length)];
     }
 
-    /** Five machines for many hours: three requests a minute, and a fault every five or six minutes that may last as long. */
+    /** A long run: five machines, three requests a minute, and a fault of up to several minutes every five or six. */
     static PlanDrawing ofHours(long seed, int hours) {
         PlanDrawing drawing = new PlanDrawing(seed, hours * REQUESTS_AN_HOUR);
         drawing.tempo = new Tempo(20_000 * MILLI, 60, 20);
@@ -81,13 +81,13 @@ final class PlanDrawing {
                 || faultWeights.containsKey(Action.LOST_DISK)
                 || faultWeights.containsKey(Action.BIT_FLIP);
         if (victim >= 0 && needsAll) {
-            // Two of three deciders would be gone for good, or an owner that has to be asked about a damaged record.
+            // Otherwise two of three voters would be lost, or an owner needed to repair a corrupt record.
             crippled = -1;
         }
         ClusterShape shape = shape();
         Tempo drawn = new Tempo(MILLI << random.nextInt(6), 1 << random.nextInt(8), 1);
         if (undisturbed) {
-            // Where nobody is ever away, more can be asked of moves.
+            // Without faults, stronger guarantees can be checked during moves.
             faultWeights.clear();
             victim = -1;
             crippled = -1;
@@ -98,7 +98,7 @@ final class PlanDrawing {
         return new SwarmPlan(seed, shape, victim, crippled, spares, keys, valueBytes, steps, false);
     }
 
-    /** One seed of eight begins on an older release, and its machines get the newest one after the other, under load. */
+    /** One seed in eight starts on an older release and performs a rolling upgrade under load. */
     private ClusterShape upgraded(ClusterShape shape) {
         Randomness releases = random.fork("releases");
         if (releases.nextInt(8) > 0) {
@@ -119,7 +119,7 @@ final class PlanDrawing {
                 .with(Convergence.REPAIR_INTERVAL, repair)
                 .with(ages);
         if (faultWeights.containsKey(Action.BIT_FLIP)) {
-            // What rots is to be found by whoever looks for it, not only by the start after healing.
+            // The scrub should find bit rot, not only the restart after healing.
             shape = shape.with("repair.auditInterval", "3s");
         }
         if (random.nextInt(4) == 0) {
@@ -129,7 +129,7 @@ final class PlanDrawing {
         return tempo == null ? lazy(shape) : shape;
     }
 
-    /** One seed of ten forces its log every so often only, in small segments, most of which compaction moves. */
+    /** One seed in ten uses interval fsync and small segments, most of which compaction moves. */
     private ClusterShape lazy(ClusterShape shape) {
         Randomness syncs = random.fork("syncs");
         if (syncs.nextInt(10) > 0) {
@@ -141,9 +141,9 @@ final class PlanDrawing {
     }
 
     /**
-     * Two seeds of five change the ring every few hundred operations, and a long run every three hours. There faults last for
-     * minutes, and nobody lets a member go in the middle of them: one that leaves and is dead for a minute is given up, and
-     * what it alone held with it.
+     * Two seeds in five change the ring every few hundred operations, and a long run does so every three hours. Faults
+     * in a long run last for minutes, so its changes avoid them: a leaving member that is dead for a minute is removed,
+     * along with any data that only it holds.
      */
     private void chooseRingChanges() {
         if (tempo != null) {
@@ -158,7 +158,7 @@ final class PlanDrawing {
         }
     }
 
-    /** Two seeds of five purge. */
+    /** Two seeds in five enable purging. */
     private void choosePurges() {
         Randomness purges = random.fork("purges");
         int draw = purges.nextInt(20);
@@ -170,7 +170,7 @@ final class PlanDrawing {
         }
     }
 
-    /** Moves and purges take their time. */
+    /** Slows the pace, so that moves and purges have time to complete. */
     private Tempo slower(Tempo drawn) {
         long least = ringChangeEvery > 0 || ages.purges() ? 8 * MILLI : 0;
         return new Tempo(Math.max(least, drawn.paceNanos), drawn.faultsPerThousand, drawn.stretch);
@@ -199,7 +199,7 @@ final class PlanDrawing {
         }
     }
 
-    /** Faults that may take from a disk what it had synced, or put it beside itself: all of a run's hit one machine. */
+    /** Whether a fault loses synced data or clones a disk. In one run, all such faults target the same machine. */
     private static boolean isOfVictim(Action action) {
         return switch (action) {
             case RESTORE, BACKUP, LOST_DISK, CLONED_DISK, BIT_FLIP -> true;
@@ -226,13 +226,13 @@ final class PlanDrawing {
         }
     }
 
-    /** Whether operators of a long run wait until the last faults are over, or watch over their change. */
+    /** Whether an operation is in the fault-free window around a long run's ring change. */
     private boolean isCalm(int operation) {
         int sinceChange = ringChangeEvery == 0 ? 0 : operation % ringChangeEvery - ringChangeEvery / 2;
         return tempo != null && sinceChange > -CALM_BEFORE && sinceChange < CALM_AFTER;
     }
 
-    /** A change of the ring, and often a death in the middle of it. */
+    /** Adds a ring change, often with a crash during it. */
     private void ringChange(boolean faulty) {
         add(now, Action.RING_CHANGE, 0);
         if (faulty && rings.nextInt(2) == 0) {
@@ -244,7 +244,7 @@ final class PlanDrawing {
         }
     }
 
-    /** Longest time that a fault lasts, in milliseconds; 0 for what is over at once, -1 for what only ends others. */
+    /** Returns a fault's maximum duration in milliseconds: 0 if instantaneous, -1 if it only ends other faults. */
     private static int durationOf(Action fault) {
         return switch (fault) {
             case POWER_CUT, PROCESS_DEATH, CLEAN_STOP -> 20_000;

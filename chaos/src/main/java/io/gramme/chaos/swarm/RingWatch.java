@@ -8,7 +8,7 @@ import io.gramme.ring.Ring;
 import io.gramme.ring.Row;
 import org.jspecify.annotations.Nullable;
 
-/** Counts what becomes of moves, by the rings that nodes know. */
+/** Counts coverage events for moves by comparing successive rings. */
 final class RingWatch {
     private final Cluster cluster;
     private final Watch watch;
@@ -20,7 +20,7 @@ final class RingWatch {
         this.watch = watch;
     }
 
-    /** Looks for a newer ring than at the last look. */
+    /** Checks whether any node has a newer ring than at the last call. */
     void look() {
         Ring before = last;
         for (RunningNode node : cluster.running()) {

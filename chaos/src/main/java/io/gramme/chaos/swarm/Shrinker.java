@@ -5,20 +5,21 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Leaves steps out of a red plan as long as it stays red: large pieces first, then smaller ones, down to single steps (delta
- * debugging, Zeller and Hildebrandt 2002, without the tests of complements, which a bounded number of runs does not pay for).
+ * Removes steps from a failing plan as long as it still fails: large chunks first, down to single steps. This is delta
+ * debugging (Zeller and Hildebrandt 2002) without the complement tests, which do not pay off in a bounded number of
+ * runs.
  */
 final class Shrinker {
     private final Predicate<SwarmPlan> isRed;
     private int runsLeft;
 
-    /** @param runs most plans that are tried */
+    /** @param runs the maximum number of plans to try */
     Shrinker(Predicate<SwarmPlan> isRed, int runs) {
         this.isRed = isRed;
         this.runsLeft = runs;
     }
 
-    /** The smallest red plan that was found. */
+    /** Returns the smallest failing plan that was found. */
     SwarmPlan shrink(SwarmPlan red) {
         SwarmPlan smallest = red;
         int piece = Math.max(1, red.steps().size() / 2);
@@ -35,7 +36,7 @@ final class Shrinker {
         return smallest;
     }
 
-    /** Tries to leave out each piece of that size, the last ones first: what comes after the failure goes at once. */
+    /** Tries removing each chunk of the given size, last first, so that steps after the failure go quickly. */
     private SwarmPlan withoutPieces(SwarmPlan plan, int piece) {
         SwarmPlan smallest = plan;
         int end = plan.steps().size();

@@ -4,15 +4,15 @@ import io.gramme.node.runtime.Randomness;
 import io.gramme.node.runtime.SeededRandomness;
 
 /**
- * One thing that happens.
+ * One operation or fault in a plan.
  *
- * @param number its place in the plan that was drawn; stays when others are left out
- * @param atNanos when, from the beginning of the safety phase
- * @param machine which machine it concerns first
- * @param draw the seed of everything else about it
+ * @param number its position in the original plan; unchanged by shrinking
+ * @param atNanos its time from the start of the safety phase
+ * @param machine the machine that it primarily affects
+ * @param draw the seed for all its other choices
  */
 public record Step(int number, long atNanos, Action action, int machine, long draw) implements Comparable<Step> {
-    /** Its own source of chance. */
+    /** The step's own source of randomness. */
     Randomness randomness() {
         return new SeededRandomness(draw);
     }

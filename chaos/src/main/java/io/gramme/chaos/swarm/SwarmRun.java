@@ -24,11 +24,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** One run of a plan: safety, then healing, then convergence. */
+/** Executes one plan in three phases: safety, healing and convergence. */
 final class SwarmRun {
     private static final Duration START = Duration.ofSeconds(30);
     private static final Duration SERVE = Duration.ofMinutes(2);
-    /** Detection of the dead, copies, switches, and a member that is given up after a minute; then what is taken back. */
+    /** Allows for failure detection, transfers, switches, removing a dead member after a minute, and cancellation. */
     private static final Duration REST = Duration.ofMinutes(5);
 
     private static final Duration IMPATIENCE = Duration.ofMinutes(2);
@@ -36,7 +36,7 @@ final class SwarmRun {
     private static final long BUDGET_SLACK_NANOS = 250_000_000L;
     private static final int REPLICAS = 3;
     private static final int ROTTEN_AT_REST = 3;
-    /** What could be purged while all was well has been, after so long. */
+    /** The time in which a healthy cluster completes all eligible purges. */
     private static final Duration PURGES = Duration.ofSeconds(25);
 
     private static final int CHECK_EVERY = 8;
@@ -72,7 +72,7 @@ final class SwarmRun {
         this.workload = new Workload(cluster, plan, oracle, REPLICAS, watch);
     }
 
-    /** Returns what was wrong, one line each. */
+    /** Returns the violations, one line each. */
     List<String> run() {
         begin();
         safety();
@@ -92,15 +92,15 @@ final class SwarmRun {
         return oracle.problems();
     }
 
-    /** What the nodes themselves did to their disks never makes anything unreadable, whatever happens to the power. */
+    /** Without injected bit rot, no data may become unreadable, even after power failures. */
     private void checkDisks() {
         long unreadable = watch.of(Event.UNREADABLE_MET);
         if (unreadable > 0 && !plan.rots()) {
-            oracle.problem(unreadable + " lookups met what cannot be read, and no bit has rotted");
+            oracle.problem(unreadable + " lookups encountered unreadable data although no bit rot was injected");
         }
     }
 
-    /** Where it is, for messages. */
+    /** The current phase, for messages. */
     String phase() {
         return phase.toString();
     }
@@ -127,10 +127,10 @@ final class SwarmRun {
                 cluster.start(i);
             }
         } catch (IOException fault) {
-            oracle.problem("a founded disk does not start: " + fault.getMessage());
+            oracle.problem("a node failed to start on a bootstrapped disk: " + fault.getMessage());
         }
         if (!cluster.runUntil(START, this::foundersServe)) {
-            oracle.problem("not every node serves " + START + " after its start");
+            oracle.problem("not all nodes are serving " + START + " after the start");
         }
     }
 
@@ -171,7 +171,7 @@ final class SwarmRun {
         }
     }
 
-    /** The level does not rise beyond what a member speaks. */
+    /** Checks that the feature level does not exceed the level that any member supports. */
     private void checkReleases() {
         Ring ring = operators.newest();
         for (int i = 0; i < cluster.machines().size(); i++) {
@@ -180,12 +180,12 @@ final class SwarmRun {
                     && ring != null
                     && ring.level().number() > plan.shape().speaks()
                     && ring.members().byId(cluster.node(i).id()).isPresent()) {
-                oracle.problem(cluster.machine(i).name() + " is a member and does not speak level " + ring.level());
+                oracle.problem(cluster.machine(i).name() + " is a member but does not support feature level " + ring.level());
             }
         }
     }
 
-    /** Every request ends within its budget, once, unless its node was disturbed meanwhile. */
+    /** Checks that every request gets at most one response, within its timeout unless its node was disturbed. */
     private void checkOpen() {
         Iterator<Map.Entry<Call<?>, Integer>> calls = workload.open().entrySet().iterator();
         while (calls.hasNext()) {
@@ -202,11 +202,11 @@ final class SwarmRun {
                     && machine.isRunning();
             long ended = call.isOver() ? call.endedNanos() : loop.nowNanos();
             if (undisturbed && ended > deadline) {
-                oracle.problem("a request to " + call.machine() + " with a budget of " + call.budgetMillis()
+                oracle.problem("a request to " + call.machine() + " with a timeout of " + call.budgetMillis()
                         + " ms took " + (ended - call.beganNanos()) / 1_000_000 + " ms or more");
             }
             if (call.results() > 1) {
-                oracle.problem("a request to " + call.machine() + " was answered " + call.results() + " times");
+                oracle.problem("a request to " + call.machine() + " received " + call.results() + " responses");
             }
             if (call.isOver() || ended > deadline) {
                 calls.remove();
@@ -225,7 +225,7 @@ final class SwarmRun {
         settleRing();
     }
 
-    /** Bits rot in what is at rest as well: nobody overwrites that soon, so the node itself has to find and mend it. */
+    /** Corrupts data at rest, which no client will overwrite, so the node must detect and repair it itself. */
     private void rot() {
         Randomness random = simulation.fork("rot");
         for (int i = 0; i < ROTTEN_AT_REST; i++) {
@@ -233,7 +233,7 @@ final class SwarmRun {
         }
     }
 
-    /** Moves come to an end, by themselves or because an operator takes them back. */
+    /** Runs until all moves have completed or an operator has cancelled them. */
     private void settleRing() {
         phase = "settling the ring";
         Randomness random = simulation.fork("settling");
@@ -248,11 +248,11 @@ final class SwarmRun {
                 return;
             }
             if (waited >= REST.toNanos()) {
-                oracle.problem("the ring does not rest " + REST + " after healing: " + unrest);
+                oracle.problem("the ring is not stable " + REST + " after healing: " + unrest);
                 return;
             }
             if (waited >= IMPATIENCE.toNanos() && !restarted) {
-                // An index that cannot be read is built anew at the next start, and the node says so.
+                // An unreadable index is rebuilt at the next start, as the node advises.
                 faults.restartDamaged();
                 restarted = true;
             }
@@ -268,7 +268,7 @@ final class SwarmRun {
         long end = loop.nowNanos() + SERVE.toNanos();
         while (!coreServes()) {
             if (loop.nowNanos() >= end) {
-                oracle.problem("not every node of the core serves " + SERVE + " after healing: " + bars());
+                oracle.problem("not all nodes of the core are serving " + SERVE + " after healing: " + bars());
                 return false;
             }
             faults.startDead(dead);
@@ -293,19 +293,19 @@ final class SwarmRun {
             text.append(cluster.machine(i).name());
             if (cluster.machine(i).isRunning()) {
                 boolean ready = cluster.node(i).node().isReady();
-                text.append(ready ? " ready, barred by " : " not ready, barred by ")
+                text.append(ready ? " ready, writes blocked by " : " not ready, writes blocked by ")
                         .append(cluster.node(i).node().board().bars());
             } else {
-                text.append(" does not run ").append(faults.refusedStarts().get(i));
+                text.append(" is not running ").append(faults.refusedStarts().get(i));
             }
             text.append(", faults ").append(cluster.machine(i).fatalFaults()).append("; ");
         }
         return text.toString();
     }
 
-    /** The one that stayed dead comes back: with what only it had, nothing is lost. */
+    /** Restarts the machine that stayed dead, and checks that data that only it held is not lost. */
     private void revive() {
-        phase = "reviving the dead";
+        phase = "restarting the dead machine";
         dead = -1;
         operators.everybodyLives();
         if (awaitCore()) {
@@ -316,7 +316,7 @@ final class SwarmRun {
         }
     }
 
-    /** Equal copies, and then what they hold: where somebody waits for the dead, that is judged when it is back. */
+    /** Waits for equal copies and checks them. If a node is waiting for the dead machine, the check is deferred. */
     private void converge() {
         phase = "converging";
         Convergence convergence = new Convergence(cluster, oracle, faults, dead);

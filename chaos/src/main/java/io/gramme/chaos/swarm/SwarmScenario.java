@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Whole nodes under a swarm of faults. One instance may serve several threads. */
+/** Runs complete nodes under a random mix of faults. Thread-safe. */
 public final class SwarmScenario implements Scenario {
-    /** Its name on the command line. */
+    /** The scenario's name on the command line. */
     public static final String NAME = "swarm";
-    /** That of the same with half of the clients on client streams. */
+    /** The name of the variant in which half of the clients use client streams. */
     public static final String STREAMS = "streams";
 
     private static final int MOST_SHRINKING_RUNS = 400;
@@ -40,8 +40,8 @@ public final class SwarmScenario implements Scenario {
     }
 
     /**
-     * @param founded shared with others
-     * @param streams whether half of the clients use client streams; a seed plays the same steps either way
+     * @param founded the shared cache of bootstrapped disks
+     * @param streams whether half of the clients use client streams; a seed runs the same steps either way
      */
     public SwarmScenario(FoundedDisks founded, boolean streams) {
         this.founded = founded;
@@ -76,16 +76,16 @@ public final class SwarmScenario implements Scenario {
         List<String> lines = new ArrayList<>();
         lines.add(smallest.shape() + ", " + smallest.steps().size() + " steps are left:");
         smallest.steps().forEach(step -> lines.add("  " + step));
-        run(smallest, Trace.hashOnly()).problems().forEach(problem -> lines.add("  red: " + problem));
+        run(smallest, Trace.hashOnly()).problems().forEach(problem -> lines.add("  problem: " + problem));
         return lines;
     }
 
-    /** Runs a plan; what a node throws is a problem too. */
+    /** Runs a plan. An exception from a node is reported as a problem. */
     public Verdict run(SwarmPlan plan, Trace trace) {
         return run(plan, trace, null);
     }
 
-    /** The same, with figures of what happened. */
+    /** Like {@link #run(SwarmPlan, Trace)}, and collects statistics. */
     public Verdict run(SwarmPlan plan, Trace trace, @Nullable Figures figures) {
         Watch watch = new Watch();
         NodeMetrics metrics = figures == null ? watch.metrics() : figures.metrics();
@@ -97,7 +97,7 @@ public final class SwarmScenario implements Scenario {
             problems.add(run.phase() + ": " + broken + " at " + place(broken));
         }
         if (!problems.isEmpty()) {
-            problems.add("drawn were " + plan.summary());
+            problems.add("the plan was " + plan.summary());
         }
         reached.add(watch.finish(run.cluster()));
         if (figures != null) {
@@ -105,13 +105,13 @@ public final class SwarmScenario implements Scenario {
             figures.add(
                     "datagrams and writes to connections",
                     run.simulation().network().packets());
-            figures.add("their bytes", run.simulation().network().bytes());
+            figures.add("bytes sent over the network", run.simulation().network().bytes());
             figures.add("writes acknowledged to clients", run.counts().acked);
             figures.add("writes that failed", run.counts().failed);
-            figures.add("reads answered to clients", run.counts().read);
+            figures.add("reads returned to clients", run.counts().read);
             figures.add("reads that failed", run.counts().readFailed);
-            figures.add("tries sent again to another node", run.counts().retried);
-            figures.add("requests not made, since the node was down", run.counts().skipped);
+            figures.add("retries sent to another node", run.counts().retried);
+            figures.add("requests skipped because the node was down", run.counts().skipped);
         }
         return new Verdict(
                 problems,

@@ -29,10 +29,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The clients: carries out their steps, remembers what they were told, and shows every answer to the oracle. */
+/** Simulates the clients: executes their steps, remembers their contexts, and passes every response to the oracle. */
 final class Workload {
     private static final int CLIENTS = 4;
-    /** One value in so many may need several frames. */
+    /** One in this many values may need several frames. */
     private static final int LARGE_EVERY = 100;
 
     private static final List<String> BUCKETS = List.of("kv", "kv", "kv", Cluster.LWW_BUCKET);
@@ -48,7 +48,7 @@ final class Workload {
     private final ClientWay direct;
     private final ClientWay streams;
 
-    /** What came of it all. */
+    /** Request counts by result. */
     static final class Counts {
         long acked;
         long failed;
@@ -86,12 +86,12 @@ final class Workload {
         return counts;
     }
 
-    /** Calls without an answer, and the machine that each was sent to. */
+    /** Calls without a response, and the machine that each was sent to. */
     Map<Call<?>, Integer> open() {
         return open;
     }
 
-    /** One client's turn: who, on what. */
+    /** One client operation with its client, transport and key. */
     private record Turn(Step step, ClientMemory client, ClientWay way, Key key, Randomness random) {
         int machine() {
             return step.machine();
@@ -120,7 +120,7 @@ final class Workload {
             case WRITE_EXPIRING ->
                 write(turn, client.ofRead(turn.key), value(turn).expiringAt(wall(turn) + 1 + random.nextInt(20_000)));
             case WRITE_TWICE -> writeTwice(turn);
-            default -> throw new IllegalArgumentException("no client does " + step);
+            default -> throw new IllegalArgumentException("not a client operation: " + step);
         }
     }
 
@@ -138,7 +138,7 @@ final class Workload {
         return cluster.node(turn.machine()).wallMillis();
     }
 
-    /** A value that no other write has, so that it tells whose it is. */
+    /** Returns a unique value, which identifies its write. */
     private Content value(Turn turn) {
         String text = "w" + oracle.nextNumber() + "-";
         int most = turn.random.nextInt(LARGE_EVERY) == 0 ? 2 * WireLimits.MAX_FRAME_BYTES : plan.valueBytes();
@@ -207,7 +207,7 @@ final class Workload {
         return new LogicalWrite.Wish(turn.key, content, turn.way.carried(turn.key, context), id, judged);
     }
 
-    /** The first answer is ignored, as if it were lost; the same write goes to another node. */
+    /** Sends the same write to a second node, as if the first response had been lost. */
     private void writeTwice(Turn turn) {
         RequestId id = id(turn);
         WriteRequest.Options options = options(turn, false);
@@ -260,7 +260,7 @@ final class Workload {
 
     private WriteRequest.Options options(Turn turn, boolean deletes) {
         Randomness random = turn.random;
-        // The API has these for values alone.
+        // The HTTP API supports these options only for puts.
         boolean whole = !deletes || turn.way == direct;
         int w = quorum(random);
         boolean primary = random.nextInt(6) == 0;
@@ -274,7 +274,7 @@ final class Workload {
                 false);
     }
 
-    /** 0 for the default, which is half of the draws. */
+    /** Returns a random quorum size, or 0 (the default) half of the time. */
     private static int quorum(Randomness random) {
         return random.nextInt(2) == 0 ? 0 : 1 + random.nextInt(3);
     }

@@ -1,12 +1,11 @@
 /**
- * Swarm runs: each seed draws a cluster, a subset of the operations and of the faults with weights of their own, and a list
- * of steps (Groce et al., "Swarm Testing", ISSTA 2012). A safety phase carries them out under the oracle's eyes; then a core
- * of the machines heals and must converge (liveness after safety, as TigerBeetle's simulator does it).
+ * Swarm testing (Groce et al., ISSTA 2012): each seed generates a cluster, a weighted subset of the operations and
+ * faults, and a list of steps. The safety phase executes the steps while the oracle checks them. Then a core of the
+ * machines is healed and must converge (liveness after safety, as in TigerBeetle's simulator).
  *
- * <p>A step holds its own seed, so that steps can be left out without changing what the others do: that is how a red run is
- * shrunk.
+ * <p>Each step has its own seed, so removing steps does not change the others. This allows failing runs to be shrunk.
  *
- * <p>Thread rule: one run, one thread.
+ * <p>Thread rule: each run is confined to one thread.
  */
 @NullMarked
 package io.gramme.chaos.swarm;
