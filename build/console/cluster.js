@@ -1,29 +1,29 @@
-// A local cluster of the gramme command, for the tests of the console.
+// Runs a local cluster with the gramme command, for the console's tests.
 import {execFile} from "node:child_process";
 import {promisify} from "node:util";
 
 const run = promisify(execFile);
 
-/** What all writes say that their trace is called. */
+/** The trace id that all writes send. */
 export const TRACE = "4bf92f3577b34da6a3ce929d0e0e4736";
 
 export class Cluster {
   /**
    * @param {string} command the path of gramme
-   * @param {string} folder where the nodes live
+   * @param {string} folder the nodes' directory
    * @param {number} port the first node's data port
    */
   constructor(command, folder, port) {
     this.command = command;
     this.folder = folder;
     this.port = port;
-    /** Needed once there is one. */
+    /** The access token, required once the cluster has one. */
     this.token = "";
-    /** The first node's. */
+    /** The first node's admin URL. */
     this.admin = this.adminOf(1);
   }
 
-  /** @param {...string} words of "gramme local" */
+  /** @param {...string} words the arguments of "gramme local" */
   async local(...words) {
     await run(this.command, ["-q", "-y", "local", ...words, "--dir", this.folder], {
       env: {...process.env, GRAMME_TOKEN: this.token},
@@ -35,7 +35,7 @@ export class Cluster {
     await this.local("up", "-n", String(nodes), "--base-port", String(this.port));
   }
 
-  /** @param {number} node from 1 */
+  /** @param {number} node the node's number, starting at 1 */
   adminOf(node) {
     return `http://127.0.0.1:${this.port + 100 * (node - 1) + 1}`;
   }
@@ -43,7 +43,7 @@ export class Cluster {
   /**
    * @param {string} path
    * @param {RequestInit} [options]
-   * @param {number} [node] from 1
+   * @param {number} [node] the node's number, starting at 1
    */
   async ask(path, options = {}, node = 1) {
     const headers = {...options.headers, ...(this.token && {Authorization: `Bearer ${this.token}`})};
@@ -51,7 +51,7 @@ export class Cluster {
   }
 
   /**
-   * @param {string} path of bucket and key
+   * @param {string} path the bucket and key
    * @param {BodyInit} body
    * @param {string} [type]
    */

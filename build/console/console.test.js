@@ -1,4 +1,4 @@
-// The parts of the console that think, without a browser.
+// Unit tests of the console's logic, without a browser.
 import assert from "node:assert/strict";
 import {test} from "node:test";
 import {path, roundAbove} from "./ui/chart.js";
@@ -12,27 +12,27 @@ const texts = (parts) =>
     .map((part) => (typeof part === "object" && part && "props" in part ? `[${part.props.children}]` : part))
     .join("");
 
-test("what cannot be seen in a name stands there as a code", () => {
+test("invisible characters in a name are escaped", () => {
   assert.equal(texts(open("a\u202Eb\u0000\n<script>")), "a[\\u{202e}]b[\\x00\\x0a]<script>");
   assert.equal(texts(open("one\ntwo\tthree\r", true)), "one\ntwo\tthree[\\x0d]");
   assert.equal(texts(open("Grüße, 世界 👋")), "Grüße, 世界 👋");
 });
 
-test("bytes that are no text are shown as bytes", () => {
+test("binary data is shown as escaped bytes", () => {
   assert.equal(texts(openBytes(Uint8Array.of(0x61, 0xff, 0x00, 0x62))), "a[\\xff\\x00]b");
 });
 
-test("a name goes into a path and back whatever its bytes are", () => {
+test("any name survives percent-encoding and decoding", () => {
   const all = Uint8Array.from({length: 256}, (_, byte) => byte);
   assert.deepEqual(bytesOf(segment(all)), all);
   assert.equal(segment("a/b ü%"), "a%2Fb%20%C3%BC%25");
 });
 
-test("sizes have units that people know", () => {
+test("sizes use binary units", () => {
   assert.deepEqual([0, 1023, 1024, 1536, 5 * 1024 ** 3].map(bytes), ["0 B", "1,023 B", "1 KiB", "1.5 KiB", "5 GiB"]);
 });
 
-test("JSON is shown in lines, and no number loses a digit", () => {
+test("JSON is indented without losing digits", () => {
   const text = '{"id": 12345678901234567890, "a":["x: [1]",{}], "e":"\\""}';
   assert.equal(
     readable(new TextEncoder().encode(text), "application/json"),
@@ -42,18 +42,18 @@ test("JSON is shown in lines, and no number loses a digit", () => {
   assert.equal(readable(new TextEncoder().encode("{no json"), "application/json"), "{no json");
 });
 
-test("a value that a field would change is not edited", () => {
+test("a value that a textarea would alter is not editable", () => {
   assert.deepEqual(
     ["a\r\nb\n\tc", "", "a\u0000", "a\rb", null].map((text) => isEditable(text)),
     [true, true, false, false, false],
   );
 });
 
-test("lines that not all siblings have stand out", () => {
+test("lines that differ between siblings are highlighted", () => {
   assert.deepEqual([...differing(['[\n  "a",\n  "b"\n]', '[\n  "a"\n]'])], ['"b"']);
 });
 
-/** @param {number} seconds @param {number[]} below counts of fsyncs below 1 ms, 100 ms and at all */
+/** @param {number} seconds @param {number[]} below counts of fsyncs below 1 ms, below 100 ms, and in total */
 const text = (seconds, below) => `# HELP x y
 jvm_uptime_seconds ${seconds}
 gramme_build_info{version="0.3.0",commit="x"} 1
@@ -64,7 +64,7 @@ gramme_log_fsync_seconds_bucket{le="0.001"} ${below[0]}
 gramme_log_fsync_seconds_bucket{le="0.1"} ${below[1]}
 gramme_log_fsync_seconds_bucket{le="+Inf"} ${below[2]}`;
 
-test("rates and times are those between two readings", () => {
+test("rates and latencies are computed between two readings", () => {
   const load = between(reading(text(10, [0, 0, 0]), 0), reading(text(15, [50, 100, 100]), 5_000));
   assert.ok(load);
   assert.equal(load.counts.reads, 50);
@@ -76,11 +76,11 @@ test("rates and times are those between two readings", () => {
   assert.equal(quantile({bounds: [1], counts: [0]}, 0.99), null);
 });
 
-test("a node that has started anew has no rates across its start", () => {
+test("no rates are computed across a restart", () => {
   assert.equal(between(reading(text(100, [0, 0, 0]), 0), reading(text(3, [0, 0, 0]), 5_000)), null);
 });
 
-test("the node with a slow disk is named, and none where all are alike", () => {
+test("a slow disk is reported only if it is an outlier", () => {
   const quick = between(reading(text(1, [0, 0, 0]), 0), reading(text(2, [100, 100, 100]), 1_000));
   const slow = between(reading(text(1, [0, 0, 0]), 0), reading(text(2, [0, 100, 100]), 1_000));
   assert.ok(quick && slow);
@@ -90,7 +90,7 @@ test("the node with a slow disk is named, and none where all are alike", () => {
   assert.equal(slowest([{...tick, loads: {n1: quick, n2: quick, n3: quick}}], ["n1", "n2", "n3"]), null);
 });
 
-test("a line has a gap where nothing was heard", () => {
+test("a line has a gap if samples are missing", () => {
   const times = [0, 15_000, 30_000, 45_000, 60_000];
   assert.equal(
     path(times, [1, 2, null, 0, 1], {from: 0, to: 60_000, top: 2}),
@@ -103,7 +103,7 @@ test("a line has a gap where nothing was heard", () => {
   assert.deepEqual([0.013, 7, 99.9, 100].map(roundAbove), [0.02, 8, 100, 100]);
 });
 
-test("a hot key is found though its requests go to several nodes", () => {
+test("a hot key is found even if its requests go to several nodes", () => {
   const key = (/** @type {string} */ name, /** @type {number} */ requests) => ({
     bucket: "b",
     key: name,
@@ -117,7 +117,7 @@ test("a hot key is found though its requests go to several nodes", () => {
   assert.deepEqual(found[0], {path: "b/hot", perSecond: 3.5, share: 0.175, writes: 0});
 });
 
-test("a long conflict is shown from where it begins", () => {
+test("long siblings are shown from their first difference", () => {
   const same = "x".repeat(9_000);
   assert.equal(parting([`${same}a`, `${same}b`, same]), 9_000);
   assert.equal(parting([Uint8Array.of(1, 2), Uint8Array.of(1, 3)]), 1);
@@ -127,14 +127,14 @@ test("a long conflict is shown from where it begins", () => {
   assert.equal(beginning(same, 100), 0);
 });
 
-test("nodes whose names begin alike are told apart on the ring", () => {
+test("node names with a common prefix stay distinct on the ring", () => {
   assert.deepEqual(shortened(["gramme-1", "gramme-10"]), ["1", "10"]);
   assert.deepEqual(shortened(["n1", "n2"]), ["n1", "n2"]);
   assert.deepEqual(shortened(["db-eu-1.example.com", "db-us-1.example.com"]), ["eu-1", "us-1"]);
   assert.deepEqual(shortened(["berlin"]), ["berl"]);
 });
 
-test("the error budget of a bucket is that of all nodes", () => {
+test("a bucket's error budget combines all nodes", () => {
   const one = {bucket: "b", objective: /** @type {const} */ ("availability"), allowed: 0.01};
   const found = budgets([
     {objectives: [{...one, requests: 1_000, missed: 8, hourRequests: 100, hourMissed: 2}]},

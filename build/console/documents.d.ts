@@ -1,4 +1,4 @@
-// What the node answers, as far as the console reads it. openapi.yaml says it all.
+// The parts of the node's responses that the console reads. openapi.yaml has the full definitions.
 
 interface WhoamiDocument {
   name: string;

@@ -1,2 +1,2 @@
-// The library lies beside the sources, as Maven unpacks it.
+// Types for the copy of Preact that Maven unpacks next to the sources.
 export * from "preact";

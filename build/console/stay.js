@@ -1,4 +1,4 @@
-// Two pages of the console that stay open for minutes or hours, while their node is restarted and killed.
+// Soak test: two console pages stay open for minutes or hours while their node is restarted and killed.
 //   node stay.js GRAMME FOLDER PORT BROWSER MINUTES
 import assert from "node:assert/strict";
 import {join} from "node:path";
@@ -12,7 +12,7 @@ const browser = await chromium.launch({executablePath: browserPath, args: ["--no
 /** @type {string[]} */
 const faults = [];
 
-/** A node that no page looks at and that stays up: it takes the load, and the changes that make events. */
+/** A node that stays up and serves no page. It receives the load and the changes that cause events. */
 const OTHER = 2;
 const MOST_HEAP = 64 << 20;
 const MOST_ELEMENTS = 20_000;
@@ -28,7 +28,7 @@ const pause = (time) =>
 
 /** @param {string} path */
 async function open(path) {
-  // Each in a window of its own: a browser may let a hidden tab sleep.
+  // Use a separate window for each page, because a browser may suspend hidden tabs.
   const page = await (await browser.newContext()).newPage();
   watch(page, faults);
   page.setDefaultTimeout(60_000);
@@ -40,22 +40,22 @@ async function open(path) {
   return {page, tools, begun};
 }
 
-/** @param {Awaited<ReturnType<typeof open>>} one @returns {Promise<string>} its size, after all that is unused has gone */
+/** @param {Awaited<ReturnType<typeof open>>} one @returns {Promise<string>} the page's size after garbage collection */
 async function size({page, tools, begun}) {
-  assert.equal(await page.evaluate(() => performance.timeOrigin), begun, "the page was loaded again");
+  assert.equal(await page.evaluate(() => performance.timeOrigin), begun, "the page was reloaded");
   await tools.send("HeapProfiler.collectGarbage");
   const {metrics} = await tools.send("Performance.getMetrics");
   const [heap, elements] = ["JSHeapUsedSize", "Nodes"].map(
     (name) => metrics.find((metric) => metric.name === name)?.value ?? 0,
   );
   assert.ok(heap < MOST_HEAP && elements < MOST_ELEMENTS, `a page has grown to ${heap} bytes, ${elements} elements`);
-  return `${(heap / 2 ** 20).toFixed(1)} MiB, ${elements} nodes of its document`;
+  return `${(heap / 2 ** 20).toFixed(1)} MiB, ${elements} DOM nodes`;
 }
 
 /** @param {import("playwright-core").Page} page */
 const line = (page) => page.locator(".chart .line").first().getAttribute("d");
 
-/** Decides a ring in which a node has another zone: no data moves, and every node has an event. @param {number} round */
+/** Commits a zone change, which moves no data but causes an event on every node. @param {number} round */
 async function happen(round) {
   const staged = await cluster.ask(
     "/v1/admin/plan/zone",
@@ -70,7 +70,7 @@ async function happen(round) {
   return new RegExp(`^ring ([0-9]+[.])?${epoch} is in force`, "u");
 }
 
-/** @param {number} round @returns {Promise<string>} what happened to the pages' node */
+/** @param {number} round @returns {Promise<string>} a description of the fault injected into the pages' node */
 async function trouble(round) {
   if (round === Math.floor(rounds / 2)) {
     await cluster.local("stop", "1");
@@ -112,11 +112,11 @@ try {
     }
     const before = await line(overview.page);
     await pause(12_000);
-    assert.notEqual(await line(overview.page), before, "the chart stands still");
+    assert.notEqual(await line(overview.page), before, "the chart did not update");
     assert.deepEqual(faults, []);
     const sizes = `overview ${await size(overview)}; history ${await size(history)}`;
     console.log(
-      `${((Date.now() - begun) / 60_000).toFixed(1)} min: charts move, the newest event is there; ${sizes}${what}`,
+      `${((Date.now() - begun) / 60_000).toFixed(1)} min: charts update, the newest event is shown; ${sizes}${what}`,
     );
   }
   console.log("no reload, no error");

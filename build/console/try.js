@@ -1,4 +1,4 @@
-// The console in a real browser, against a real cluster that fails and changes meanwhile.
+// Tests the console in a real browser, against a real cluster that undergoes failures and changes.
 //   node try.js GRAMME FOLDER PORT BROWSER [PICTURES]
 import assert from "node:assert/strict";
 import {join} from "node:path";
@@ -12,7 +12,7 @@ const browser = await chromium.launch({executablePath: browserPath, args: ["--no
 const page = await browser.newPage({viewport: {width: 1100, height: 700}});
 page.setDefaultTimeout(30_000);
 
-/** Writes that go on all the time. @type {NodeJS.Timeout | undefined} */
+/** The timer of the background writes. @type {NodeJS.Timeout | undefined} */
 let traffic;
 
 /** @type {string[]} */
@@ -28,7 +28,7 @@ const see = (text) => page.getByText(text).first().waitFor();
 /** @param {string} name */
 const press = (name) => page.getByRole("button", {name, exact: true}).first().click();
 
-/** @param {string} name of the picture for the documents */
+/** @param {string} name the name of the screenshot for the documentation */
 async function picture(name) {
   if (pictures) {
     await page.mouse.move(0, 0);
@@ -40,20 +40,20 @@ async function picture(name) {
 /** @type {[string, () => Promise<void>][]} */
 const steps = [
   [
-    "a further node is staged, costed, committed and watched",
+    "a new node is staged with its cost, committed and tracked",
     async () => {
       await cluster.up(2);
       await cluster.local("add");
       await open("changes");
       await press("Add n3");
-      await see(/copies of partitions move/u);
+      await see(/partition replicas will move/u);
       await picture("changes");
       await cluster.ask("/v1/admin/plan/weight", {method: "POST", body: '{"node": "n1", "weight": 2}'}, 2);
-      const elsewhere = page.getByRole("region", {name: /^Staged at n2/u});
+      const elsewhere = page.getByRole("region", {name: /^Staged on n2/u});
       await elsewhere.getByRole("button", {name: "Discard"}).click();
       await elsewhere.waitFor({state: "detached"});
       await press("Commit");
-      await see(/Decided: it is version/u);
+      await see(/Committed as ring version/u);
       await open("ring");
       await page.locator(".wheel .dot").nth(2).waitFor();
       await page.waitForFunction(() => !document.querySelector(".wheel .moving"), null, {timeout: 60_000});
@@ -64,7 +64,7 @@ const steps = [
     },
   ],
   [
-    "a healthy cluster says so, and draws its load",
+    "a healthy cluster is reported as healthy, with load charts",
     async () => {
       await cluster.up(3);
       traffic = setInterval(
@@ -73,12 +73,12 @@ const steps = [
       );
       await page.reload();
       await open("");
-      await see("All is well");
+      await see("The cluster is healthy");
       await page.locator(".chart .line[d*=L]").first().waitFor({state: "attached"});
     },
   ],
   [
-    "names and values are text, whatever they hold",
+    "names and values are always rendered as text",
     async () => {
       await cluster.put(
         "shop/%3Cimg%20src=x%20onerror=alert(1)%3E",
@@ -95,12 +95,12 @@ const steps = [
       await open("keys/shop/%FF%00raw");
       await see("\\x00\\xff");
       await open("keys/shop/large");
-      await press("Show all of it");
+      await press("Show all");
       await page.waitForFunction(() => document.querySelector(".value")?.textContent?.length === 1_000_000);
     },
   ],
   [
-    "a conflict is seen side by side and resolved by hand",
+    "siblings are shown side by side and resolved manually",
     async () => {
       await cluster.put(
         "shop/basket",
@@ -113,7 +113,7 @@ const steps = [
         "application/json",
       );
       await open("keys/shop/basket");
-      await see(/2 values, written at the same time/u);
+      await see(/2 siblings, written concurrently/u);
       assert.deepEqual(
         (await page.locator(".differs").allTextContents()).map((line) => line.trim()),
         ['"bread"', '"pears"'],
@@ -124,60 +124,60 @@ const steps = [
       const left = await cluster.ask("/v1/kv/shop/basket");
       assert.equal(left.status, 200);
       const hours = (Date.parse(left.headers.get("Gramme-Expires") ?? "") - Date.now()) / 3_600_000;
-      assert.ok(hours > 1.9 && hours < 2.1, "what was kept ends when it would have ended");
+      assert.ok(hours > 1.9 && hours < 2.1, "the kept sibling must keep its expiry time");
       assert.equal(await left.text(), '{"items":["apples","pears"],"for":"Sunday","id":12345678901234567890}');
     },
   ],
   [
-    "the key that takes a tenth of all requests is found, and what was slow",
+    "a hot key and the slowest requests are shown",
     async () => {
       await Promise.all(Array.from({length: 60}, () => cluster.ask("/v1/kv/shop/basket")));
       await open("requests");
-      await page.getByRole("table", {name: "Keys asked for most"}).getByRole("link", {name: "shop / basket"}).waitFor();
+      await page.getByRole("table", {name: "Most requested keys"}).getByRole("link", {name: "shop / basket"}).waitFor();
       await page.getByRole("table", {name: "Slowest requests"}).getByRole("row").nth(1).waitFor();
       await picture("requests");
-      // All writes here are traced, and whatever else was slow may not be.
+      // Pick a write, because all writes here are traced and other slow requests may not be.
       const written = page.getByRole("table", {name: "Slowest requests"}).getByRole("row", {name: /put/u}).first();
       await written.locator("summary").click();
       await written.getByText(TRACE).waitFor();
       await written.getByRole("button", {name: "Copy"}).click();
       await written.getByText("Copied.").waitFor();
-      const first = page.getByRole("table", {name: "Keys asked for most"}).getByRole("row").nth(1);
+      const first = page.getByRole("table", {name: "Most requested keys"}).getByRole("row").nth(1);
       await first.hover();
       await Promise.all(Array.from({length: 150}, () => cluster.ask("/v1/kv/shop/hotter")));
       await page.waitForTimeout(7_000);
-      assert.match((await first.textContent()) ?? "", /basket/u, "a row went away from under the pointer");
+      assert.match((await first.textContent()) ?? "", /basket/u, "a row moved while it was hovered");
       await page.mouse.move(0, 0);
       await first.getByRole("link", {name: "shop / hotter"}).waitFor();
     },
   ],
   [
-    "a bucket's settings are changed, and history tells",
+    "a bucket's settings are changed and appear in the audit log",
     async () => {
       await open("buckets");
       await page.getByRole("textbox", {name: "Bucket", exact: true}).fill("shop");
       await press("Settings");
-      await page.getByLabel("Lifetime of values").fill("30d");
+      await page.getByLabel("TTL of values").fill("30d");
       await page.getByLabel("Writes need a context").selectOption("no");
-      await page.getByLabel("Requests to be answered").fill("99.5%");
-      // Pages are drawn anew all the time, and must not take back what was chosen.
+      await page.getByLabel("Availability objective").fill("99.5%");
+      // Pages are redrawn constantly, which must not reset the user's input.
       await page.waitForTimeout(2_500);
       await press("Save");
       await see(/^Saved/u);
-      await see(/of 99.5 % answered/u);
+      await see(/of 99.5 % availability/u);
       await picture("buckets");
       await open("history");
       await see(/bucket set shop ttl=30d requireContext=false/u);
     },
   ],
   [
-    "a killed node is named, with what waits for it",
+    "a killed node is reported with its pending hints",
     async () => {
       await open("");
       await cluster.local("kill", "3");
-      await see("Degraded, and serving");
+      await see("Degraded, but serving");
       await see(/n3 is dead/u);
-      await see(/wait as hints/u);
+      await see(/hints? pending for/u);
       await picture("overview");
       await open("ring");
       await page.locator(".wheel .hint .arrow").first().waitFor();
@@ -187,29 +187,29 @@ const steps = [
       await picture("nodes");
       await page.getByRole("link", {name: "n2", exact: true}).click();
       await press("Drain");
-      await see("Turn the clients of n2 away?");
+      await see("Stop serving clients on n2?");
       await press("No");
       await page.waitForFunction(() => document.activeElement?.textContent === "Drain");
     },
   ],
   [
-    "all goes on when the page's own node was away, without a reload",
+    "the page recovers without a reload after its node was down",
     async () => {
       await open("history");
       await page.evaluate(() => document.body.setAttribute("data-same", "yes"));
       await cluster.local("kill", "1");
-      await see(/n1 does not answer since/u);
+      await see(/n1 has not responded since/u);
       await cluster.local("start");
       await page.getByRole("alert").waitFor({state: "detached"});
-      await see(/As each node saw it; new events appear/u);
+      await see(/As seen by each node; new events appear/u);
       await open("");
-      await see("All is well");
+      await see("The cluster is healthy");
       await see(/n3 \(.*\) is alive/u);
       assert.equal(await page.evaluate(() => document.body.getAttribute("data-same")), "yes");
     },
   ],
   [
-    "on a phone and in the dark nothing sticks out, and every field has a name",
+    "nothing overflows on a phone in dark mode, and every field has a label",
     async () => {
       await page.setViewportSize({width: 360, height: 740});
       await page.emulateMedia({colorScheme: "dark", reducedMotion: "reduce"});
@@ -244,7 +244,7 @@ const steps = [
     },
   ],
   [
-    "the keyboard is enough",
+    "the console works with the keyboard alone",
     async () => {
       await open("");
       await page.locator(".chart").first().waitFor();
@@ -258,26 +258,26 @@ const steps = [
       await page.keyboard.press("Tab");
       await page.keyboard.type("basket");
       await page.keyboard.press("Enter");
-      await see("All owners hold the same.");
+      await see("All owners have the same versions.");
     },
   ],
   [
-    "the first token closes the cluster; the next ones may do what they say",
+    "the first token turns authentication on, and permissions are enforced",
     async () => {
       await open("tokens");
       await page.getByLabel("Name").fill("root");
       await page.getByLabel("admin").check();
       await page.getByLabel("write").check();
-      await press("Make it");
-      await see(/The token root, this once/u);
+      await press("Create");
+      await see(/The token root is shown only once/u);
       cluster.token = (await page.locator(".made .value").textContent()) ?? "";
       await see("Last used");
       await picture("tokens");
       await press("Sign out");
-      await see("This cluster takes requests with a token only.");
+      await see("This cluster requires an access token.");
       await page.getByLabel("Token").fill("wrong");
       await press("Sign in");
-      await see(/the token is not known here/u);
+      await see(/the token is unknown to this node/u);
       await page.getByLabel("Token").fill(cluster.token);
       await press("Sign in");
       await see("Last used");

@@ -1,20 +1,20 @@
-/** The way to the node that serves this page. */
+/** The HTTP client for the node that serves this page. */
 import {change} from "./state.js";
 
-/** A proxy may have put a folder before the routes. */
+/** Relative, because a proxy may add a path prefix. */
 const ROOT = new URL("..", document.baseURI);
 const PLACE = "gramme.token";
 const PATIENCE = 8_000;
-/** For what may be megabytes, on a phone. */
+/** The timeout for transfers that may be megabytes on a mobile network. */
 export const LONG = 60_000;
 
-/** Why something was not done, in the node's words. */
+/** A failed request, with the node's error message. */
 export class Refusal extends Error {
   /**
-   * @param {number} status 0 where nobody answered
-   * @param {string} type of the problem
-   * @param {string} detail for people
-   * @param {string} [context] of a deleted key
+   * @param {number} status 0 if there was no response
+   * @param {string} type the problem type
+   * @param {string} detail the human-readable message
+   * @param {string} [context] the encoded context of a deleted key
    */
   constructor(status, type, detail, context = "") {
     super(detail);
@@ -27,10 +27,10 @@ export class Refusal extends Error {
 /**
  * @typedef {object} Ask
  * @property {string} [method]
- * @property {string} [node] that it is meant for; this one by default
+ * @property {string} [node] the target node; this one by default
  * @property {Record<string, string>} [headers]
  * @property {BodyInit | object} [body] an object is sent as JSON
- * @property {number} [patience] in milliseconds; 0 for ever
+ * @property {number} [patience] the timeout in milliseconds; 0 for none
  * @property {AbortSignal} [signal]
  */
 
@@ -40,8 +40,8 @@ export function token() {
 }
 
 /**
- * Keeps a token until the tab closes, and nowhere else.
- * @param {string} text nothing to forget it
+ * Stores the access token in session storage only, so it is gone when the tab closes.
+ * @param {string} text the token, or an empty string to remove it
  */
 export function keepToken(text) {
   if (text) {
@@ -57,8 +57,8 @@ function isPlain(body) {
 }
 
 /**
- * Asks; what is not done is thrown as a {@link Refusal}.
- * @param {string} path without the first slash, in percent codes already
+ * Sends a request. A failure is thrown as a {@link Refusal}.
+ * @param {string} path percent-encoded, without the leading slash
  * @param {Ask} [ask]
  * @returns {Promise<Response>}
  */
@@ -89,15 +89,15 @@ export async function send(path, ask = {}) {
     });
   } catch (fault) {
     const late = fault instanceof DOMException && fault.name === "TimeoutError";
-    const what = late ? "the node did not answer in time" : "the node cannot be reached";
+    const what = late ? "the node did not respond in time" : "the node cannot be reached";
     const order = (ask.method ?? "GET") !== "GET";
     throw new Refusal(
       0,
       "unreachable",
-      order ? `${what}; it may be done all the same, so look before you repeat it` : what,
+      order ? `${what}; the change may have taken effect, so check before you retry` : what,
     );
   }
-  // Several values are an answer too.
+  // Status 300 (siblings) is a success too.
   if (answer.ok || answer.status === 300) {
     return answer;
   }
@@ -114,13 +114,13 @@ export async function send(path, ask = {}) {
  */
 async function refusal(answer) {
   const problem = await answer.json().catch(() => ({}));
-  const detail = typeof problem.detail === "string" ? problem.detail : `the node answered ${answer.status}`;
+  const detail = typeof problem.detail === "string" ? problem.detail : `the node responded with status ${answer.status}`;
   const type = String(problem.type ?? "").replace(/^.*\//u, "");
   return new Refusal(answer.status, type, detail, answer.headers.get("Gramme-Context") ?? "");
 }
 
 /**
- * As {@link send}, for a JSON document.
+ * Like {@link send}, but parses the response as JSON.
  * @param {string} path
  * @param {Ask} [ask]
  * @returns {Promise<any>}
@@ -131,7 +131,7 @@ export async function json(path, ask) {
 }
 
 /**
- * Asks all nodes at once; those that do not answer are left out and named.
+ * Queries the nodes concurrently. Those that fail or do not respond are listed in `silent`.
  * @template T
  * @param {string} path
  * @param {string[]} nodes

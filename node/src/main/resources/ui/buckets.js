@@ -23,11 +23,11 @@ import {brief, bytes, bytesOf, decoded, name, nameIn, number, segment, span} fro
 
 const OFTEN = 15_000;
 
-/** Settings, by bucket as a path has it. @type {Map<string, Record<string, any>>} */
+/** The settings, by percent-encoded bucket name. @type {Map<string, Record<string, any>>} */
 let found = new Map();
-/** How objectives are kept, in the same way. @type {ReturnType<typeof budgets>} */
+/** The error budgets, by percent-encoded bucket name. @type {ReturnType<typeof budgets>} */
 let kept = new Map();
-/** The bucket whose settings are changed. @type {Record<string, any> | null} */
+/** The bucket whose settings are being edited. @type {Record<string, any> | null} */
 let edited = null;
 
 async function load() {
@@ -42,8 +42,8 @@ async function load() {
 
 /** @type {[string, string, string][]} */
 const NUMBERS = [
-  ["r", "Replies for a read (R)", "2"],
-  ["w", "Durable copies for a write (W)", "2"],
+  ["r", "Responses for a read (R)", "2"],
+  ["w", "Acknowledgements for a write (W)", "2"],
   ["pr", "Owners among them (PR)", "0"],
   ["pw", "Owners among them (PW)", "0"],
 ];
@@ -94,13 +94,13 @@ function shown(bucket, what) {
 
 /** @param {string} path */
 async function edit(path) {
-  // As it is now: what another one changed meanwhile is not to be taken back.
+  // Fetch the current settings, so that another operator's recent change is not overwritten.
   edited = await json(`v1/buckets/${path}`);
   redraw();
 }
 
 /**
- * A setting as its field has it.
+ * Formats a setting for its input field.
  * @param {Record<string, any>} bucket
  * @param {string} what
  */
@@ -114,19 +114,19 @@ function settings(bucket) {
     NUMBERS.map(([what, label, placeholder]) =>
       field(label, {name: what, inputMode: "numeric", defaultValue: now(what), placeholder}),
     ),
-    field("Lifetime of values", {name: "ttl", defaultValue: now("ttl"), placeholder: "for ever"}, "such as 30m or 7d"),
+    field("TTL of values", {name: "ttl", defaultValue: now("ttl"), placeholder: "no expiry"}, "such as 30m or 7d"),
     field("Largest value", {name: "maxValueBytes", defaultValue: now("maxValueBytes"), placeholder: "1MiB"}),
     CHOICES.map(([what, label, options]) => choice(label, {name: what, value: now(what)}, options)),
     // Nodes of older releases have no objectives.
     "availability" in bucket && [
       field(
-        "Requests to be answered",
-        {name: "availability", defaultValue: now("availability"), placeholder: "as elsewhere"},
+        "Availability objective",
+        {name: "availability", defaultValue: now("availability"), placeholder: "default"},
         "such as 99.95%",
       ),
       field(
-        "99 % of the answers within",
-        {name: "latency", defaultValue: now("latency"), placeholder: "as elsewhere"},
+        "Latency objective (p99)",
+        {name: "latency", defaultValue: now("latency"), placeholder: "default"},
         "such as 50ms",
       ),
     ],
@@ -146,7 +146,7 @@ async function leave() {
 }
 
 /**
- * Sends what was changed and no more: the history tells it.
+ * Sends only the changed settings, because the audit log records the request.
  * @param {Record<string, any>} bucket
  * @param {Record<string, string>} fields
  */
@@ -157,8 +157,8 @@ async function save(bucket, fields) {
   const {pendingNodes = []} = await json(`v1/buckets/${path}`, {method: "PATCH", body: wish});
   await leave();
   return pendingNodes.length > 0
-    ? `Saved; ${pendingNodes.join(", ")} will hear of it later.`
-    : "Saved, and in force on all nodes.";
+    ? `Saved; ${pendingNodes.join(", ")} will receive the change later.`
+    : "Saved and applied on all nodes.";
 }
 
 /** @param {Record<string, any>} bucket */
@@ -169,14 +169,14 @@ function editor(bucket) {
     (fields) => save(bucket, fields),
     {class: "card", key: path, ref: arrive},
     h("h2", null, "Settings of ", name(path)),
-    h("p", {class: "quiet"}, "An empty field takes the default."),
+    h("p", {class: "quiet"}, "An empty field uses the default."),
     h("div", {class: "fields"}, settings(bucket)),
     h(
       "p",
       {class: "buttons"},
       h("button", {class: "main"}, "Save"),
-      button("Leave it", () => void run("bucket", leave)),
-      risky("Take all defaults", "Reset every setting but how concurrent writes are kept?", "bucket", () =>
+      button("Cancel", () => void run("bucket", leave)),
+      risky("Reset to defaults", "Reset every setting except siblings?", "bucket", () =>
         reset(path),
       ),
     ),
@@ -184,7 +184,7 @@ function editor(bucket) {
 }
 
 /**
- * What is left of an error budget.
+ * Renders the remaining error budget.
  * @param {import("./metrics.js").Budget} budget
  */
 function budget({allowed, withinMillis, left, pace}) {
@@ -193,13 +193,13 @@ function budget({allowed, withinMillis, left, pace}) {
     left <= 0
       ? ["bad", "used up"]
       : pace > 1
-        ? ["warning", `${number(left * 100)} % left, going too fast`]
+        ? ["warning", `${number(left * 100)} % left, burning too fast`]
         : ["good", `${number(left * 100)} % left`];
   return h(
     "div",
     {key: withinMillis ?? ""},
     h("span", {class: `state ${tone}`}, text),
-    h("span", {class: "quiet"}, ` of ${share} ${withinMillis ? `within ${brief(withinMillis / 1000)}` : "answered"}`),
+    h("span", {class: "quiet"}, ` of ${share} ${withinMillis ? `within ${brief(withinMillis / 1000)}` : "availability"}`),
   );
 }
 
@@ -225,13 +225,13 @@ function row(path) {
 
 export function buckets() {
   visit("buckets", load, OFTEN);
-  // Those that have no name of their own come last.
+  // The entry for all other buckets has an empty name and comes last.
   const all = [...new Set([...found.keys(), ...kept.keys()])].sort(
     (a, b) => Number(a === "") - Number(b === "") || a.localeCompare(b, "en", {numeric: true}),
   );
   const {shown: some, control} = narrow("buckets", all, (path) => decoded(bytesOf(path)) ?? path);
   return [
-    head("Buckets", "A bucket exists as soon as a key is in it. Here are those with settings of their own, or in use."),
+    head("Buckets", "A bucket exists as soon as it has a key. This page lists buckets that have settings or are in use."),
     outcome("buckets"),
     outcome("bucket"),
     edited
@@ -247,9 +247,9 @@ export function buckets() {
     all.length > 0
       ? table(
           "Buckets",
-          ["Bucket", ".R", ".W", "Siblings", "Lifetime", "Largest value", "Error budget of 30 days", ""],
+          ["Bucket", ".R", ".W", "Siblings", "TTL", "Largest value", "Error budget (30 days)", ""],
           some.map(row),
         )
-      : empty("No bucket has settings of its own: the defaults of the cluster hold everywhere."),
+      : empty("No bucket has its own settings, so the cluster's defaults apply."),
   ];
 }

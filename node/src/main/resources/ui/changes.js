@@ -1,4 +1,4 @@
-/** Changes of the ring: staged, with what they cost; committed; watched. */
+/** The page for staging ring changes, reviewing their cost, committing them and following their progress. */
 import {everywhere, json, send} from "./api.js";
 import {h} from "./lib/preact.module.js";
 import {
@@ -22,26 +22,26 @@ import {here, may, redraw, shared} from "./state.js";
 import {bytes, count, number, open, span} from "./text.js";
 
 const OFTEN = 10_000;
-/** What is staged, by the node that keeps it: whoever staged it asked that one. @type {Record<string, PlanDocument>} */
+/** The staged plans, by the node on which they were staged. @type {Record<string, PlanDocument>} */
 let plans = {};
-/** How often somebody here changed them: an older answer says nothing then. */
+/** Counts changes made from this page, so that stale responses can be ignored. */
 let turn = 0;
-/** What is to be done with a node, in the form. */
+/** The action selected in the form. */
 let kind = "leave";
 /** @type {[string, string][]} */
 const KINDS = [
   ["leave", "Remove"],
   ["replace", "Replace"],
-  ["weight", "Change the share of"],
+  ["weight", "Change the weight of"],
   ["zone", "Change the zone of"],
 ];
-/** Partitions that were to move when a change began, to tell how far it is. */
+/** The number of partitions to move when the change began, for the progress bar. */
 let most = 0;
 
 async function load() {
   const begun = turn;
   const nodes = members().flatMap((member) => (member.reachable ? member.name : []));
-  // A node without a plan refuses, as one that is away.
+  // A node without a plan returns an error, so it is skipped like an unreachable one.
   const {answers} = await everywhere("v1/admin/plan", nodes, (answer) => answer.json());
   if (begun === turn) {
     plans = answers;
@@ -69,7 +69,7 @@ const commit = (node, staged, allowFewer) => async () => {
     patience: 60_000,
   });
   keep(node, null);
-  return `Decided: it is version ${answer.epoch} of the ring.`;
+  return `Committed as ring version ${answer.epoch}.`;
 };
 
 /** @param {string} node */
@@ -82,7 +82,7 @@ const discard = (node) => async () => {
 function cost(node, staged) {
   const admin = may("admin");
   return section(
-    node === here() ? "Staged, not yet in force" : `Staged at ${node}, not yet in force`,
+    node === here() ? "Staged, not yet committed" : `Staged on ${node}, not yet committed`,
     h(
       "ul",
       {class: "edits"},
@@ -94,16 +94,16 @@ function cost(node, staged) {
       staged.moves === 0
         ? "No data moves."
         : [
-            h("b", null, `${count(staged.moves, "copy", "copies")} of partitions move`),
+            h("b", null, `${count(staged.moves, "partition replica")} will move`),
             staged.bytes === 0
-              ? ", with no data in them yet."
+              ? ", with no data yet."
               : `: ${bytes(staged.bytes)}, about ${span(staged.seconds)}.`,
           ],
     ),
     staged.warnings.map((warning) => h("p", {key: warning, class: "remark"}, open(warning))),
     table(
       "Shares before and after",
-      ["Node", ".Now", ".Then", ".Fair share"],
+      ["Node", ".Before", ".After", ".Fair share"],
       staged.nodes.map((node) => ({
         key: node.node,
         cells: [nodeName(node.node), number(node.before), h("b", null, number(node.after)), number(node.fairShare, 1)],
@@ -115,8 +115,8 @@ function cost(node, staged) {
         {class: "buttons"},
         staged.needsAllowFewer
           ? risky(
-              "Commit with fewer copies",
-              "Keys will have fewer copies than N. Commit all the same?",
+              "Commit with fewer replicas",
+              "Keys will have fewer than N replicas. Commit anyway?",
               "plan",
               commit(node, staged, true),
             )
@@ -126,10 +126,10 @@ function cost(node, staged) {
   );
 }
 
-/** Cancelled moves go back to where they came from. */
+/** Cancels the moves in progress; their partitions stay with the current owners. */
 async function cancel() {
   const answer = await json("v1/admin/plan?cancel=true", {method: "DELETE", patience: 60_000});
-  return `Cancelled by version ${answer.epoch} of the ring.`;
+  return `Cancelled in ring version ${answer.epoch}.`;
 }
 
 function progress() {
@@ -143,7 +143,7 @@ function progress() {
   const rate = Object.values(shared.transfers).reduce((sum, node) => sum + node.bytesPerSecond, 0);
   const rest = Math.max(0, ...Object.values(shared.transfers).map((node) => node.etaSeconds ?? 0));
   return section(
-    "Under way",
+    "In progress",
     h("progress", {max: most, value: most - left, "aria-label": "Partitions that have moved"}),
     h(
       "p",
@@ -163,14 +163,14 @@ function progress() {
       })),
     ),
     may("admin") &&
-      h("p", {class: "buttons"}, risky("Cancel the moves", "Leave what has not moved where it is?", "plan", cancel)),
+      h("p", {class: "buttons"}, risky("Cancel the moves", "Keep the remaining partitions on their current owners?", "plan", cancel)),
   );
 }
 
 /** @param {{name: string, zone: string}[]} seatless */
 function offers(seatless) {
   if (seatless.length === 0) {
-    return h("p", {class: "quiet"}, "To add a node, start it with the address of one that runs: it shows up here.");
+    return h("p", {class: "quiet"}, "To add a node, start it with the address of a running node. It will then appear here.");
   }
   const add = (/** @type {string} */ node) => () => void run("plan", () => stage("join", {node}));
   return h(
@@ -181,7 +181,7 @@ function offers(seatless) {
         "li",
         {key: name},
         h("b", null, name),
-        ` runs in zone ${zone} and has no place in the ring. `,
+        ` is running in zone ${zone} and has not joined the ring. `,
         button(`Add ${name}`, add(name), {class: "main"}),
       ),
     ),
@@ -194,7 +194,7 @@ const onKind = (event) => {
   redraw();
 };
 
-/** @param {string[]} others that could take a member's place */
+/** @param {string[]} others the nodes that could replace a member */
 function wish(others) {
   const names = members().map((member) => member.name);
   return form(
@@ -207,11 +207,11 @@ function wish(others) {
         ...(zone && {zone}),
       }),
     {class: "row"},
-    choice("Do", {name: "kind", value: kind, onChange: onKind}, KINDS),
+    choice("Action", {name: "kind", value: kind, onChange: onKind}, KINDS),
     choice("Node", {name: "node"}, names),
     kind === "replace" && choice("By", {name: "by", required: true}, others),
     kind === "weight" &&
-      field("Weight", {name: "weight", required: true, inputMode: "decimal", placeholder: "1 is usual"}),
+      field("Weight", {name: "weight", required: true, inputMode: "decimal", placeholder: "default: 1"}),
     kind === "zone" && field("Zone", {name: "zone", required: true}),
     h("button", null, "Stage"),
   );
@@ -219,7 +219,7 @@ function wish(others) {
 
 function wishes() {
   if (!may("admin")) {
-    return empty("Your token does not allow to administer, so you can look, and not change.");
+    return empty("Your token has no admin permission, so this page is read-only.");
   }
   const seatless = shared.cluster?.withoutSeat ?? [];
   const isStaged = (/** @type {string} */ node) => plans[here()]?.edits.includes(`join ${node}`);
@@ -229,14 +229,14 @@ function wishes() {
     wish(seatless.map((node) => node.name)),
     kind === "replace" &&
       seatless.length === 0 &&
-      h("p", {class: "quiet"}, "No other node runs that could take its place."),
+      h("p", {class: "quiet"}, "No running node is available as a replacement."),
   );
 }
 
 export function changes() {
   visit("plan", load, OFTEN);
   return [
-    head("Changes", "A change is staged first and shows what it costs. Nothing moves before it is committed."),
+    head("Changes", "A change is staged first and shows its cost. No data moves until it is committed."),
     outcome("plan"),
     progress(),
     Object.entries(plans)

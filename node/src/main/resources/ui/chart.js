@@ -1,18 +1,18 @@
-/** Lines over time. All charts show the same moment under the pointer or the arrow keys. */
+/** Time series charts. All charts share one cursor, which follows the pointer or the arrow keys. */
 import {h} from "./lib/preact.module.js";
 import {redraw} from "./state.js";
 import {clock} from "./text.js";
 
-/** Between measurements that are further apart there is no line: nobody knows. */
+/** Samples further apart than this are not connected by a line. */
 const GAP = 30_000;
 
-/** The moment that is pointed at, in milliseconds. @type {number | null} */
+/** The time under the cursor, in milliseconds. @type {number | null} */
 let pointed = null;
 
 /**
  * @typedef {object} Line
  * @property {string} name
- * @property {string} tone a colour's class
+ * @property {string} tone the CSS class of its colour
  * @property {(number | null)[]} values one for each time
  */
 
@@ -22,13 +22,13 @@ let pointed = null;
  * @property {number[]} times in milliseconds, ascending
  * @property {Line[]} lines
  * @property {(value: number) => string} unit
- * @property {number} [least] what the scale reaches at least
- * @property {(most: number) => number} [round] to where the scale goes
- * @property {number} minutes how far back
+ * @property {number} [least] the minimum upper end of the scale
+ * @property {(most: number) => number} [round] rounds the upper end of the scale
+ * @property {number} minutes the time range
  */
 
 /**
- * A round number, a little above.
+ * Rounds up to a convenient number for a scale.
  * @param {number} most
  * @returns {number}
  */
@@ -38,7 +38,7 @@ export function roundAbove(most) {
 }
 
 /**
- * As {@link roundAbove}, for bytes.
+ * Like {@link roundAbove}, for bytes.
  * @param {number} most
  * @returns {number}
  */
@@ -47,7 +47,7 @@ export function powerAbove(most) {
 }
 
 /**
- * The line as commands of an SVG path, in hundredths of the area.
+ * Converts a series to SVG path commands, with coordinates in percent of the plot area.
  * @param {number[]} times
  * @param {(number | null)[]} values
  * @param {{from: number, to: number, top: number}} scale
@@ -74,10 +74,10 @@ export function path(times, values, scale) {
 }
 
 /**
- * The place of the time nearest to a moment.
+ * Returns the index of the time nearest to a moment.
  * @param {number[]} times
  * @param {number} moment
- * @returns {number} -1 without any
+ * @returns {number} -1 if there are no times
  */
 function nearest(times, moment) {
   return times.reduce(
@@ -111,7 +111,7 @@ function onKey(event, times) {
 
 /**
  * @param {Line[]} lines
- * @param {(line: Line) => string} now what a line says at the moment that is shown
+ * @param {(line: Line) => string} now formats a line's value at the cursor
  */
 function legend(lines, now) {
   return h(
@@ -126,7 +126,7 @@ function legend(lines, now) {
 /**
  * @param {Chart} chart
  * @param {{from: number, to: number, top: number}} scale
- * @param {number | null} x where the pointer is, in hundredths
+ * @param {number | null} x the cursor's position, in percent
  */
 function drawing({times, lines}, scale, x) {
   return h(
@@ -142,7 +142,7 @@ function drawing({times, lines}, scale, x) {
 export function chart(chart) {
   const {title, times, lines, unit, least = 0, round = roundAbove, minutes} = chart;
   const to = times.at(-1) ?? Date.now();
-  // A page that has just been opened shows what there is, not an empty hour.
+  // A newly opened page fits the range to its data instead of showing an empty hour.
   const from = Math.max(to - minutes * 60_000, Math.min(times[0] ?? to, to - 60_000));
   const inside = lines.flatMap((line) => line.values.filter((value, i) => value !== null && times[i] >= from));
   const top = round(Math.max(least, .../** @type {number[]} */ (inside)) || 1);

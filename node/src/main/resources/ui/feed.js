@@ -1,17 +1,17 @@
-/** Keeps what is shown up to date for as long as the page is open, through restarts of its node. */
+/** Keeps the shared state up to date while the page is open, even across restarts of its node. */
 import {Refusal, everywhere, json, send} from "./api.js";
 import {between, reading} from "./metrics.js";
 import {change, shared} from "./state.js";
 
 const LOOK = 2_000;
 const MEASURE = 5_000;
-/** Of ticks and of events: an hour, and more than anybody reads. */
+/** Limits the history to an hour of ticks and a generous number of events. */
 const MOST_TICKS = 720;
 const MOST_EVENTS = 500;
-/** A stream says something at least every 15 seconds. */
+/** The event stream's timeout. The node sends a heartbeat every 15 seconds. */
 const SILENCE = 40_000;
 
-/** How often in a row the node has not answered: once is no trouble yet, and a phone's network blinks. */
+/** The number of consecutive failed polls. One is tolerated, because mobile networks drop out briefly. */
 let missed = 0;
 
 /** @param {number} millis */
@@ -21,7 +21,7 @@ const pause = (millis) =>
   });
 
 /**
- * Does something again and again; a failure ends a turn, not the work.
+ * Repeats a task indefinitely, ignoring failures.
  * @param {number} millis
  * @param {() => Promise<void>} work
  */
@@ -38,7 +38,7 @@ async function look() {
   try {
     shared.who ??= await json("v1/whoami");
     if (shared.who && shared.who.buckets.length > 0) {
-      // Nothing else is shown that could be old.
+      // A bucket-scoped token sees no cluster state, so only check that the node responds.
       await json("v1/whoami");
       missed = 0;
       change({heardAt: Date.now(), trouble: null});
@@ -51,7 +51,7 @@ async function look() {
     missed = 0;
     change({cluster, ring, heardAt: Date.now(), trouble: null});
   } catch (fault) {
-    // A node that refuses is there all the same.
+    // A 4xx response still shows that the node is up.
     const gone = fault instanceof Refusal && (fault.status === 0 || fault.status >= 500);
     missed = gone ? missed + 1 : 0;
     if (missed > 1 || shared.trouble) {
@@ -85,13 +85,13 @@ async function measure() {
     hints: hints.answers,
     transfers: transfers.answers,
   });
-  // Many nodes are asked less often.
+  // Poll large clusters less often.
   await pause(Math.min(10_000, nodes.length * 100));
 }
 
 /**
- * Reads the stream of events until it ends. EventSource cannot send a token. A browser has six connections to a node for all
- * of its tabs, so those that nobody looks at hold none; they get later what they missed.
+ * Reads the event stream until it ends. It uses fetch, because EventSource cannot send an access token. A browser
+ * allows six connections per host across all tabs, so hidden tabs disconnect and catch up later.
  * @returns {Promise<void>}
  */
 async function follow() {
@@ -125,7 +125,7 @@ async function follow() {
   }
 }
 
-/** @param {string[]} messages of a stream of server-sent events */
+/** @param {string[]} messages raw server-sent events */
 function hear(messages) {
   const data = messages.flatMap((message) => message.split("\n").filter((line) => line.startsWith("data: ")));
   if (data.length > 0) {
@@ -134,7 +134,7 @@ function hear(messages) {
   }
 }
 
-/** Begins, once. */
+/** Starts polling. Call once. */
 export function start() {
   void forever(LOOK, look);
   void look()

@@ -1,4 +1,4 @@
-/** Who changed what, and what happened, on all nodes. */
+/** The page with the audit log and the cluster events of all nodes. */
 import {everywhere} from "./api.js";
 import {h} from "./lib/preact.module.js";
 import {eventList} from "./overview.js";
@@ -10,9 +10,9 @@ const MOST = 200;
 const OFTEN = 15_000;
 
 let since = "7d";
-/** What the lines have to hold. */
+/** The filter text. */
 let wanted = "";
-/** The part of the address that said so. */
+/** The URL segment that the filter came from. */
 let asked = "";
 /** @type {AuditDocument[]} */
 let audit = [];
@@ -21,15 +21,15 @@ let events = [];
 /** @type {string[]} */
 let silent = [];
 
-/** How far back the lines reach that are shown. */
+/** The time range of the entries currently shown. */
 let shown = "";
 
-const CHANGES = "Who changed what";
+const CHANGES = "Audit log";
 
 /** @param {AuditDocument} event */
 const named = (event) => `${event.node} ${event.at} ${event.what} ${event.outcome}`;
 
-/** Each reach has an outcome of its own: a slow answer is none for the next question. */
+/** Each time range has its own status, so that a slow response is not shown for the next range. */
 const place = () => `history ${since}`;
 
 async function load() {
@@ -78,13 +78,13 @@ function row(event) {
   };
 }
 
-/** How far back, and what. */
+/** Renders the time range and filter controls. */
 function controls() {
   return h(
     "div",
     {class: "row"},
     choice(
-      "How far back",
+      "Time range",
       {
         value: since,
         onChange: (/** @type {any} */ event) => {
@@ -99,7 +99,7 @@ function controls() {
         ["30d", "30 days"],
       ],
     ),
-    field("Only lines with", {
+    field("Filter", {
       key: `only ${asked}`,
       type: "search",
       defaultValue: wanted,
@@ -112,7 +112,7 @@ function controls() {
   );
 }
 
-/** @param {string[]} path with what the lines are to hold */
+/** @param {string[]} path the route, whose first segment is the filter */
 export function history([only = ""]) {
   if (only !== asked) {
     asked = only;
@@ -124,33 +124,33 @@ export function history([only = ""]) {
   const all = [...own, ...events].filter((one) => fits(one.node, one.text)).sort((a, b) => b.at.localeCompare(a.at));
   const changes = audit.filter((one) => fits(one.who, one.what, one.node, one.outcome));
   return [
-    head("History", "What people changed is kept on the nodes' disks; what happened, until a node restarts."),
+    head("History", "The audit log is stored on the nodes' disks. Events are kept until a node restarts."),
     controls(),
     outcome(place()),
     silent.length > 0 &&
-      h("p", {class: "remark"}, `${silent.join(", ")} did not answer: what was changed there is missing here.`),
+      h("p", {class: "remark"}, `${silent.join(", ")} did not respond, so some audit events may be missing.`),
     section(
       CHANGES,
       changes.length === 0
-        ? empty(wanted ? `No change in this time has “${wanted}” in it.` : "Nobody changed anything in this time.")
-        : table(CHANGES, ["When", "Who", "What", "Outcome", "At", "From"], changes.slice(0, MOST).map(row)),
+        ? empty(wanted ? `No change in this period matches “${wanted}”.` : "No changes in this period.")
+        : table(CHANGES, ["Time", "Caller", "Action", "Outcome", "Node", "Source"], changes.slice(0, MOST).map(row)),
       changes.length > MOST &&
         h(
           "p",
           {class: "quiet"},
-          `The newest ${MOST} of ${changes.length}; all of them: `,
+          `The newest ${MOST} of ${changes.length}. To see all, run `,
           h("code", null, `gramme audit --since ${since}`),
         ),
     ),
     section(
-      "What happened",
+      "Events",
       h(
         "p",
         {class: "quiet"},
-        shared.following ? "As each node saw it; new events appear by themselves." : "Connecting…",
+        shared.following ? "As seen by each node; new events appear automatically." : "Connecting…",
       ),
       all.length === 0
-        ? empty(wanted ? `No event has “${wanted}” in it.` : "No node has seen anything happen.")
+        ? empty(wanted ? `No event matches “${wanted}”.` : "No events yet.")
         : eventList(all.slice(0, MOST)),
     ),
   ];

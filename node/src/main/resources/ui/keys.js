@@ -1,4 +1,4 @@
-/** Keys: what a bucket has, what is stored under one, as each replica holds it; conflicts resolved by hand. */
+/** The page for listing keys, inspecting a key's values and replicas, and resolving conflicts manually. */
 import {h} from "./lib/preact.module.js";
 import {everywhere, json} from "./api.js";
 import {
@@ -27,10 +27,10 @@ import {isLong, value} from "./value.js";
 
 let sight = nothing();
 let looks = 0;
-/** Buckets to begin with, as a path has them. @type {string[]} */
+/** The suggested buckets, percent-encoded. @type {string[]} */
 let known = [];
 
-/** Nobody lists all buckets, but there are those with settings, those that are asked for now, and those of the token. */
+/** There is no list of all buckets, so suggest those with settings, with recent requests, or in the token's scope. */
 async function loadKnown() {
   const {answers} = await everywhere(
     "v1/admin/top/buckets?limit=100",
@@ -89,7 +89,7 @@ function card(now, one) {
       moment(one.at),
       ` · ${bytes(one.bytes.length)} · `,
       h("bdi", null, one.type || "no type"),
-      one.expires && [" · until ", moment(one.expires)],
+      one.expires && [" · expires ", moment(one.expires)],
     ),
     Object.entries(one.meta).map(([header, text]) =>
       h("p", {key: header, class: "quiet"}, `${header}: `, h("bdi", null, text)),
@@ -123,7 +123,7 @@ function card(now, one) {
               redraw();
             },
           },
-          "Show all of it",
+          "Show all",
         ),
       h("button", {type: "button", onClick: () => save(one)}, "Save as a file"),
     ),
@@ -138,13 +138,13 @@ function editor(now) {
   const ends = now.draft.includes("\r\n") ? "\r\n" : "\n";
   return form(
     "write",
-    // A form gives other line ends than the text may have had.
+    // Forms normalise line endings, so restore the original ones.
     (fields) => write(now, fields.text.replace(/\r\n/gu, ends), {...now.manner, type: fields.type}),
     {class: "card editor", key: "editor", ref: arrive},
     h(
       "label",
       {class: "field"},
-      h("span", null, now.siblings.length > 1 ? "The one value that takes the place of all of them" : "Value"),
+      h("span", null, now.siblings.length > 1 ? "The value that replaces all siblings" : "Value"),
       h("textarea", {name: "text", rows: 10, defaultValue: now.draft, dir: "auto", spellcheck: false}),
     ),
     choice(
@@ -155,7 +155,7 @@ function editor(now) {
         type || "none",
       ]),
     ),
-    now.manner.expires && h("p", {class: "quiet"}, "It stays until ", moment(now.manner.expires), ", as before."),
+    now.manner.expires && h("p", {class: "quiet"}, "It expires at ", moment(now.manner.expires), ", as before."),
     h(
       "p",
       {class: "buttons"},
@@ -169,14 +169,14 @@ function editor(now) {
             redraw();
           },
         },
-        "Leave it",
+        "Cancel",
       ),
     ),
   );
 }
 
 /**
- * What a replica has, by the letters of the values above.
+ * Describes a replica's versions, using the letters of the siblings shown above.
  * @param {ReplicaDocument} replica
  * @param {Sibling[]} siblings
  */
@@ -197,16 +197,16 @@ function replicas(found, siblings) {
     return null;
   }
   const words = {
-    same: "All owners hold the same.",
-    different: "The owners differ: who is behind gets the rest with the next read.",
-    unknown: "Not every owner has answered.",
+    same: "All owners have the same versions.",
+    different: "The owners differ: the next read repairs the stale ones.",
+    unknown: "Not every owner responded.",
   };
   return section(
-    "As each replica holds it",
+    "State of each replica",
     h("p", null, words[found.agreement]),
     table(
       "Replicas",
-      ["Node", "Role", "Holds", "Version", "Keeps a hint", "Last compared"],
+      ["Node", "Role", "Holds", "Version", "Hint", "Last compared"],
       found.replicas.map((one) => ({
         key: one.node,
         class: found.agreement === "different" && one.role === "owner" ? "odd" : "",
@@ -232,9 +232,9 @@ function oneKey(now) {
       h(
         "p",
         {class: "remark"},
-        h("b", null, `${now.siblings.length} values, written at the same time. `),
-        "None of them is lost. Keep one, or write one that joins them. ",
-        now.difference.lines.size > 0 && "Lines that not all of them have stand out.",
+        h("b", null, `${now.siblings.length} siblings, written concurrently. `),
+        "No write was lost. Keep one, or write a merged value. ",
+        now.difference.lines.size > 0 && "Differing lines are highlighted.",
       ),
     now.loaded &&
       now.siblings.length === 0 &&
@@ -270,7 +270,7 @@ function oneKey(now) {
       h(
         "p",
         {class: "buttons"},
-        risky("Delete", several ? "Delete all of them?" : "Delete this key?", "write", async () => {
+        risky("Delete", several ? "Delete all siblings?" : "Delete this key?", "write", async () => {
           await remove(now);
           return "Deleted.";
         }),
@@ -287,10 +287,10 @@ function oneBucket(now) {
         location.hash = `#/keys/${now.bucket}//${segment(fields.prefix)}`.replace(/\/\/$/u, "");
       },
       {class: "row", key: `prefix ${now.path}`},
-      field("Only keys that begin with", {name: "prefix", defaultValue: decoded(bytesOf(now.prefix)) ?? ""}),
+      field("Key prefix", {name: "prefix", defaultValue: decoded(bytesOf(now.prefix)) ?? ""}),
       h("button", null, "Show"),
     ),
-    now.loaded && now.keys.length === 0 && !now.cursor && empty("No key here", now.prefix && " begins so", "."),
+    now.loaded && now.keys.length === 0 && !now.cursor && empty("No keys found", now.prefix && " with this prefix", "."),
     h(
       "ul",
       {class: "keys"},
@@ -302,23 +302,23 @@ function oneBucket(now) {
 }
 
 /**
- * A name as its field has it. Bytes that are no text cannot be typed.
+ * Returns the input attributes for a name. A binary name cannot be typed.
  * @param {string} path
  * @param {string} placeholder
  */
 function typed(path, placeholder) {
   const text = decoded(bytesOf(path));
-  return text === null ? {placeholder: "bytes that are no text"} : {defaultValue: text, placeholder};
+  return text === null ? {placeholder: "binary name"} : {defaultValue: text, placeholder};
 }
 
-/** Where to begin, for who knows no name. */
+/** Renders the start page, which suggests buckets. */
 function start() {
   visit("known buckets", loadKnown);
   return [
-    empty("Name a bucket to see its keys, and a key to see its value on every replica."),
+    empty("Enter a bucket to see its keys, and a key to see its value on every replica."),
     known.length > 0 &&
       section(
-        "Buckets with settings, or in use now",
+        "Buckets with settings or recent requests",
         h(
           "ul",
           {class: "keys"},
@@ -330,7 +330,7 @@ function start() {
 
 /** @param {string[]} path */
 export function keys(path) {
-  // What was seen an hour ago is asked for again.
+  // Reload on every visit, because earlier results may be stale.
   visit(`look ${path.join("/")}`, async () => look(path));
   const now = sight;
   const dots = isDots(now.bucket) || isDots(now.key ?? "");
@@ -354,13 +354,13 @@ export function keys(path) {
       },
       {class: "row", key: now.path},
       field("Bucket", {name: "bucket", required: true, ...typed(now.bucket, "")}),
-      field("Key", {name: "key", ...typed(now.key ?? "", "all of the bucket")}),
+      field("Key", {name: "key", ...typed(now.key ?? "", "all keys")}),
       h("button", {class: "main"}, "Look up"),
     ),
     outcome(now.place),
     dots &&
       empty(
-        "A browser cannot ask for a name of dots alone. At a prompt: ",
+        "A browser cannot request a bucket or key named “.” or “..”. Use the CLI: ",
         command(`gramme get ${now.bucket}/${now.key ?? ""}`),
       ),
     now.bucket === "" && start(),

@@ -1,4 +1,4 @@
-/** How busy the cluster is, or one of its nodes, as charts. */
+/** Load charts for the cluster or for one node. */
 import {chart, powerAbove} from "./chart.js";
 import {h} from "./lib/preact.module.js";
 import {perSecond, quantile, together} from "./metrics.js";
@@ -10,7 +10,7 @@ const BACKGROUND = ["repair", "transfer", "hints", "compaction"];
 
 let minutes = 10;
 
-/** Latencies of all nodes together, made once: charts are drawn often. @type {WeakMap<import("./metrics.js").Tick, import("./metrics.js").Load>} */
+/** Caches each tick's cluster-wide load, because charts are redrawn often. @type {WeakMap<import("./metrics.js").Tick, import("./metrics.js").Load>} */
 const sums = new WeakMap();
 
 /** @param {import("./metrics.js").Tick} tick */
@@ -24,7 +24,7 @@ function sum(tick) {
 const often = (value) => `${number(value, 1)}/s`;
 
 /**
- * What the charts show, of the whole cluster or of one node.
+ * Defines the charts for the whole cluster or for one node.
  * @param {string} [node]
  * @returns {Omit<import("./chart.js").Chart, "times" | "minutes">[]}
  */
@@ -82,13 +82,13 @@ const reach = (far) => () => {
 };
 
 /**
- * The charts of the whole cluster, or of one node.
+ * Renders the charts for the whole cluster or for one node.
  * @param {string} [node]
  */
 export function charts(node) {
   const times = shared.ticks.map((tick) => tick.at);
   if (times.length < 2) {
-    return empty("Measuring: the first lines appear within ten seconds.");
+    return empty("Collecting data: the charts appear within ten seconds.");
   }
   return [
     h(
@@ -98,7 +98,7 @@ export function charts(node) {
     ),
     h(
       "p",
-      {class: "choices", role: "group", "aria-label": "How far back"},
+      {class: "choices", role: "group", "aria-label": "Time range"},
       [10, 60].map((far) =>
         button(far === 60 ? "1 hour" : `${far} minutes`, reach(far), {
           class: "plain",

@@ -1,4 +1,4 @@
-/** The frame around all pages: which one is shown, how the cluster is, who is signed in. */
+/** The application shell: routing, the health indicator and sign-in. */
 import {keepToken, token} from "./api.js";
 import {buckets} from "./buckets.js";
 import {changes} from "./changes.js";
@@ -20,7 +20,7 @@ import {tokens} from "./tokens.js";
  * @property {string} path
  * @property {string} title
  * @property {(path: string[]) => preact.ComponentChildren} draw
- * @property {boolean} [whole] takes a token for the whole cluster
+ * @property {boolean} [whole] whether it requires a cluster-wide access token
  */
 
 /** @type {Page[]} */
@@ -36,12 +36,12 @@ const PAGES = [
   {path: "tokens", title: "Tokens", draw: tokens, whole: true},
 ];
 
-/** The parts of the address after #/, as they stand there: names of keys may be no text. */
+/** Returns the URL segments after #/, undecoded because keys may be binary. */
 function route() {
   return location.hash.replace(/^#?\/?/u, "").split("/");
 }
 
-/** Whether the token is for some buckets only. */
+/** Whether the token is restricted to some buckets. */
 const isPartial = () => (shared.who?.buckets.length ?? 0) > 0;
 
 /** @param {Page} now */
@@ -59,7 +59,7 @@ function menu(now) {
 function health() {
   const {cluster, trouble} = shared;
   if (trouble) {
-    return h("a", {class: "health stale", href: "#/"}, "No answer");
+    return h("a", {class: "health stale", href: "#/"}, "No response");
   }
   if (!cluster) {
     return null;
@@ -78,7 +78,7 @@ function identity() {
     return null;
   }
   if (who.open) {
-    return h("span", {class: "who quiet"}, "No tokens: open to everybody");
+    return h("span", {class: "who quiet"}, "No tokens: authentication is off");
   }
   const missing = /** @type {("read" | "write" | "admin")[]} */ (["read", "write", "admin"]).filter(
     (what) => !who.allow.includes(what) && !(what === "read" && who.allow.includes("admin")),
@@ -100,15 +100,15 @@ function identity() {
 }
 
 /**
- * Begins anew, so that nothing stays which another token was shown.
- * @param {string} token nothing to sign out
+ * Switches to another token and reloads, so that no data fetched with the old one remains.
+ * @param {string} token the new token, or an empty string to sign out
  */
 function become(token) {
   keepToken(token);
   location.reload();
 }
 
-/** Old data is worth something, if one knows how old it is. */
+/** Renders a banner with the age of the data while the node is not responding. */
 function staleness() {
   const {trouble, cluster, heardAt} = shared;
   if (!trouble) {
@@ -118,11 +118,11 @@ function staleness() {
   return h(
     "div",
     {class: "banner", role: "alert"},
-    h("b", null, `${cluster?.node ?? "This node"} does not answer since ${clock(trouble.since)}. `),
-    heardAt > 0 ? `What you see is of ${clock(heardAt)}. ` : "",
-    "This page tries again by itself.",
+    h("b", null, `${cluster?.node ?? "This node"} has not responded since ${clock(trouble.since)}. `),
+    heardAt > 0 ? `The data shown is from ${clock(heardAt)}. ` : "",
+    "This page retries automatically.",
     others.length > 0 && [
-      " The same console is at ",
+      " The console is also available on ",
       others.map((member, i) => [
         i > 0 && ", ",
         h("a", {href: `${location.protocol}//${member.admin}/ui/`}, member.name),
@@ -136,13 +136,13 @@ function signIn(reason) {
   return h(
     "main",
     {id: "page", class: "narrow"},
-    head("Sign in", token() ? `The token is not taken: ${reason}.` : "This cluster takes requests with a token only."),
+    head("Sign in", token() ? `The token was rejected: ${reason}.` : "This cluster requires an access token."),
     form(
       "sign-in",
       async (fields) => {
         const given = fields.token.trim();
         if (!/^[!-~]+$/u.test(given)) {
-          throw new Error("this is no token: it has spaces, or letters that none has");
+          throw new Error("this is not a valid token: it contains spaces or invalid characters");
         }
         become(given);
       },
@@ -150,13 +150,13 @@ function signIn(reason) {
       field(
         "Token",
         {name: "token", type: "password", required: true, autofocus: true},
-        "Kept in this tab until you close it, and nowhere else.",
+        "Stored only in this tab, until you close it.",
       ),
       h("button", {class: "main"}, "Sign in"),
       outcome("sign-in"),
     ),
     empty(
-      "You have none? Who administers the cluster makes one: ",
+      "No token? A cluster administrator can create one: ",
       h("code", null, "gramme token create me --allow read"),
     ),
   );
@@ -170,7 +170,7 @@ function page() {
 
 function app() {
   const now = page();
-  // The name of a tab that nobody looks at tells too.
+  // Show problems in the title too, so they are visible while the tab is in the background.
   const alarm = shared.trouble || shared.cluster?.healthy === false ? "▲ " : "";
   document.title = `${alarm}${now.title} · ${shared.cluster?.clusterName ?? "Gramme"}`;
   if (shared.signIn !== null) {
@@ -195,9 +195,9 @@ function app() {
     h(
       "main",
       {id: "page", key: now.path},
-      ready ? now.draw(route().slice(1)) : empty(shared.trouble ? "" : "Asking the node…"),
+      ready ? now.draw(route().slice(1)) : empty(shared.trouble ? "" : "Loading…"),
     ),
-    // Below the page and always in sight: nothing moves away from under the pointer when it comes.
+    // The banner is below the page and always visible, so it does not shift content when it appears.
     staleness(),
   ];
 }
@@ -211,7 +211,7 @@ function skip(event) {
 function onRoute() {
   settle();
   redraw();
-  // What a screen reader reads next, and where the tabulator goes on.
+  // Focus the heading, so that screen readers and the Tab key continue from there.
   requestAnimationFrame(() => requestAnimationFrame(() => document.querySelector("h1")?.focus()));
 }
 

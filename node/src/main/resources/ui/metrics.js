@@ -1,13 +1,13 @@
-/** From the counters that nodes publish to what people ask: how much, how fast, how often not. Pure. */
+/** Pure functions that derive throughput, latency and error rates from the nodes' metrics. */
 import {nameIn} from "./text.js";
 
 /**
- * Times, by how many stayed below each bound.
+ * A cumulative latency histogram.
  * @typedef {{bounds: number[], counts: number[]}} Times
  */
 
 /**
- * What a node has counted since its start.
+ * One scrape of a node's metrics; counts are totals since its start.
  * @typedef {object} Reading
  * @property {number} at in milliseconds
  * @property {number} uptime in seconds
@@ -18,7 +18,7 @@ import {nameIn} from "./text.js";
  */
 
 /**
- * What a node did between two readings.
+ * The difference between two readings of a node.
  * @typedef {object} Load
  * @property {number} seconds
  * @property {Record<string, number>} counts
@@ -26,17 +26,17 @@ import {nameIn} from "./text.js";
  */
 
 /**
- * A moment of all nodes.
+ * One sample of all nodes.
  * @typedef {object} Tick
  * @property {number} at in milliseconds
- * @property {Record<string, Load>} loads of the nodes that ran since they were last asked
+ * @property {Record<string, Load>} loads by node, for those that have not restarted since the previous reading
  */
 
 const LINE = /^(\w+)(?:\{(.*)\})? (\S+)$/u;
 const LABEL = /(\w+)="((?:[^"\\]|\\.)*)"/gu;
 const FINE = new Set(["ok", "not_found", "conflict"]);
 
-/** Gauges by their metric, and by one label where they have one. */
+/** Maps metric names to gauge names. A kind or area label is appended to the name. */
 const GAUGES = new Map([
   ["gramme_storage_keys", "keys"],
   ["gramme_storage_full", "full"],
@@ -49,7 +49,7 @@ const GAUGES = new Map([
 ]);
 
 /**
- * @param {string} text as /metrics has it
+ * @param {string} text the response of /metrics
  * @param {number} at when it was read
  * @returns {Reading}
  */
@@ -122,10 +122,10 @@ function below(all, what, bound, value) {
 }
 
 /**
- * What happened between two readings of a node.
+ * Computes the load between two readings of a node.
  * @param {Reading | undefined} before
  * @param {Reading} after
- * @returns {Load | null} null when it has started anew since, or was not asked before
+ * @returns {Load | null} null if the node has restarted or there is no earlier reading
  */
 export function between(before, after) {
   if (before === undefined || after.uptime < before.uptime || after.at <= before.at) {
@@ -147,7 +147,7 @@ export function between(before, after) {
 }
 
 /**
- * Puts loads together: of several nodes, or of one at several times.
+ * Sums the loads of several nodes, or of one node at several times.
  * @param {Load[]} loads
  * @returns {Load}
  */
@@ -165,20 +165,20 @@ export function together(loads) {
 }
 
 /**
- * How often something happens, at all these nodes.
+ * Returns the combined rate of a counter across nodes.
  * @param {Load[]} loads
  * @param {string} what
- * @returns {number | null} null when none of them was measured
+ * @returns {number | null} null if there are no loads
  */
 export function perSecond(loads, what) {
   return loads.length === 0 ? null : loads.reduce((sum, load) => sum + (load.counts[what] ?? 0) / load.seconds, 0);
 }
 
 /**
- * The time that this share of all stayed below, between bounds as if evenly spread.
+ * Estimates a latency quantile, interpolating linearly between bounds.
  * @param {Times | undefined} times
  * @param {number} share 0.99 for the 99th percentile
- * @returns {number | null} seconds; null when nothing was timed
+ * @returns {number | null} seconds; null if the histogram is empty
  */
 export function quantile(times, share) {
   const all = times?.counts.at(-1) ?? 0;
@@ -196,7 +196,7 @@ export function quantile(times, share) {
 }
 
 /**
- * What a node did lately.
+ * Returns a node's load over the last few seconds.
  * @param {Tick[]} ticks
  * @param {string} node
  * @param {number} seconds
@@ -208,7 +208,7 @@ export function lately(ticks, node, seconds) {
 }
 
 /**
- * The node whose disk holds the others up: an fsync takes it several times as long as them.
+ * Finds a node with a slow disk: its fsyncs take several times as long as those of the other nodes.
  * @param {Tick[]} ticks
  * @param {string[]} nodes
  * @returns {{node: string, seconds: number, others: number} | null}
@@ -228,14 +228,14 @@ export function slowest(ticks, nodes) {
 }
 
 /**
- * A key and how often it is asked for.
+ * A key and its request rate.
  * @typedef {{path: string, perSecond: number, share: number, writes: number}} Hot
  */
 
 /**
- * The keys of all nodes in one list: each node knows what its own clients ask.
+ * Merges the nodes' hot keys; each node counts only its own clients' requests.
  * @param {TopDocument[]} answers
- * @returns {Hot[]} the most wanted first
+ * @returns {Hot[]} the most requested first
  */
 export function hottest(answers) {
   /** @type {Map<string, Hot>} */
@@ -255,18 +255,18 @@ export function hottest(answers) {
 }
 
 /**
- * How an objective of a bucket is kept, at all nodes.
+ * The cluster-wide error budget of one objective of a bucket.
  * @typedef {object} Budget
  * @property {number} allowed the share of requests that may miss it
- * @property {number} [withinMillis] the time that answers may take; only whether there is an answer counts without one
- * @property {number} left the share of the error budget; below 0 more was missed than allowed
- * @property {number} pace how fast the last hour used it up; at 1 it lasts as long as it has to
+ * @property {number} [withinMillis] the latency threshold; absent for the availability objective
+ * @property {number} left the remaining share of the error budget; negative if it is exceeded
+ * @property {number} pace the burn rate of the last hour; at 1 the budget lasts exactly its period
  */
 
 /**
- * The objectives of each bucket: each node knows how it served its own clients.
+ * Merges the nodes' error budgets; each node counts only its own clients' requests.
  * @param {ObjectivesDocument[]} answers
- * @returns {Map<string, Budget[]>} by bucket as a path has it; those that are not told one by one have no name
+ * @returns {Map<string, Budget[]>} by percent-encoded bucket name; the empty name stands for all other buckets
  */
 export function budgets(answers) {
   /** @type {Map<string, Map<string, ObjectiveDocument>>} */
@@ -295,7 +295,7 @@ export function budgets(answers) {
 
 /**
  * @param {ObjectiveDocument} one
- * @param {ObjectiveDocument} other of another node
+ * @param {ObjectiveDocument} other the same objective from another node
  * @returns {ObjectiveDocument}
  */
 const both = (one, other) => ({

@@ -1,4 +1,4 @@
-/** All nodes side by side, and one by itself. */
+/** The node comparison page and the detail page of one node. */
 import {json} from "./api.js";
 import {h} from "./lib/preact.module.js";
 import {charts} from "./loads.js";
@@ -11,7 +11,7 @@ import {brief, bytes, count, number, span} from "./text.js";
 /** @param {MemberDocument} member */
 function state(member) {
   const [tone, text] = !member.reachable
-    ? ["bad", member.state === "alive" ? "does not answer" : member.state]
+    ? ["bad", member.state === "alive" ? "not responding" : member.state]
     : member.conditions.length > 0
       ? ["warning", member.conditions.join(", ")]
       : member.state === "alive"
@@ -36,7 +36,7 @@ function disk(gauges) {
 
 /**
  * @param {number | null} seconds
- * @param {number} most of all nodes, the length of a whole bar
+ * @param {number} most the maximum across all nodes, which gets a full-length bar
  */
 function timeBar(seconds, most) {
   return seconds === null
@@ -64,7 +64,7 @@ function comparison() {
   const most = (/** @type {"writes" | "fsync"} */ what) => Math.max(...rows.map((row) => row[what] ?? 0));
   return table(
     "Nodes",
-    ["Node", "State", ".Requests", ".Write p99", ".fsync p99", ".Keys", "Disk", ".Up for"],
+    ["Node", "State", ".Requests", ".Write p99", ".fsync p99", ".Keys", "Disk", ".Uptime"],
     rows.map(({member, load, reading, writes, fsync}) => ({
       key: member.name,
       cells: [
@@ -93,37 +93,37 @@ const order = (node, path, done) => async () => {
 function orders(member) {
   const node = member.name;
   if (!may("admin")) {
-    return empty("Your token does not allow to administer: draining and repairing are for others.");
+    return empty("Draining and repairing require a token with admin permission.");
   }
   return h(
     "p",
     {class: "buttons"},
     member.conditions.includes("draining")
-      ? button("Take clients again", () => void run("node", order(node, "v1/admin/undrain", "It takes clients.")))
+      ? button("Undrain", () => void run("node", order(node, "v1/admin/undrain", "The node is serving clients again.")))
       : risky(
           "Drain",
-          `Turn the clients of ${node} away?`,
+          `Stop serving clients on ${node}?`,
           "node",
-          order(node, "v1/admin/drain", "It drains: clients go to other nodes."),
+          order(node, "v1/admin/drain", "Draining: clients will use other nodes."),
         ),
     button(
-      "Compare with other owners",
-      () => void run("node", order(node, "v1/admin/repair", "It compares all its partitions now.")),
+      "Run repair",
+      () => void run("node", order(node, "v1/admin/repair", "Comparing all of the node's partitions with their other owners.")),
     ),
     outcome("node"),
   );
 }
 
-/** @param {string} node that does not answer */
+/** @param {string} node the node that is not responding */
 function away(node) {
   return h(
     "p",
     null,
-    "Start it on its machine, by ",
+    "Start it on its machine with ",
     command("sudo systemctl start gramme"),
     " or ",
     command("gramme node start"),
-    ", and it gets what it missed by itself. If its disk is gone, ",
+    "; it catches up automatically. If its disk is lost, ",
     h("a", {href: "#/changes"}, `replace or remove ${node}`),
     ".",
   );
@@ -147,10 +147,10 @@ function one(member) {
   if (reading) {
     facts.push(
       ["Release", reading.version],
-      ["Up for", span(reading.uptime)],
+      ["Uptime", span(reading.uptime)],
       ["Disk", disk(reading.gauges)],
       ["Memory", bytes(reading.gauges["memory.heap"] ?? 0)],
-      ["Clock off by", brief(Math.abs(reading.gauges.skew ?? 0))],
+      ["Clock skew", brief(Math.abs(reading.gauges.skew ?? 0))],
       ["Connections", number(reading.gauges.connections ?? 0)],
     );
   }
@@ -166,7 +166,7 @@ function one(member) {
           h(
             "li",
             {key: hint.keeper},
-            `${hint.keeper} keeps ${count(hint.pending, "write")} for it, ${bytes(hint.bytes)}.`,
+            `${hint.keeper} stores ${count(hint.pending, "hint")} for this node, ${bytes(hint.bytes)}.`,
           ),
         ),
       ),
@@ -189,15 +189,15 @@ export function nodes([wanted = ""]) {
   const seatless = shared.cluster?.withoutSeat ?? [];
   const slow = slowness();
   return [
-    head("Nodes", "Requests and latencies are those of the last two minutes."),
+    head("Nodes", "Requests and latencies cover the last two minutes."),
     slow && h("p", {class: "remark", role: "status"}, slow),
     comparison(),
     seatless.length > 0 &&
       h(
         "p",
         {class: "remark"},
-        `${seatless.map((node) => node.name).join(", ")} run without a place in the ring. `,
-        h("a", {href: "#/changes"}, "Give them one"),
+        `Running, but not in the ring: ${seatless.map((node) => node.name).join(", ")}. `,
+        h("a", {href: "#/changes"}, "Add to the ring"),
       ),
   ];
 }

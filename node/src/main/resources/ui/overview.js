@@ -1,4 +1,4 @@
-/** The first page: is it well, why not, how busy it is. */
+/** The start page: the cluster's health, its problems and its load. */
 import {h} from "./lib/preact.module.js";
 import {charts} from "./loads.js";
 import {slowest} from "./metrics.js";
@@ -13,28 +13,28 @@ function sentence(cluster) {
   if (withoutQuorum > 0) {
     return [
       "No quorum for some keys",
-      `${withoutQuorum} of ${all} partitions have too few live owners to be read and written as usual.`,
+      `${withoutQuorum} of ${all} partitions have too few live owners for normal reads and writes.`,
     ];
   } else if (degraded > 0) {
     return [
-      "Degraded, and serving",
-      `${degraded} of ${all} partitions miss one of their ${cluster.n} copies. Every key can be read and written.`,
+      "Degraded, but serving",
+      `${degraded} of ${all} partitions are missing one of their ${cluster.n} replicas. Every key can be read and written.`,
     ];
   }
   return [
-    cluster.healthy ? "All is well" : "Serving, with a remark",
-    `${count(cluster.members.length, "node")} hold ${count(all, "partition")} in ${count(cluster.n, "copy", "copies")} each.`,
+    cluster.healthy ? "The cluster is healthy" : "Serving, with warnings",
+    `${count(all, "partition")} with ${count(cluster.n, "replica")} each, on ${count(cluster.members.length, "node")}.`,
   ];
 }
 
-/** What waits on which node for whom. */
+/** Lists the pending hints by storing node and target node. */
 export function waiting() {
   return Object.entries(shared.hints).flatMap(([keeper, hints]) =>
     hints.targets.filter((target) => target.pending > 0).map((target) => ({keeper, ...target})),
   );
 }
 
-/** Whose disk holds up the others, if one does. */
+/** Renders a warning about a node with a slow disk, if there is one. */
 export function slowness() {
   const slow = slowest(
     shared.ticks,
@@ -44,12 +44,12 @@ export function slowness() {
     slow && [
       h("a", {href: `#/nodes/${encodeURIComponent(slow.node)}`}, slow.node),
       h("b", null, " is slow. "),
-      `An fsync takes its disk up to ${brief(slow.seconds)}, the others ${brief(slow.others)}. Writes wait for it where they need its copy.`,
+      `Its fsyncs take up to ${brief(slow.seconds)}, against ${brief(slow.others)} on other nodes. This delays writes that need its acknowledgement.`,
     ]
   );
 }
 
-/** What somebody ordered, and may have forgotten. */
+/** Lists drained nodes, in case an operator forgot to undrain them. */
 const drained = () =>
   members()
     .filter((member) => member.conditions.includes("draining"))
@@ -57,22 +57,22 @@ const drained = () =>
       h(
         "li",
         {key: name},
-        `${name} turns clients away: it was drained. `,
-        h("a", {href: `#/nodes/${encodeURIComponent(name)}`}, "Have it take them again"),
+        `${name} is drained and serves no clients. `,
+        h("a", {href: `#/nodes/${encodeURIComponent(name)}`}, "Undrain it"),
       ),
     );
 
-/** What is under way. */
+/** Renders the partition moves in progress. */
 function moves() {
   const moving = shared.ring?.targets?.filter((row) => row.length > 0).length ?? 0;
   return (
     moving > 0 &&
-    h("li", null, `${count(moving, "partition")} move to other nodes. `, h("a", {href: "#/changes"}, "Watch them"))
+    h("li", null, `${count(moving, "partition")} moving to other nodes. `, h("a", {href: "#/changes"}, "Show progress"))
   );
 }
 
 /**
- * What is wrong with a node, since when, and what helps.
+ * Renders a node's problem with its start time and remedy.
  * @param {ClusterDocument["troubles"][number]} trouble
  */
 export function cause({member, reason, since, text, next}) {
@@ -84,7 +84,7 @@ export function cause({member, reason, since, text, next}) {
     " (since ",
     moment(since),
     ")",
-    next && h("p", {class: "quiet"}, "What helps: ", open(next)),
+    next && h("p", {class: "quiet"}, "Remedy: ", open(next)),
   );
 }
 
@@ -99,22 +99,22 @@ export function overview() {
   const rest = [
     slow && h("li", {key: "slow"}, slow),
     hints > 0 &&
-      h("li", null, `${count(hints, "write")} wait as hints for ${away}. `, h("a", {href: "#/ring"}, "See where")),
+      h("li", null, `${count(hints, "hint")} pending for ${away}. `, h("a", {href: "#/ring"}, "See where")),
     moves(),
     ...drained(),
   ].filter(Boolean);
   const events = shared.events.slice(-6).reverse();
   return [
     head(title, about),
-    (reasons.length > 0 || rest.length > 0) && h("ul", {class: "reasons", "aria-label": "Why"}, reasons, rest),
+    (reasons.length > 0 || rest.length > 0) && h("ul", {class: "reasons", "aria-label": "Problems"}, reasons, rest),
     charts(),
     section(
-      "Lately",
-      events.length === 0 ? empty("This node has seen nothing happen yet.") : eventList(events),
-      h("p", null, h("a", {href: "#/history"}, "All events, and who changed what")),
+      "Recent events",
+      events.length === 0 ? empty("This node has no events yet.") : eventList(events),
+      h("p", null, h("a", {href: "#/history"}, "All events and the audit log")),
     ),
     members().length === 1 &&
-      empty("One node keeps one copy of everything. Add nodes under ", h("a", {href: "#/changes"}, "Changes"), "."),
+      empty("A single node stores only one replica of each key. Add nodes under ", h("a", {href: "#/changes"}, "Changes"), "."),
   ];
 }
 

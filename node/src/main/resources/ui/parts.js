@@ -1,18 +1,18 @@
-/** Pieces that pages are made of. */
+/** UI components that the pages share. */
 import {h} from "./lib/preact.module.js";
 import {redraw, shared} from "./state.js";
 
-/** The question that is asked right now, by its name. @type {string | null} */
+/** The id of the open confirmation prompt. @type {string | null} */
 let asked = null;
 
-/** The question whose button gets the focus when it is drawn. @type {string | null} */
+/** The id of the prompt whose button receives the focus on the next draw. @type {string | null} */
 let focused = null;
 
-/** What is being done, and what became of it, by the name of its place. @type {Map<string, {busy: boolean, good: boolean, text: string}>} */
+/** The status of each action, by the name of the place that displays it. @type {Map<string, {busy: boolean, good: boolean, text: string}>} */
 const works = new Map();
 
 /**
- * A page's head.
+ * Renders a page header.
  * @param {string} title
  * @param {preact.ComponentChildren} [about]
  */
@@ -21,7 +21,7 @@ export function head(title, about) {
 }
 
 /**
- * A section with a heading of its own.
+ * Renders a section with a heading.
  * @param {string} title
  * @param {...preact.ComponentChildren} children
  */
@@ -34,15 +34,15 @@ export function empty(...children) {
   return h("p", {class: "empty"}, ...children);
 }
 
-/** @param {string} command that does it at a prompt */
+/** @param {string} command the equivalent shell command */
 export function command(command) {
   return h("code", {class: "command"}, command);
 }
 
 /**
- * Does something and says at its place how it went.
+ * Runs an action and records its status for {@link outcome}.
  * @param {string} place
- * @param {() => Promise<string | void>} work what it gives is told
+ * @param {() => Promise<string | void>} work may return a message to display
  */
 export async function run(place, work) {
   if (works.get(place)?.busy) {
@@ -65,7 +65,7 @@ export function isBusy(place) {
 }
 
 /**
- * How the last work of a place went.
+ * Renders the status of a place's latest action.
  * @param {string} place
  */
 export function outcome(place) {
@@ -81,23 +81,23 @@ export function outcome(place) {
 /** @param {string} place */
 const loading = (place) => `load ${place}`;
 
-/** When the data of the page was asked for, by place. @type {Map<string, number>} */
+/** When the page's data was last requested, by place. @type {Map<string, number>} */
 const visited = new Map();
 
 /**
- * Loads what a page needs, once a visit.
+ * Loads a page's data once per visit.
  * @param {string} place
  * @param {() => Promise<void>} work
- * @param {number} [every] milliseconds it is loaded again while it is looked at; that says nothing, and a failure neither
+ * @param {number} [every] the refresh interval in milliseconds; refreshes show neither progress nor errors
  */
 export function visit(place, work, every = Infinity) {
   const last = visited.get(place);
   if (last === undefined) {
     visited.set(place, Date.now());
-    // At a place of its own: who is quick must not have his first order ignored.
+    // Use a separate place, so that an action started during the load is not ignored as busy.
     void run(loading(place), work);
   } else if (Date.now() - last > every) {
-    // None begins before the one before has ended.
+    // Prevent overlapping refreshes.
     visited.set(place, Infinity);
     const done = () => {
       visited.set(place, Date.now());
@@ -108,17 +108,17 @@ export function visit(place, work, every = Infinity) {
 }
 
 /**
- * A list whose rows are fresh and stay where they are for as long as somebody points at them or is in them by keyboard: new ones
- * come when he has left.
+ * Keeps a table's rows in place, with updated content, while it is hovered or focused. New rows appear once the user
+ * leaves it.
  * @template T
- * @param {string} label of the table
- * @param {T[]} before what it shows
- * @param {T[]} after what it is to show
+ * @param {string} label the table's aria-label
+ * @param {T[]} before the current rows
+ * @param {T[]} after the new rows
  * @param {(one: T) => string} name
  * @returns {T[]}
  */
 export function steady(label, before, after, name) {
-  // Where there is no mouse, whatever was touched last counts as pointed at.
+  // Ignore hover on touch screens, on which the last touched element stays hovered.
   const using = matchMedia("(hover: hover)").matches ? ":is(:hover, :focus-within)" : ":focus-within";
   if (before.length === 0 || !document.querySelector(`table[aria-label="${label}"]${using}`)) {
     return after;
@@ -127,15 +127,15 @@ export function steady(label, before, after, name) {
   return before.map((one) => fresh.get(name(one)) ?? one);
 }
 
-/** What lists were narrowed to, by what they are of. @type {Map<string, string>} */
+/** The filter text of each list, by the list's name. @type {Map<string, string>} */
 const narrowed = new Map();
 const FEW = 20;
 const MOST = 100;
 
 /**
- * The part of a long list that people can read, and a field to find others in it.
+ * Truncates a long list and provides a filter field for it.
  * @template T
- * @param {string} what they are
+ * @param {string} what the plural name of the items
  * @param {T[]} all
  * @param {(one: T) => string} text
  * @returns {{shown: T[], control: preact.ComponentChildren}}
@@ -148,7 +148,7 @@ export function narrow(what, all, text) {
     redraw();
   };
   const control = all.length > FEW && [
-    h("div", {class: "row"}, field(`Only ${what} with`, {type: "search", defaultValue: narrowed.get(what), onInput})),
+    h("div", {class: "row"}, field(`Filter ${what}`, {type: "search", defaultValue: narrowed.get(what), onInput})),
     h(
       "p",
       {class: "quiet", role: "status"},
@@ -160,7 +160,7 @@ export function narrow(what, all, text) {
   return {shown: found.slice(0, MOST), control};
 }
 
-/** Forgets how things went, for another page. */
+/** Clears statuses, prompts and filters on navigation. */
 export function settle() {
   asked = null;
   visited.clear();
@@ -182,21 +182,21 @@ export function button(label, onClick, attributes) {
 }
 
 /**
- * A button whose work cannot be taken back: it asks first, in its own place.
+ * Renders a button for an irreversible action, which asks for confirmation inline.
  * @param {string} label
  * @param {string} question
- * @param {string} place of the outcome
+ * @param {string} place the place that displays the outcome
  * @param {() => Promise<string | void>} work
  */
 export function risky(label, question, place, work) {
   const id = `${place} ${question}`;
-  /** @param {string | null} next what is asked then */
+  /** @param {string | null} next the prompt to open, or null to close it */
   const ask = (next) => () => {
     asked = next;
     focused = id;
     redraw();
   };
-  // Whoever goes by keyboard goes on where the question was.
+  // Keep the keyboard focus at the position of the prompt.
   const ref = (/** @type {HTMLElement | null} */ element) => {
     if (element && focused === id) {
       focused = null;
@@ -221,7 +221,7 @@ export function risky(label, question, place, work) {
   );
 }
 
-/** A "ref" of what a press has opened: its first field gets the focus, and comes into sight. @param {HTMLElement | null} opened */
+/** A ref callback for a newly opened element: focuses its first field, which scrolls it into view. @param {HTMLElement | null} opened */
 export function arrive(opened) {
   /** @type {HTMLElement | null | undefined} */ (opened?.querySelector("textarea, input, select, button"))?.focus();
 }
@@ -232,7 +232,7 @@ async function copy(text) {
     await navigator.clipboard.writeText(text);
     return;
   }
-  // A browser gives its clipboard to pages with HTTPS only, but for what is selected.
+  // The Clipboard API requires HTTPS, so fall back to copying a selection.
   const before = /** @type {HTMLElement | null} */ (document.activeElement);
   const field = document.createElement("textarea");
   field.value = text;
@@ -242,11 +242,11 @@ async function copy(text) {
   field.remove();
   before?.focus();
   if (!done) {
-    throw new Error("this browser lets no page copy: select the text, and copy it yourself");
+    throw new Error("this browser does not allow copying: select the text and copy it manually");
   }
 }
 
-/** A button that copies a text, and says so. @param {string} text */
+/** Renders a button that copies text and confirms it. @param {string} text */
 export function copying(text) {
   const place = `copy ${text}`;
   return [
@@ -263,7 +263,7 @@ export function copying(text) {
 }
 
 /**
- * A form that does something with its fields.
+ * Renders a form that runs an action with its fields on submit.
  * @param {string} place
  * @param {(fields: Record<string, string>, form: HTMLFormElement) => Promise<string | void>} work
  * @param {Record<string, any>} attributes
@@ -286,9 +286,9 @@ export function form(place, work, attributes, ...children) {
 }
 
 /**
- * A labelled field.
+ * Renders a labelled input.
  * @param {string} label
- * @param {Record<string, any>} attributes of the input
+ * @param {Record<string, any>} attributes the input's attributes
  * @param {preact.ComponentChildren} [hint]
  */
 export function field(label, attributes, hint) {
@@ -302,10 +302,10 @@ export function field(label, attributes, hint) {
 }
 
 /**
- * A labelled choice. Its value is the one it begins with: what is chosen stays, however often the page is drawn.
+ * Renders a labelled select. The value is only the initial one; the user's choice survives redraws.
  * @param {string} label
  * @param {Record<string, any>} attributes
- * @param {(string | [string, string])[]} options values, or values with their texts
+ * @param {(string | [string, string])[]} options values, or pairs of value and label
  */
 export function choice(label, {value: now, ...attributes}, options) {
   return h(
@@ -324,9 +324,9 @@ export function choice(label, {value: now, ...attributes}, options) {
 }
 
 /**
- * A table that becomes a list of cards where there is no room.
+ * Renders a table that collapses into cards on narrow screens.
  * @param {string} label
- * @param {string[]} heads a dot before one: its cells are numbers
+ * @param {string[]} heads the column headings; a leading dot marks a numeric column
  * @param {{key: string, cells: preact.ComponentChildren[], class?: string}[]} rows
  */
 export function table(label, heads, rows) {
@@ -360,7 +360,7 @@ export function table(label, heads, rows) {
 }
 
 /**
- * The colour of a node, the same on every page.
+ * Returns a node's colour class, which is the same on every page.
  * @param {string} node
  * @returns {string}
  */
@@ -381,7 +381,7 @@ export function nodeName(node) {
   );
 }
 
-/** Members by their names. @returns {MemberDocument[]} */
+/** Returns the members sorted by name. @returns {MemberDocument[]} */
 export function members() {
   return [...(shared.cluster?.members ?? [])].sort((a, b) => a.name.localeCompare(b.name, "en", {numeric: true}));
 }

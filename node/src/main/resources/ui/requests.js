@@ -1,4 +1,4 @@
-/** What clients ask for most, and what took longest, on all nodes. */
+/** The page with the hottest keys and slowest requests of all nodes. */
 import {everywhere} from "./api.js";
 import {h} from "./lib/preact.module.js";
 import {hottest} from "./metrics.js";
@@ -7,9 +7,9 @@ import {brief, moment, name, nameIn, number, open} from "./text.js";
 
 const OFTEN = 5_000;
 const MOST = 20;
-/** So that the slow ones are in sight too. */
+/** Small enough to keep the slow requests on screen too. */
 const MOST_KEYS = 8;
-const HOT = "Keys asked for most";
+const HOT = "Most requested keys";
 const SLOW = "Slowest requests";
 
 /** @typedef {SlowDocument & {node: string}} Slow */
@@ -37,15 +37,15 @@ async function load() {
     .slice(0, MOST);
   keys = steady(HOT, keys, hottest(Object.values(top.answers)).slice(0, MOST_KEYS), (one) => one.path);
   slow = steady(SLOW, slow, found, named);
-  // A shard that hangs says nothing, while the others of its node do.
+  // A stalled shard may be missing even though its node responded.
   const hanging = Object.entries(top.answers).flatMap(([node, {silentShards = []}]) =>
-    silentShards.length > 0 ? `a part of ${node}` : [],
+    silentShards.length > 0 ? `some shards of ${node}` : [],
   );
   silent = [...new Set([...top.silent, ...slowest.silent, ...hanging])].sort();
   loaded = true;
 }
 
-/** @param {string} path of bucket and key */
+/** @param {string} path the percent-encoded bucket and key */
 const link = (path) =>
   h(
     "a",
@@ -54,15 +54,15 @@ const link = (path) =>
   );
 
 /**
- * Where the time of a request went, part by part; what another node did of it.
+ * Renders the time that a request spent in each phase and on each replica.
  * @param {Slow} one
  */
 function parts({id, trace, phases, replicas}) {
   /** @type {[string, number | undefined][]} */
   const steps = [
-    ["waited for its turn", phases.queue],
+    ["queue", phases.queue],
     ["replicas", phases.replicas],
-    ["answer", phases.answer],
+    ["response", phases.answer],
   ];
   return h(
     "ul",
@@ -73,7 +73,7 @@ function parts({id, trace, phases, replicas}) {
         "li",
         {key: i},
         `${replica.node}, ${replica.phase}: `,
-        replica.millis === undefined ? "no answer" : brief(replica.millis / 1000),
+        replica.millis === undefined ? "no response" : brief(replica.millis / 1000),
         replica.failure && ` (${replica.failure})`,
       ),
     ),
@@ -111,13 +111,13 @@ export function requests() {
   return [
     head("Requests"),
     silent.length > 0 &&
-      h("p", {class: "remark"}, `${silent.join(", ")} did not answer: what was asked there is missing here.`),
+      h("p", {class: "remark"}, `${silent.join(", ")} did not respond, so some requests are missing.`),
     section(
-      "Asked for most, in the last minute",
+      "Most requested in the last minute",
       keys.length > 0
         ? table(
             HOT,
-            ["Key", ".Of all requests", ".Requests", ".Writes"],
+            ["Key", ".Share of requests", ".Requests", ".Writes"],
             keys.map((one) => ({
               key: one.path,
               cells: [
@@ -128,13 +128,13 @@ export function requests() {
               ],
             })),
           )
-        : empty(loaded ? "Nobody has asked for anything." : "Asking all nodes…"),
+        : empty(loaded ? "No recent requests." : "Loading…"),
     ),
     section(
-      "Slowest, in the last hour",
+      "Slowest in the last hour",
       slow.length > 0
-        ? table(SLOW, [".Took", "What", "Key", "Longest part", "Through", "Who", "When"], slow.map(row))
-        : empty(loaded ? "No request was slow enough to be remembered." : "Asking all nodes…"),
+        ? table(SLOW, [".Duration", "Operation", "Key", "Longest phase", "Node", "Caller", "Time"], slow.map(row))
+        : empty(loaded ? "No slow requests were recorded." : "Loading…"),
     ),
   ];
 }

@@ -1,4 +1,4 @@
-/** The ring as a picture: who owns what, what moves, where hints wait. */
+/** The ring diagram: partition ownership, moves in progress and pending hints. */
 import {json} from "./api.js";
 import {h} from "./lib/preact.module.js";
 import {waiting} from "./overview.js";
@@ -10,9 +10,9 @@ const OUTER = 100;
 const TRACK = 10;
 const INNER = 40;
 
-/** The node whose parts stand out. @type {string | null} */
+/** The node whose partitions are highlighted. @type {string | null} */
 let chosen = null;
-/** The partition that is pointed at or was looked up. @type {number | null} */
+/** The partition that is under the pointer or was looked up. @type {number | null} */
 let partition = null;
 
 /**
@@ -35,13 +35,13 @@ const at = ([x, y]) => `${x.toFixed(2)} ${y.toFixed(2)}`;
  * @returns {string}
  */
 function arc(from, to, radius) {
-  // A whole circle has no arc of its own.
+  // An SVG arc cannot draw a full circle.
   const end = Math.min(to, from + 0.9999);
   return `M${at(spot(from, radius))}A${radius} ${radius} 0 ${end - from > 0.5 ? 1 : 0} 1 ${at(spot(end, radius))}`;
 }
 
 /**
- * Neighbours of the same value as one piece.
+ * Merges adjacent equal values into ranges.
  * @param {(number | undefined)[]} values
  * @returns {{from: number, to: number, value: number}[]}
  */
@@ -60,7 +60,7 @@ export function runs(values) {
 }
 
 /**
- * Who gives how many partitions to whom.
+ * Counts the moving partitions by source and target node.
  * @param {RingDocument} ring
  * @returns {{from: string, to: string, partitions: number}[]}
  */
@@ -104,7 +104,7 @@ function tracks(ring) {
 }
 
 /**
- * An arrow between two nodes, bent so that the way back is another.
+ * Renders an arrow between two nodes, curved so that it does not overlap the reverse arrow.
  * @param {Map<string, [number, number]>} spots
  * @param {{from: string, to: string, kind: string, text: string}} arrow
  */
@@ -132,7 +132,7 @@ function arrow(spots, {from, to, kind, text}) {
 function inside(ring) {
   const all = members();
   const radius = all.length === 1 ? 0 : INNER;
-  // Many nodes have small dots, so that each is seen.
+  // Shrink the dots in large clusters, so that they do not overlap.
   const size = Math.min(6.5, (Math.PI * INNER * 0.9) / all.length);
   const labels = shortened(all.map((member) => member.name));
   /** @type {Map<string, [number, number]>} */
@@ -214,7 +214,7 @@ function wheel(ring) {
 /** @param {RingDocument} ring */
 function place(ring) {
   if (partition === null || !ring.rows[partition]) {
-    return h("p", {class: "quiet place"}, "Point at the ring to see who owns a partition.");
+    return h("p", {class: "quiet place"}, "Point at the ring to see a partition's owners.");
   }
   /** @param {number} index */
   const named = (index) => nodeName(ring.members.find((member) => member.index === index)?.name ?? "");
@@ -248,7 +248,7 @@ const choose = (node) => () => {
 function shares(ring, hints) {
   return table(
     "Shares",
-    ["Node", ".Partitions", ".Share", ".Hints for it", ""],
+    ["Node", ".Partitions", ".Share", ".Pending hints", ""],
     members().map(({name, partitions}) => ({
       key: name,
       cells: [
@@ -273,13 +273,13 @@ export function ring() {
   }
   const hints = waiting();
   const gone = members().filter((member) => !member.reachable);
-  const copies = `${count(ring.partitions, "partition")} in ${count(ring.n, "copy", "copies")}, a circle for each copy`;
+  const copies = `${count(ring.partitions, "partition")} with ${count(ring.n, "replica")} each, one circle per replica`;
   const legend = h(
     "ul",
     {class: "legend"},
-    gone.length > 0 && h("li", null, `pale: ${gone.map((member) => member.name).join(", ")}, without an answer`),
-    hints.length > 0 && h("li", {class: "hint"}, h("span", {class: "key"}), "writes kept for a node that was away"),
-    ring.targets && h("li", {class: "move"}, h("span", {class: "key"}), "partitions that move"),
+    gone.length > 0 && h("li", null, `pale: ${gone.map((member) => member.name).join(", ")} (not responding)`),
+    hints.length > 0 && h("li", {class: "hint"}, h("span", {class: "key"}), "hints for a node that was unreachable"),
+    ring.targets && h("li", {class: "move"}, h("span", {class: "key"}), "moving partitions"),
   );
   const finder = form(
     "find",
@@ -290,12 +290,12 @@ export function ring() {
     h("button", null, "Find"),
   );
   return [
-    head("Ring", [`${copies}. Version ${ring.epoch}: `, h("a", {href: "#/history/plan"}, "who changed it?")]),
+    head("Ring", [`${copies}. Version ${ring.epoch}: `, h("a", {href: "#/history/plan"}, "see its changes")]),
     h(
       "div",
       {class: "ring"},
       h("div", null, wheel(ring), place(ring), legend),
-      h("div", null, shares(ring, hints), section("Where is a key?", finder, outcome("find"))),
+      h("div", null, shares(ring, hints), section("Locate a key", finder, outcome("find"))),
     ),
   ];
 }

@@ -1,19 +1,19 @@
-/** What all pages share, and when they are drawn: after every change, once a frame. */
+/** The state that all pages share. A change triggers a redraw, at most once per animation frame. */
 
 /**
  * @typedef {object} Shared
- * @property {WhoamiDocument | null} who whose token this is and what it may do; null before the node has said so
- * @property {string | null} signIn why a token is needed, while one is
- * @property {ClusterDocument | null} cluster the newest answer, which may be old
- * @property {number} heardAt when it came, in milliseconds; 0 before the first
- * @property {{since: number} | null} trouble this node does not answer
+ * @property {WhoamiDocument | null} who the access token's name and permissions; null until the node responds
+ * @property {string | null} signIn the reason why a sign-in is required, or null
+ * @property {ClusterDocument | null} cluster the latest response, which may be stale
+ * @property {number} heardAt when it arrived, in milliseconds; 0 before the first
+ * @property {{since: number} | null} trouble set while this node is not responding
  * @property {RingDocument | null} ring
  * @property {import("./metrics.js").Tick[]} ticks the load of the last hour, oldest first
- * @property {Record<string, import("./metrics.js").Reading>} readings the newest of each node
- * @property {Record<string, HintsDocument>} hints by the node that keeps them
- * @property {Record<string, TransfersDocument>} transfers by the node that gets them
- * @property {EventDocument[]} events of this node, oldest first
- * @property {boolean} following whether the stream of events is open
+ * @property {Record<string, import("./metrics.js").Reading>} readings the latest reading of each node
+ * @property {Record<string, HintsDocument>} hints by the node that stores them
+ * @property {Record<string, TransfersDocument>} transfers by receiving node
+ * @property {EventDocument[]} events this node's events, oldest first
+ * @property {boolean} following whether the event stream is open
  */
 
 /** @type {Shared} */
@@ -40,7 +40,7 @@ export function drawWith(drawer) {
   draw = drawer;
 }
 
-/** Draws again soon. */
+/** Schedules a redraw. */
 export function redraw() {
   if (!waiting) {
     waiting = true;
@@ -58,7 +58,7 @@ export function change(news) {
 }
 
 /**
- * Whether the token allows this for the whole cluster.
+ * Whether the access token has a permission for the whole cluster.
  * @param {"read" | "write" | "admin"} what
  * @returns {boolean}
  */
@@ -68,7 +68,7 @@ export function may(what) {
 }
 
 /**
- * Whether it allows this for a bucket.
+ * Whether the access token has a permission for a bucket.
  * @param {"read" | "write" | "admin"} what
  * @param {string} bucket
  * @returns {boolean}

@@ -1,4 +1,4 @@
-/** What is stored: keys of a bucket, the values of one key, what each replica has of it. Read and written, not drawn. */
+/** Data access for the keys page: lists keys, and reads and writes one key. Contains no rendering. */
 import {LONG, Refusal, json, send} from "./api.js";
 import {may, redraw} from "./state.js";
 import {count, nameIn} from "./text.js";
@@ -10,42 +10,42 @@ const MOST_COMPARED = 4 << 20;
 const SIBLINGS = "application/vnd.gramme.siblings+json";
 
 /**
- * What a value has beside its bytes.
+ * A value's metadata.
  * @typedef {object} Manner
  * @property {string} type
  * @property {Record<string, string>} meta
- * @property {string} [expires] when its life ends
+ * @property {string} [expires] the expiry time
  */
 
 /**
  * @typedef {object} Found
  * @property {string} tag
- * @property {string} letter what it is called on the page
+ * @property {string} letter its label on the page
  * @property {string} at when it was written
  * @property {Uint8Array} bytes
- * @property {string | null} text as people read it; null when it is none
+ * @property {string | null} text the formatted text; null if the value is binary
  * @property {boolean} editable
- * @property {boolean} whole to be shown however long it is
+ * @property {boolean} whole whether to show it untruncated
  */
 
 /** @typedef {Manner & Found} Sibling */
 
 /**
- * What is on the page.
+ * The state of the keys page.
  * @typedef {object} Sight
  * @property {string} path
- * @property {string} place where the outcome of looking is told: a slow answer for one key is none for the next
- * @property {string} bucket as a path has it, as all names here
+ * @property {string} place the status key of this lookup; unique, so a slow response cannot affect the next lookup
+ * @property {string} bucket percent-encoded, like all names here
  * @property {string | null} key
  * @property {string} prefix
- * @property {string[]} keys of the bucket, as far as they were asked for
+ * @property {string[]} keys the bucket's keys loaded so far
  * @property {string} cursor
  * @property {Sibling[]} siblings
- * @property {{lines: Set<string>, place: number}} difference of the siblings
+ * @property {{lines: Set<string>, place: number}} difference how the siblings differ
  * @property {string} context
  * @property {ExplainDocument | null} replicas
- * @property {string | null} draft what is being written
- * @property {Manner} manner of what is being written
+ * @property {string | null} draft the text being edited
+ * @property {Manner} manner the draft's metadata
  * @property {boolean} loaded
  */
 
@@ -67,14 +67,14 @@ export const nothing = () => ({
   loaded: false,
 });
 
-/** A browser makes other paths of these two, in whatever way they are written. @param {string} path */
+/** Browsers normalise these two segments away, however they are encoded. @param {string} path */
 export const isDots = (path) => path === "." || path === "..";
 
 /** @param {Sight} now */
 export const keyPath = (now) => `${now.bucket}/${now.key}`;
 
 /**
- * A hundred keys more. A node looks through so much for one answer and no further, so there may be several.
+ * Loads the next hundred keys. A node limits its work per page, so this may take several requests.
  * @param {Sight} now
  */
 export async function list(now) {
@@ -91,7 +91,7 @@ export async function list(now) {
 }
 
 /**
- * The bytes of one sibling: JSON inside the document may have lost what a browser cannot count.
+ * Fetches one sibling's raw bytes, because parsing its inline JSON would round large numbers.
  * @param {Sight} now
  * @param {any} found
  * @param {number} place
@@ -158,10 +158,10 @@ export async function read(now) {
 }
 
 /**
- * Writes in place of all that is shown; what somebody else has written meanwhile stays beside it.
+ * Replaces all siblings shown. A concurrent write by another client is kept as a sibling.
  * @param {Sight} now
  * @param {BodyInit} body
- * @param {Manner} manner its life ends when this says, whenever it is stored
+ * @param {Manner} manner the metadata; its absolute expiry time is preserved
  */
 export async function write(now, body, {type, meta, expires}) {
   const headers = {...meta, ...(type && {"Content-Type": type}), ...(now.context && {"Gramme-Context": now.context})};
@@ -172,12 +172,12 @@ export async function write(now, body, {type, meta, expires}) {
   now.draft = null;
   await read(now);
   redraw();
-  const beside = now.siblings.length > 1 ? " Somebody else wrote meanwhile: look at both." : "";
+  const beside = now.siblings.length > 1 ? " Another client wrote concurrently: review the siblings." : "";
   return `Stored, durable on ${count(durable, "node")}.${beside}`;
 }
 
 /**
- * Deletes all that is shown.
+ * Deletes all siblings shown.
  * @param {Sight} now
  */
 export async function remove(now) {

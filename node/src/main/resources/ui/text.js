@@ -1,7 +1,7 @@
-/** Numbers, times, names and values for people. What users have stored is text here, whatever it holds. */
+/** Formats numbers, times, names and values. Stored data is always rendered as text, never as markup. */
 import {h} from "./lib/preact.module.js";
 
-/** Controls, marks that turn the direction of writing, what has no width or no meaning. */
+/** Invisible characters: controls, bidirectional marks, zero-width and unassigned code points. */
 const UNSEEN = /[\p{C}\p{Zl}\p{Zp}]+/gu;
 const UNSEEN_IN_LINES = /(?:(?![\n\t])[\p{C}\p{Zl}\p{Zp}])+/gu;
 const UNITS = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
@@ -16,9 +16,9 @@ function code(character) {
 }
 
 /**
- * Text in which nothing is hidden: what cannot be seen stands there as a code, set apart from the same letters typed.
+ * Renders text with invisible characters as escape codes, styled differently from the same characters typed literally.
  * @param {string} text
- * @param {boolean} [lines] line ends and tabs may stay
+ * @param {boolean} [lines] whether to keep line breaks and tabs
  * @returns {preact.ComponentChildren[]}
  */
 export function open(text, lines = false) {
@@ -36,7 +36,7 @@ export function open(text, lines = false) {
 
 /**
  * @param {Uint8Array} bytes
- * @returns {string | null} null when they are no UTF-8
+ * @returns {string | null} null if the bytes are not valid UTF-8
  */
 export function decoded(bytes) {
   try {
@@ -47,7 +47,7 @@ export function decoded(bytes) {
 }
 
 /**
- * Bytes that are no text: what is ASCII as it is, the rest as codes.
+ * Renders bytes as text if they are UTF-8; otherwise ASCII is kept and the rest is escaped.
  * @param {Uint8Array} bytes
  * @param {boolean} [lines]
  * @returns {preact.ComponentChildren[]}
@@ -57,7 +57,7 @@ export function openBytes(bytes, lines = false) {
   if (text !== null) {
     return open(text, lines);
   }
-  // Latin-1 by hand: a byte a letter; those above ASCII are moved to where they count as unseen.
+  // One character per byte. Non-ASCII bytes are mapped to the private use area, so that open() escapes them.
   return open(Array.from(bytes, (byte) => String.fromCharCode(byte < 128 ? byte : 0xe000 + byte)).join(""), lines).map(
     (part) =>
       typeof part === "object" && part !== null && "props" in part
@@ -67,7 +67,7 @@ export function openBytes(bytes, lines = false) {
 }
 
 /**
- * A bucket or key as it stands in a path; also its name inside the console, since it may be no text.
+ * Percent-encodes a bucket or key. The console uses this form internally too, because names may be binary.
  * @param {Uint8Array | string} name
  * @returns {string}
  */
@@ -80,7 +80,7 @@ export function segment(name) {
 }
 
 /**
- * @param {string} path as {@link segment} makes it
+ * @param {string} path a name encoded by {@link segment}
  * @returns {Uint8Array}
  */
 export function bytesOf(path) {
@@ -99,10 +99,10 @@ export function unpacked(base64) {
 }
 
 /**
- * The name that a document gives as text, or in Base64 when it is none.
+ * Reads a bucket or key from a document, which has it as text or, if it is binary, as Base64.
  * @param {Record<string, any>} document
  * @param {"bucket" | "key"} what
- * @returns {string} as {@link segment} makes it
+ * @returns {string} the name encoded by {@link segment}
  */
 export function nameIn(document, what) {
   const text = document[what];
@@ -110,8 +110,8 @@ export function nameIn(document, what) {
 }
 
 /**
- * A name for people, apart from the text around it.
- * @param {string} path as {@link segment} makes it
+ * Renders a name, isolated from the direction of the surrounding text.
+ * @param {string} path a name encoded by {@link segment}
  */
 export function name(path) {
   return h("bdi", {class: "name"}, openBytes(bytesOf(path)));
@@ -119,7 +119,7 @@ export function name(path) {
 
 /**
  * @param {number} value
- * @param {number} [digits] after the point, for small ones
+ * @param {number} [digits] the decimal places for values below 100
  * @returns {string}
  */
 export function number(value, digits = 0) {
@@ -136,7 +136,7 @@ export function bytes(value) {
 }
 
 /**
- * A short time, such as a latency.
+ * Formats a short duration, such as a latency.
  * @param {number} seconds
  * @returns {string}
  */
@@ -145,7 +145,7 @@ export function brief(seconds) {
 }
 
 /**
- * A long time, such as how long a node is up.
+ * Formats a long duration, such as an uptime.
  * @param {number} seconds
  * @returns {string}
  */
@@ -171,7 +171,7 @@ export function clock(millis) {
 }
 
 /**
- * A moment, to the second, in the reader's time zone; with its day unless that is today.
+ * Renders a time to the second in the local time zone, with the date unless it is today.
  * @param {string} iso
  */
 export function moment(iso) {
@@ -192,7 +192,7 @@ export function count(count, one, many = `${one}s`) {
 }
 
 /**
- * Names short enough for the picture: without what all of them begin with, and without their domains.
+ * Shortens node names for the diagram by removing their common prefix and their domains.
  * @param {string[]} names
  * @returns {string[]}
  */
@@ -203,7 +203,7 @@ export function shortened(names) {
   while (others.length > 0 && same < first.length && others.every((host) => host[same] === first[same])) {
     same++;
   }
-  // A number is whole: n1 and n12 are no "" and "2".
+  // Never split a number: n1 and n12 must not become "" and "2".
   const cut = first.slice(0, same).replace(/\d+$/u, "").length;
   return hosts.map((host) => (host.length <= 4 ? host : host.slice(cut, cut + 4)));
 }

@@ -1,4 +1,4 @@
-/** Tokens: who may do what, made and revoked. */
+/** The page for listing, creating and revoking access tokens. */
 import {everywhere, json, keepToken} from "./api.js";
 import {h} from "./lib/preact.module.js";
 import {
@@ -22,13 +22,13 @@ import {moment} from "./text.js";
 
 /** @type {TokenDocument[]} */
 let found = [];
-/** Shown this once. @type {{name: string, token: string, notes?: string[]} | null} */
+/** The newly created token, which is shown only once. @type {{name: string, token: string, notes?: string[]} | null} */
 let made = null;
 
-/** Nodes that may have seen tokens and do not say so. @type {string[]} */
+/** The nodes that did not report token usage. @type {string[]} */
 let silent = [];
 
-/** Each node knows when it was shown a token last. */
+/** Loads the tokens. Each node tracks last use separately, so the latest time of all nodes is shown. */
 async function load() {
   /** @type {TokenDocument[]} */
   const all = (await json("v1/admin/tokens")).tokens;
@@ -59,7 +59,7 @@ async function create(fields, target) {
   made = await json("v1/admin/tokens", {method: "POST", body: wish, patience: 30_000});
   target.reset();
   if (shared.who?.open) {
-    // From here on the cluster is closed to all without a token, this page too.
+    // The cluster now requires a token, so this page needs one too.
     keepToken(made?.token ?? "");
     change({who: await json("v1/whoami"), signIn: null});
   }
@@ -74,7 +74,7 @@ function news() {
   return h(
     "div",
     {class: "card made", role: "status", ref: arrive},
-    h("p", null, h("b", null, `The token ${name}, this once. `), "Nodes keep only its hash, so save it now."),
+    h("p", null, h("b", null, `The token ${name} is shown only once. `), "Nodes keep only its hash, so save it now."),
     h("pre", {class: "value", tabIndex: 0}, token),
     notes.map((note) => h("p", {key: note}, note)),
     h(
@@ -97,12 +97,12 @@ function row(token) {
       h("b", null, token.name),
       token.allow.join(", "),
       token.buckets?.join(", ") || "all",
-      token.state + (token.from === "configuration" ? ", of the configuration" : ""),
+      token.state + (token.from === "configuration" ? ", from the configuration" : ""),
       token.expires ? moment(token.expires) : "never",
       token.lastUsed ? moment(token.lastUsed) : h("span", {class: "quiet"}, "not since the nodes started"),
       token.from === "cluster" &&
         may("admin") &&
-        risky("Revoke", `Turn away all who use ${token.name}?`, "tokens", async () => {
+        risky("Revoke", `Reject all clients that use ${token.name}?`, "tokens", async () => {
           await json(`v1/admin/tokens/${encodeURIComponent(token.name)}`, {
             method: "DELETE",
             patience: 30_000,
@@ -125,18 +125,18 @@ export function tokens() {
     head(
       "Tokens",
       shared.who?.open
-        ? "There are none: who reaches a port may do everything. The first one closes the cluster to all without, so make it for yourself, with admin."
+        ? "There are no tokens, so any client has full access. The first token turns authentication on, so create it for yourself, with admin permission."
         : undefined,
     ),
     news(),
     outcome("tokens"),
     silent.length > 0 &&
-      h("p", {class: "remark"}, `${silent.join(", ")} did not answer: when tokens were used there is missing here.`),
+      h("p", {class: "remark"}, `${silent.join(", ")} did not respond, so the last-used times may be incomplete.`),
     control,
-    found.length > 0 && table("Tokens", ["Name", "May", "Buckets", "State", "Until", "Last used", ""], shown.map(row)),
+    found.length > 0 && table("Tokens", ["Name", "Permissions", "Buckets", "State", "Expires", "Last used", ""], shown.map(row)),
     may("admin")
       ? section(
-          "Make one",
+          "Create a token",
           form(
             "token",
             create,
@@ -146,21 +146,21 @@ export function tokens() {
               {class: "fields"},
               field("Name", {name: "name", required: true, pattern: "[A-Za-z0-9][A-Za-z0-9._\\-]{0,63}"}),
               field("Only these buckets", {name: "buckets", placeholder: "all"}),
-              field("Good for", {name: "expires", placeholder: "ever"}, "such as 90d"),
-              field("Most requests", {name: "requests", placeholder: "no limit"}, "such as 100/s, at each node"),
+              field("Expires after", {name: "expires", placeholder: "never"}, "such as 90d"),
+              field("Rate limit", {name: "requests", placeholder: "no limit"}, "such as 100/s, per node"),
             ),
             h(
               "fieldset",
               null,
-              h("legend", null, "It may"),
+              h("legend", null, "Permissions"),
               right("read", "values and lists"),
               right("write", "values and deletes"),
               right("admin", "change settings, the ring and tokens"),
             ),
-            h("button", {class: "main"}, "Make it"),
+            h("button", {class: "main"}, "Create"),
             outcome("token"),
           ),
         )
-      : empty("Your token does not allow to make others."),
+      : empty("Creating tokens requires admin permission."),
   ];
 }

@@ -1,12 +1,12 @@
-/** Values as people can read and compare them. */
+/** Formats stored values for reading and comparing. */
 import {h} from "./lib/preact.module.js";
 import {decoded, number, open, openBytes} from "./text.js";
 
-/** More is shown when it is asked for: a browser takes its time over megabytes. */
+/** Longer values are truncated until the user expands them, because rendering megabytes is slow. */
 const SHORT = 8_192;
 
 /**
- * JSON with a line for each member; every letter but the space between them stays, numbers of any length too.
+ * Indents JSON with one member per line. Only whitespace changes, so long numbers keep all digits.
  * @param {string} text
  * @returns {string}
  */
@@ -30,10 +30,10 @@ export function indented(text) {
 }
 
 /**
- * A value as text, JSON in lines.
+ * Decodes a value as text and indents it if it is JSON.
  * @param {Uint8Array} bytes
  * @param {string} type
- * @returns {string | null} null when it is no text
+ * @returns {string | null} null if the value is binary
  */
 export function readable(bytes, type) {
   const text = decoded(bytes);
@@ -48,11 +48,11 @@ export function readable(bytes, type) {
   }
 }
 
-/** @param {string} line a comma at its end says nothing */
+/** @param {string} line a trailing comma is ignored in comparisons */
 const bare = (line) => line.trim().replace(/,$/u, "");
 
 /**
- * The lines that not all texts have.
+ * Returns the lines that are missing from at least one text.
  * @param {string[]} texts
  * @returns {Set<string>}
  */
@@ -66,9 +66,9 @@ export function differing(texts) {
 }
 
 /**
- * Where values begin to differ.
+ * Returns the first position at which the values differ.
  * @param {(string | Uint8Array)[]} values
- * @returns {number} 0 for one alone, and for equal ones
+ * @returns {number} 0 for a single value or equal values
  */
 export function parting([first, ...others]) {
   let place = 0;
@@ -79,8 +79,8 @@ export function parting([first, ...others]) {
 }
 
 /**
- * Where a value is shown from, so that the place where it differs is in sight: from the start if that is near, else from the
- * start of the line, or a little before.
+ * Returns the offset from which to show a value so that its first difference is visible: the start if that is near,
+ * otherwise the start of the line or shortly before the difference.
  * @param {string | Uint8Array} content
  * @param {number} place
  * @returns {number}
@@ -93,12 +93,12 @@ export function beginning(content, place) {
   return place - line < SHORT / 8 ? line : place - 64;
 }
 
-/** Drawn once: it may be megabytes, and pages are drawn all the time. @type {WeakMap<object, {whole: boolean, drawn: preact.VNode}>} */
+/** Caches rendered values, which may be megabytes, because pages are redrawn constantly. @type {WeakMap<object, {whole: boolean, drawn: preact.VNode}>} */
 const drawings = new WeakMap();
 
 /**
- * @param {{text: string | null, bytes: Uint8Array, whole: boolean}} one with its text as {@link readable} has it; whole however long
- * @param {{lines: Set<string>, place: number}} difference lines that stand out, and where the first is
+ * @param {{text: string | null, bytes: Uint8Array, whole: boolean}} one the value, its text from {@link readable}, and whether to show it untruncated
+ * @param {{lines: Set<string>, place: number}} difference the lines to highlight and the position of the first difference
  * @returns {preact.VNode}
  */
 export function value(one, difference) {
@@ -126,14 +126,14 @@ function draw({text, bytes, whole}, {lines, place}) {
   return h(
     "pre",
     {class: "value", dir: "auto", tabIndex: 0},
-    left(from, `${unit} that all have`),
+    left(from, `identical ${unit}`),
     typeof shown !== "string"
       ? openBytes(shown, true)
       : lines.size > 0 && shown.length <= 4 * SHORT
         ? shown.split("\n").map((line, i) =>
             h(
               "span",
-              // The first one may have lost its start, and begins to differ there.
+              // The first line may be truncated, and it contains the first difference.
               {key: i, class: lines.has(bare(line)) || (from > 0 && i === 0) ? "line differs" : "line"},
               open(line),
               "\n",
@@ -144,7 +144,7 @@ function draw({text, bytes, whole}, {lines, place}) {
   );
 }
 
-/** Whether a field for text gives it back as it was: none keeps all controls. @param {string | null} text */
+/** Whether a textarea preserves the text; it may alter control characters. @param {string | null} text */
 export const isEditable = (text) => text !== null && !/(?!\r\n|[\n\t])\p{Cc}/u.test(text.replaceAll("\r\n", "\n"));
 
 /** @param {{text: string | null, bytes: Uint8Array}} one */

@@ -111,7 +111,7 @@ public final class CertificateWatch {
     private void takeUp(boolean settled) {
         trouble = show();
         if (trouble.isEmpty()) {
-            tell((told ? "over: the certificate files are usable again; " : "the certificate was renewed: ")
+            tell((told ? "resolved: the certificate files are usable again; " : "the certificate was renewed: ")
                     + "new connections use a certificate that expires at " + end);
             told = false;
         } else if (settled && !told) {
