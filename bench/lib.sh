@@ -1,4 +1,4 @@
-# What the benchmark scripts share: where things are, the machine's line, starting and stopping what is measured.
+# Shared by the benchmark scripts: paths, the machine description, and starting and stopping the measured systems.
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 work=${WORK:-$root/bench/target/run}
 
@@ -15,10 +15,10 @@ machine() {
   echo "commit $(git -C "$root" rev-parse --short HEAD), $(nproc) cores ($cpu), $(($(sed -n 's/^MemTotal: *\([0-9]*\).*/\1/p' /proc/meminfo) / 1048576)) GiB, $(uname -sr), $(java -version 2>&1 | head -n 1), load average $(cut -d' ' -f1-3 /proc/loadavg)"
 }
 
-# What every node of Gramme and of the skeleton runs with; the heap is what Cassandra gets too.
+# JVM options for the Gramme and skeleton nodes. Cassandra's nodes get the same heap size.
 node_opts=${NODE_OPTS:--Xms1g -Xmx1g -XX:+UseG1GC -XX:MaxGCPauseMillis=20}
 
-start_gramme() { # nodes: a fresh local cluster
+start_gramme() { # NODES: starts a fresh local cluster
   GRAMME_NODE_OPTS=$node_opts \
     "$root/gramme" local up -n "$1" --dir "$work/gramme" --base-port 7070 >&2
   curl -fsS -X PUT -H 'Content-Type: application/json' -d '{"siblings":"lww"}' http://127.0.0.1:7070/v1/buckets/ycsb >&2
@@ -28,8 +28,8 @@ stop_gramme() {
   [ -d "$work/gramme" ] && "$root/gramme" local down --purge --dir "$work/gramme" >&2 || true
 }
 
-# A second cluster, as gramme init makes it: peers and clients encrypted, a token for each request. One event loop a node, as
-# the local cluster's have: two make more threads than these cores run, and that is another comparison.
+# Starts a second cluster with gramme init: TLS for peers and clients, and an access token on each request. Each node has one
+# event loop, as in the local cluster; two would oversubscribe the cores and distort the comparison.
 start_gramme_tls() {
   local i code
   mkdir -p "$work/tls"
@@ -72,6 +72,6 @@ stop_skeleton() {
   rm -rf "$work/skeleton"
 }
 
-median() { # of the numbers on standard input, one a line
+median() { # prints the median of the numbers on standard input, one per line
   sort -g | awk '{ v[NR] = $1 } END { if (NR % 2) print v[(NR + 1) / 2]; else if (NR) print (v[NR / 2] + v[NR / 2 + 1]) / 2 }'
 }

@@ -1,5 +1,5 @@
--- wrk: GETs and PUTs of 1000 B over 10 000 keys; the argument is the share of reads, 0 to 1. Without reads the keys come
--- one after the other, so that a first run fills them all.
+-- A wrk script that sends GETs and PUTs of 1000 B over 10,000 keys. The argument is the share of reads, from 0 to 1.
+-- With a share of 0 the keys are written sequentially, so that a first run creates all of them.
 local keys = 10000
 local prefix
 local share

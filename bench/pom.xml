@@ -8,7 +8,7 @@
   </parent>
   <artifactId>gramme-bench</artifactId>
   <name>Gramme bench</name>
-  <description>Benchmarks: JMH, a YCSB binding, the side-by-side run. Not shipped.</description>
+  <description>Benchmarks: JMH, YCSB bindings and side-by-side comparisons with other stores. Not shipped.</description>
 
   <dependencies>
     <dependency>
@@ -44,7 +44,7 @@
           <execution>
             <id>default-compile</id>
             <configuration>
-              <!-- The processor path of the parent names the checkers; benchmarks need JMH's generator beside them. -->
+              <!-- Adds JMH's generator to the checkers on the parent's annotation processor path. -->
               <annotationProcessorPaths combine.children="append">
                 <path>
                   <groupId>org.openjdk.jmh</groupId>

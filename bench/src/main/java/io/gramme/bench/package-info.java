@@ -1,4 +1,4 @@
-/** Benchmarks: JMH, a YCSB binding, the side-by-side run. Not shipped. */
+/** Benchmarks: JMH, YCSB bindings and side-by-side comparisons with other stores. Not shipped. */
 @NullMarked
 package io.gramme.bench;
 

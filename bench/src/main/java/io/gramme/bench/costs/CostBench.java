@@ -13,8 +13,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Compares turns of one node as usual with those in which it does one part many times over, or turns of two builds; in several
- * fresh processes, since each compiles its code in another way. See {@code bench/costs}.
+ * Measures the CPU overhead of optional features. It compares normal time slices of one node with slices in which the
+ * node repeats one feature many times, or it compares the slices of two builds. Several fresh processes are measured,
+ * because the JIT compiles each differently. See {@code bench/costs}.
  */
 public final class CostBench {
     private static final long GUARD_MILLIS = 30;
@@ -32,17 +33,18 @@ public final class CostBench {
         this.measuredMillis = measuredMillis;
     }
 
-    /** One turn: processor time of the node for an operation, and operations in a millisecond. */
+    /** One time slice: the node's CPU time per operation, and the operations per millisecond. */
     private record Turn(long number, int part, double cpuNanos, double rate) {}
 
-    /** How a turn differs from those beside it: 1 is not at all. */
+    /** The ratio of a time slice to the mean of its two neighbours; 1 means no difference. */
     private record Pair(int part, double cpu, double rate) {}
 
     /**
-     * Prints a line for each process and the medians.
+     * Prints a line for each process, then the medians.
      *
-     * @param args jars of the distribution, working folder, classes to stand before them, processes, seconds to warm up, seconds
-     *     to measure, then what is compared: a name for each part, or the jars of another build
+     * @param args the distribution's jar directory, the working directory, the directory of patched classes, the number
+     *     of processes, the warm-up seconds and the measured seconds; then either a name for each feature, or the jar
+     *     directory of another build
      */
     public static void main(String[] args) throws IOException {
         CostBench bench = new CostBench(
@@ -57,7 +59,7 @@ public final class CostBench {
                 System.err.println("  " + row(parts.get(part - 1), part, List.of(pairs)));
             }
         }
-        System.out.println("| | adds to the processor time of an operation | by process | to operations a second |");
+        System.out.println("| | change in CPU time per operation | by process | change in op/s |");
         System.out.println("|---|---|---|---|");
         for (int part = 1; part <= parts.size(); part++) {
             System.out.println(row(parts.get(part - 1), part, processes));
@@ -80,7 +82,7 @@ public final class CostBench {
                 + " |";
     }
 
-    /** @param more how often more it was done */
+    /** @param more the number of extra repetitions that the ratio includes */
     private static String percent(double ratio, int more) {
         return String.format(Locale.ROOT, "%+.2f %%", 100 * (ratio - 1) / more);
     }
@@ -94,7 +96,7 @@ public final class CostBench {
                 : sorted.length % 2 == 1 ? sorted[half] : (sorted[half - 1] + sorted[half]) / 2;
     }
 
-    /** A collector that takes every trace and looks at none. */
+    /** Starts a trace collector that accepts and discards all spans. */
     private static HttpServer collector() throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), PORT + 9), 16);
         server.createContext("/", exchange -> {
@@ -118,7 +120,7 @@ public final class CostBench {
         }
     }
 
-    /** @param round every other one begins with the other build */
+    /** @param round the round's number; the two builds swap positions in alternate rounds */
     private List<Pair> twoBuilds(Path other, int round) throws IOException {
         try (MeasuredNode first =
                         new MeasuredNode("", round % 2 == 0 ? other : lib, folder.resolve("first"), PORT, "");
@@ -159,7 +161,7 @@ public final class CostBench {
         double rate = median(turns.stream().mapToDouble(Turn::rate).toArray()) * 1e3;
         System.err.printf(
                 Locale.ROOT,
-                "%d turns, %.0f us for an operation, %.0f op/s, %d failed%n",
+                "%d time slices, %.0f us per operation, %.0f op/s, %d failed%n",
                 turns.size(),
                 micros,
                 rate,

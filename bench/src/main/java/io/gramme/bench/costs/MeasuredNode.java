@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A cluster of one node, in a process of its own, and the processor time that it takes. */
+/** Runs a single-node cluster in a child process and reads that process's CPU time. */
 final class MeasuredNode implements AutoCloseable {
     private static final String OPTIONS = "-Xms512m -Xmx512m -XX:+UseG1GC -XX:MaxGCPauseMillis=20";
 
@@ -24,9 +24,9 @@ final class MeasuredNode implements AutoCloseable {
     private final int port;
 
     /**
-     * @param classes what stands before the node's own classes, empty for nothing
-     * @param lib the jars of a distribution
-     * @param settings further lines of its configuration
+     * @param classes a class path entry that overrides the node's own classes, or empty for none
+     * @param lib the jar directory of a distribution
+     * @param settings additional lines for the node's configuration file
      */
     MeasuredNode(String classes, Path lib, Path folder, int port, String settings) throws IOException {
         this.folder = folder;
@@ -50,7 +50,7 @@ final class MeasuredNode implements AutoCloseable {
         awaitReady();
         int status = send("PUT", port, "/v1/buckets/costs", "{\"siblings\":\"lww\"}");
         if (status >= 300) {
-            throw new IOException("the bucket's settings were answered " + status);
+            throw new IOException("updating the bucket settings failed with status " + status);
         }
     }
 
@@ -65,11 +65,11 @@ final class MeasuredNode implements AutoCloseable {
                     return;
                 }
             } catch (IOException notYet) {
-                // It has just been started.
+                // The node is not listening yet.
             }
             Turns.await(System.currentTimeMillis() + 100);
         }
-        throw new IOException("the node does not start: " + Files.readString(folder.resolve("node.log")));
+        throw new IOException("the node did not start: " + Files.readString(folder.resolve("node.log")));
     }
 
     private static int send(String method, int port, String path, String body) throws IOException {
@@ -84,7 +84,7 @@ final class MeasuredNode implements AutoCloseable {
         return connection.getResponseCode();
     }
 
-    /** Nanoseconds of all its threads but the compilers', whose work is done once. */
+    /** Returns the CPU time of all threads except the JIT compilers, whose work is a one-time cost. */
     long cpuNanos() throws IOException {
         long sum = 0;
         try (DirectoryStream<Path> tasks =

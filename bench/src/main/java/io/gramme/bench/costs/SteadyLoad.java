@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Threads that read and write half and half through the SDK, each as soon as its last answer is there. */
+/** A closed-loop load of 50 % reads and 50 % writes, sent through the SDK by a fixed number of threads. */
 final class SteadyLoad implements AutoCloseable {
     private static final int THREADS = 64;
     private static final int KEYS = 10_000;
@@ -56,7 +56,7 @@ final class SteadyLoad implements AutoCloseable {
         }
     }
 
-    /** Whom it loads from now on. */
+    /** Directs all further requests to the node with this index. */
     void target(int node) {
         target = node;
     }

@@ -4,14 +4,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Whose turn it is, by the wall clock, which the node and its client both see: all as usual, then one part done many times over,
- * all as usual again, then the next part. What is too little to be seen once is seen so. Copies of the node's classes ask this
- * one, see {@code bench/costs}; the node has one event loop, and nothing here is for more.
+ * Amplifies the cost of a feature that is too cheap to measure directly.
+ *
+ * <p>Time is divided into slices by the wall clock, which the node and the client share. Normal slices alternate with
+ * slices in which one feature (a "part") is repeated many times. {@code bench/costs} patches copies of the node's
+ * classes to call this class. {@link #again} is not thread-safe, so the node must have a single event loop.
  */
 public final class Turns {
     static final long MILLIS = Long.getLong("costs.turn", 300);
     static final int PARTS = Integer.getInteger("costs.parts", 3);
-    /** How often more a part is done in its turn. */
+    /** The number of extra repetitions of a feature during its time slice. */
     static final int MORE = 20;
 
     private static final int REMEMBERED = 1_024;
@@ -29,10 +31,11 @@ public final class Turns {
     private Turns() {}
 
     /**
-     * Does a part for somebody else, {@link #MORE} times, if it is its turn.
+     * Repeats a feature {@link #MORE} times if the current time slice belongs to it.
      *
-     * @param part from 1
-     * @param whom it is done for now; others whom it was done for lately get it again, for their data has left the caches
+     * @param part the feature's number, starting at 1
+     * @param whom the argument of the current call. The repetitions use the arguments of recent calls, whose data has
+     *     left the CPU caches
      */
     @SuppressWarnings("unchecked")
     public static <T> void again(int part, T whom, Consumer<T> same) {
@@ -50,7 +53,7 @@ public final class Turns {
         }
     }
 
-    /** How much of a part there is now, 1 for as usual. */
+    /** Returns the factor by which a feature is currently amplified; 1 outside its time slice. */
     public static int times(int part) {
         return now == part ? MORE + 1 : 1;
     }
@@ -62,13 +65,13 @@ public final class Turns {
         }
     }
 
-    /** 0 for as usual, else the part whose turn it is. */
+    /** Returns the number of the feature that a time slice amplifies, or 0 for a normal slice. */
     static int at(long turn) {
         int place = (int) (turn % (2L * PARTS));
         return place % 2 == 0 ? 0 : (place + 1) / 2;
     }
 
-    /** Sleeps until so many milliseconds after the beginning of the next turn. */
+    /** Sleeps until the given number of milliseconds after the start of the next time slice. */
     static void awaitNext(long after) {
         long next = (System.currentTimeMillis() / MILLIS + 1) * MILLIS + after;
         await(next);

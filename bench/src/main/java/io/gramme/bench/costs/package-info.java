@@ -1,6 +1,7 @@
 /**
- * What single parts of a node cost: one process does without a part every other moment ({@link io.gramme.bench.costs.Turns}),
- * so that both sides of a pair are the same compiled code on the same machine.
+ * Measures the CPU overhead of individual node features. One process repeats a feature in alternate time slices
+ * ({@link io.gramme.bench.costs.Turns}), so both sides of a comparison run the same compiled code on the same machine.
+ * The main thread measures while separate threads generate the load.
  */
 @org.jspecify.annotations.NullMarked
 package io.gramme.bench.costs;

@@ -3,7 +3,7 @@ package io.gramme.bench.engine;
 import io.gramme.node.metrics.StorageMetrics;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What the engine has done in the background: bytes of segments that compaction read, entries of runs that were built. */
+/** Counts the engine's background work: bytes read by compaction and entries written to sorted runs. Thread-safe. */
 final class BackgroundCount implements StorageMetrics {
     private final AtomicLong compactedBytes = new AtomicLong();
     private final AtomicLong runEntries = new AtomicLong();

@@ -21,8 +21,9 @@ import org.mapdb.DBMaker;
 import org.mapdb.Serializer;
 
 /**
- * The engine's rows of the comparison, in one process on one disk: durable puts, gets over flushed runs, restart with
- * the log to replay, heap per key, write amplification; beside a plain append+fsync loop and MapDB's own map.
+ * Benchmarks the storage engine in one process on one disk: durable puts, gets from flushed sorted runs, restart with
+ * log replay, heap per key and write amplification. The baselines are a plain append+fsync loop and MapDB's
+ * transactional B-tree.
  *
  * <p>{@code ./bench/run engine [directory] [shards] [keys in thousands ...]}
  */
@@ -53,11 +54,12 @@ public final class EngineBench {
                 VALUE_BYTES,
                 OUTSTANDING);
         double plain = bench.plainLoop();
-        System.out.printf(Locale.ROOT, "plain append+fsync loop, %d a batch: %,.0f puts/s%n", OUTSTANDING, plain);
+        System.out.printf(Locale.ROOT, "plain append+fsync loop, %d per batch: %,.0f puts/s%n", OUTSTANDING, plain);
         System.out.printf(
-                Locale.ROOT, "MapDB B-tree with transactions, %d a commit: %,.0f puts/s%n", OUTSTANDING, bench.mapDb());
+                Locale.ROOT, "MapDB B-tree with transactions, %d per commit: %,.0f puts/s%n", OUTSTANDING, bench.mapDb());
         System.out.println(
-                "| keys | puts/s | of plain | p50 ms | p99 ms | gets/s | runs | restart s | heap B/key | write amp |");
+                "| keys | puts/s | ratio to plain | p50 ms | p99 ms | gets/s | sorted runs | restart s |"
+ + " heap B/key | write amp |");
         System.out.println("|---|---|---|---|---|---|---|---|---|---|");
         for (int i = 2; i < Math.max(3, args.length); i++) {
             long keys = args.length > 2 ? Long.parseLong(args[i]) * 1_000 : 1_000_000;
@@ -71,7 +73,7 @@ public final class EngineBench {
         long heapOfNone = heapBytes();
         PutLoad load = new PutLoad(loaded, VALUE_BYTES);
         double puts = load.run(0, keys, OUTSTANDING);
-        // A close flushes no delta: the next start replays just what it would after a kill.
+        // Closing does not flush the index delta, so the next start replays as much as after a kill.
         loaded.close();
         long start = System.nanoTime();
         EngineUnderTest node = new EngineUnderTest(directory, shards);
@@ -98,7 +100,7 @@ public final class EngineBench {
                 written / (double) (keys * (VALUE_BYTES + 17)));
     }
 
-    /** Uniform gets on each shard's loop at once. */
+    /** Runs uniformly distributed gets on all shards concurrently and returns the total rate. */
     private double gets(EngineUnderTest node, long keys) throws InterruptedException {
         int perShard = 400_000;
         double[] seconds = new double[shards];
@@ -137,7 +139,7 @@ public final class EngineBench {
         return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
     }
 
-    /** Bytes that this process sent to the disk since it began writing to this directory, as the kernel counts them. */
+    /** Returns the bytes written to disk since the directory was cleared, as counted by the kernel. */
     private long written() throws IOException {
         long now = kernelWritten();
         long since = now - writtenBefore;

@@ -28,7 +28,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** An engine on a real disk with one thread per shard, as the benchmarks drive it. */
+/** A storage engine on a real disk, with one thread per shard, for use by the benchmarks. */
 final class EngineUnderTest implements AutoCloseable {
     static final Partitions PARTITIONS = new Partitions(256);
     private static final int QUEUE = 1 << 20;
@@ -78,7 +78,7 @@ final class EngineUnderTest implements AutoCloseable {
         engine = Engine.open(settings, ports);
     }
 
-    /** A production node's. */
+    /** Returns the settings that a production node uses. */
     static EngineSettings settings(int shards) {
         return EngineSettings.of(PARTITIONS, new TreeKey(1, 2), shards);
     }
@@ -94,7 +94,7 @@ final class EngineUnderTest implements AutoCloseable {
         return Groups.shardOf(Groups.ofPartition(PARTITIONS.of(key)), shards);
     }
 
-    /** The n-th key. */
+    /** Returns the key with the given number. */
     static Key key(long number) {
         byte[] name = new byte[16];
         for (int i = 15; i >= 0; i--) {
@@ -108,7 +108,7 @@ final class EngineUnderTest implements AutoCloseable {
         return storage.read(Space.LIVE, key);
     }
 
-    /** Returns when everything queued before, on every executor, has run. */
+    /** Blocks until every executor has run the tasks that were queued before this call. */
     void drain() throws InterruptedException {
         List<ThreadExecutor> all = new ArrayList<>(loops);
         all.add(writer);
@@ -118,7 +118,7 @@ final class EngineUnderTest implements AutoCloseable {
         turned.await();
     }
 
-    /** Waits until no background work is left: executors that answer twenty times in a row at once are idle. */
+    /** Waits until background work has ended, that is, until all executors drain promptly 20 times in succession. */
     void quiet() throws InterruptedException {
         for (int calm = 0; calm < 20; ) {
             long start = System.nanoTime();

@@ -25,8 +25,8 @@ import org.mapdb.volume.MappedFileVol;
 import org.mapdb.volume.Volume;
 
 /**
- * The index of one group beside MapDB's {@code SortedTableMap} alone, in one process on one core:
- * {@code IndexBench DIRECTORY [KEYS] [RUNS]}. Prints a table; the last column is the ratio to the table alone.
+ * Compares one index group with a bare MapDB {@code SortedTableMap}, in one process on one core: {@code IndexBench
+ * DIRECTORY [KEYS] [RUNS]}. The figures in parentheses are ratios to the bare table.
  */
 public final class IndexBench {
     private static final Partitions PARTITIONS = new Partitions(256);
@@ -56,7 +56,7 @@ public final class IndexBench {
 
     private void run() throws Exception {
         files.createDirectories("index");
-        System.out.printf("index of one group: %,d keys in %d runs, keys of 37 bytes%n", keys, runs);
+        System.out.printf("one index group: %,d keys in %d sorted runs, keys of 37 bytes%n", keys, runs);
         IndexGroup group = IndexGroup.open(new MapDbRuns(files, "index"), new MergePolicy(64), List.of());
         long heapBefore = heap();
         long start = clock.monotonicNanos();
@@ -67,7 +67,7 @@ public final class IndexBench {
             }
             if (run == 0) {
                 System.out.printf(
-                        "delta: %.0f B of heap an entry measured, %.0f by its own count%n",
+                        "delta: %.0f B of heap per entry measured, %.0f by its own estimate%n",
                         (heap() - heapBefore) / (double) group.deltaEntries(),
                         group.deltaBytes() / (double) group.deltaEntries());
                 start = clock.monotonicNanos();
@@ -78,12 +78,12 @@ public final class IndexBench {
         }
         double putSeconds = seconds(start) - buildSeconds;
         System.out.printf("puts into the delta: %,.0f/s%n", keys * (runs - 1.0) / runs / putSeconds);
-        System.out.printf("building runs: %,.0f entries/s, fsync included%n", keys / buildSeconds);
+        System.out.printf("building sorted runs: %,.0f entries/s, fsync included%n", keys / buildSeconds);
         group.close();
         long opening = clock.monotonicNanos();
         group = IndexGroup.open(new MapDbRuns(files, "index"), MergePolicy.DEFAULT, names());
-        System.out.printf("opening %d runs: %.1f ms%n", runs, seconds(opening) * 1e3);
-        System.out.printf("heap of the open runs: %.2f B a key%n", (heap() - heapBefore) / (double) keys);
+        System.out.printf("opening %d sorted runs: %.1f ms%n", runs, seconds(opening) * 1e3);
+        System.out.printf("heap of the open sorted runs: %.2f B per key%n", (heap() - heapBefore) / (double) keys);
         compare(group);
         merge(group);
         System.out.printf("(%d)%n", sink & 1);
@@ -98,12 +98,12 @@ public final class IndexBench {
                 double hit = rate(i -> group.get(key(i)) instanceof IndexLookup.Hit);
                 double miss = rate(i -> !(group.get(key(keys + i)) instanceof IndexLookup.Missing));
                 System.out.printf(
-                        "get: table alone %,.0f/s; group hit %,.0f/s (%.2f), miss %,.0f/s (%.2f)%n",
+                        "get: bare table %,.0f/s; group hit %,.0f/s (%.2f), miss %,.0f/s (%.2f)%n",
                         table, hit, hit / table, miss, miss / table);
             }
             double tableScan = scanAlone(alone);
             double scan = scan(group);
-            System.out.printf("scan: table alone %,.0f/s; group %,.0f/s (%.2f)%n", tableScan, scan, scan / tableScan);
+            System.out.printf("scan: bare table %,.0f/s; group %,.0f/s (%.2f)%n", tableScan, scan, scan / tableScan);
         }
     }
 
@@ -122,7 +122,7 @@ public final class IndexBench {
         }
         SortedTableMap<byte[], byte[]> table = out.create();
         System.out.printf(
-                "building the table alone from a scan of the group: %,.0f entries/s%n", keys / seconds(start));
+                "building the bare table from a scan of the group: %,.0f entries/s%n", keys / seconds(start));
         return table;
     }
 
@@ -133,10 +133,10 @@ public final class IndexBench {
         }
         long start = clock.monotonicNanos();
         drive(merge);
-        System.out.printf("merging all runs: %,.0f entries/s%n", keys / seconds(start));
+        System.out.printf("merging all sorted runs: %,.0f entries/s%n", keys / seconds(start));
         group.delete(group.install(merge));
         System.out.printf("get after the merge: %,.0f/s%n", rate(i -> group.get(key(i)) instanceof IndexLookup.Hit));
-        System.out.printf("bytes on disk: %.1f a key%n", group.runBytes() / (double) keys);
+        System.out.printf("bytes on disk: %.1f per key%n", group.runBytes() / (double) keys);
         group.close();
     }
 

@@ -16,17 +16,17 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * Kills a writing process again and again (SIGKILL) on a real disk and checks in the next one that nothing acknowledged
- * is lost. It cannot see a missing fsync; the simulated disk does that.
+ * Repeatedly kills a writing process with SIGKILL and checks in the next process that no acknowledged put was lost. It
+ * runs on a real disk and therefore cannot detect a missing fsync; the simulated disk covers that.
  *
- * <p>{@code ./bench/run kill [directory] [rounds]}
+ * <p>{@code ./bench/run kill [directory] [rounds] [keys in thousands]}
  */
 public final class KillLoop {
     private static final int VALUE_BYTES = 200;
     private static final int OUTSTANDING = 1_000;
-    /** Verified one by one: the newest puts, where a kill can do harm. */
+    /** The number of most recent puts that are all verified, because a kill is most likely to damage them. */
     private static final int NEWEST = 100_000;
-    /** Of the older ones every so many. */
+    /** The sampling interval for older puts. */
     private static final int SAMPLE = 97;
 
     private KillLoop() {}
@@ -40,14 +40,14 @@ public final class KillLoop {
         int rounds = args.length > 1 ? Integer.parseInt(args[1]) : 50;
         int keys = 1_000 * (args.length > 2 ? Integer.parseInt(args[2]) : 5_000);
         if (Files.exists(directory)) {
-            throw new IOException(directory + " exists; name a fresh directory");
+            throw new IOException(directory + " already exists; specify a new directory");
         }
         Files.createDirectories(directory);
         SplittableRandom random = new SplittableRandom(1);
         long acknowledged = 0;
         double slowest = 0;
         for (int round = 1; round <= rounds; round++) {
-            // The first life lasts until every key is there.
+            // The first process runs until every key has been written.
             Life life = new Life(round == 1 ? keys : 0, 300 + random.nextInt(2_000));
             Ended ended = round(directory, keys, acknowledged, life);
             System.out.printf(
@@ -69,9 +69,9 @@ public final class KillLoop {
     }
 
     /**
-     * How long a process lives: until that many puts are acknowledged, and then some.
+     * The lifetime of a child process: it is killed {@code millisAfter} after a given put is acknowledged.
      *
-     * @param puts since the beginning
+     * @param puts the number of that put, counted from the first round
      */
     private record Life(long puts, int millisAfter) {}
 
@@ -122,11 +122,11 @@ public final class KillLoop {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
-        // Of the process alone: the pipe still holds acknowledgements.
+        // Kill through the handle, which leaves the pipe open: it still holds acknowledgements.
         child.toHandle().destroyForcibly();
     }
 
-    /** Verifies what was acknowledged, then writes put after put and prints which are durable. */
+    /** The child process: verifies the acknowledged puts, then writes continuously and prints each durable put. */
     private static final class Child {
         private final Path directory;
         private final long acknowledged;
@@ -160,7 +160,7 @@ public final class KillLoop {
             new CountDownLatch(1).await();
         }
 
-        /** Each key was written once in so many puts: its newest acknowledged number or a later one is there. */
+        /** Puts cycle through the keys, so each key must hold its last acknowledged put or a later one. */
         private void verify(Storage storage) {
             long oldest = Math.max(1, acknowledged - keys + 1);
             long newest = Math.max(oldest, acknowledged - NEWEST + 1);

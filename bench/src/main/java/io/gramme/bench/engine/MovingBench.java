@@ -14,13 +14,13 @@ import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
 /**
- * What a put waits for while runs are merged and segments compacted, beside the same load with nothing of that going on.
- * The bar: p99 at most three times the quiet one.
+ * Compares put latency during index merges and log compaction with the latency of the same load without background
+ * work. The target is a p99 of at most three times the baseline.
  *
- * <p>Most keys are written and flushed in four portions, then two of three keys are overwritten, so that every segment has a
- * third of its bytes live and must be relocated, not just unlinked; nothing runs in the background while the quiet half is
- * measured. Then one flush makes everything due at once: flushes, merges, and the compaction of those segments. Puts come
- * at a fixed rate and are timed from the moment they were due.
+ * <p>The keys are written in four portions, with a flush after each but the last. Two of every three keys are then
+ * overwritten, so that a third of each segment is live and compaction must relocate it instead of just deleting the
+ * file. No background work runs while the baseline is measured. A single flush then triggers flushes, merges and
+ * compaction together. Puts are sent at a fixed rate, and latency is measured from their scheduled time.
  *
  * <p>{@code ./bench/run moving [directory] [keys in thousands]}
  */
@@ -30,7 +30,7 @@ public final class MovingBench {
     private static final int RATE = 5_000;
     private static final int QUIET_SECONDS = 10;
     private static final int OUTSTANDING = 1_000;
-    /** The background has ended when nothing was done for so long. */
+    /** Background work counts as finished after this long without progress. */
     private static final int CALM_MILLIS = 2_000;
 
     private static final long UNFLUSHED = 1L << 40;
@@ -48,7 +48,7 @@ public final class MovingBench {
     public static void main(String[] args) throws Exception {
         Path directory = Path.of(args[0]);
         if (Files.exists(directory)) {
-            throw new IOException(directory + " exists; name a fresh directory");
+            throw new IOException(directory + " already exists; specify a new directory");
         }
         long keys = 1_000 * (args.length > 1 ? Long.parseLong(args[1]) : 1_000);
         try (EngineUnderTest node =
@@ -78,13 +78,14 @@ public final class MovingBench {
         long start = System.nanoTime();
         Histogram moving = load(Long.MAX_VALUE, () -> idle.getCount() == 0);
         double seconds = (System.nanoTime() - start) / 1e9;
-        System.out.println("| | puts | p50 ms | p99 ms | p99.9 ms | most ms |");
+        System.out.println("| | puts | p50 ms | p99 ms | p99.9 ms | max ms |");
         System.out.println("|---|---|---|---|---|---|");
         row("quiet", quiet);
         row("merging and compacting", moving);
         System.out.printf(
                 Locale.ROOT,
-                "p99 moving / quiet: %.2f; %,d keys of %d B, %,d puts/s; in %.1f s the background built runs of %,d entries "
+                "p99 merging / quiet: %.2f; %,d keys of %d B, %,d puts/s; in %.1f s background work built"
+ + " sorted runs of %,d entries "
                         + "and compacted segments of %,d MB%n",
                 moving.getValueAtPercentile(99) / (double) quiet.getValueAtPercentile(99),
                 keys,
@@ -126,7 +127,7 @@ public final class MovingBench {
                 times.getMaxValue() / 1e6);
     }
 
-    /** When to stop, besides the number of puts. */
+    /** A stop condition that applies in addition to the number of puts. */
     @FunctionalInterface
     private interface Until {
         boolean isOver();

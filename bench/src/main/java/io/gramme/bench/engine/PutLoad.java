@@ -8,7 +8,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.LongUnaryOperator;
 import org.HdrHistogram.Histogram;
 
-/** Closed-loop durable puts: each acknowledgement sends the next, so many are outstanding all the time. */
+/** A closed loop of durable puts: each acknowledgement triggers the next put, so the number in flight is constant. */
 final class PutLoad {
     private final EngineUnderTest node;
     private final int valueBytes;
@@ -20,7 +20,7 @@ final class PutLoad {
         this(node, valueBytes, LongUnaryOperator.identity());
     }
 
-    /** @param keyNumber which key the n-th put writes */
+    /** @param keyNumber maps the number of a put to the number of its key */
     PutLoad(EngineUnderTest node, int valueBytes, LongUnaryOperator keyNumber) {
         this.node = node;
         this.valueBytes = valueBytes;
@@ -28,7 +28,11 @@ final class PutLoad {
         this.done = new CountDownLatch(node.shards);
     }
 
-    /** Puts first to first + count - 1, in order. @return puts per second */
+    /**
+     * Sends the puts numbered {@code first} to {@code first + count - 1}, in order.
+     *
+     * @return puts per second
+     */
     double run(long first, long count, int outstanding) throws InterruptedException {
         long start = System.nanoTime();
         for (int shard = 0; shard < node.shards; shard++) {
@@ -39,7 +43,7 @@ final class PutLoad {
         return count * 1e9 / (System.nanoTime() - start);
     }
 
-    /** Milliseconds under which that part of the puts was durable. */
+    /** Returns a percentile of the time until a put was durable, in milliseconds. */
     double percentile(double percent) {
         return latency.getValueAtPercentile(percent) / 1e6;
     }

@@ -1,3 +1,6 @@
-/** The storage engine alone, in one process on one real disk, beside a plain append loop and MapDB's own maps. */
+/**
+ * Benchmarks of the storage engine in isolation, on one real disk, with a plain append loop and MapDB's maps as
+ * baselines. As in a node, a shard's storage is accessed only from that shard's thread.
+ */
 @org.jspecify.annotations.NullMarked
 package io.gramme.bench.engine;

@@ -20,7 +20,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Plans for 4 096 partitions and 64 nodes in four zones. The bar is 1 s, the first plan of a fresh JVM included. */
+/** Measures planning for 4,096 partitions and 64 nodes in four zones. The target is 1 s, even in a cold JVM. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SingleShotTime)
 @OutputTimeUnit(TimeUnit.MILLISECONDS)
@@ -57,7 +57,7 @@ public class PlannerBenchmark {
         return Planner.plan(sixtyFour, PlanRequest.of(new Edit.Leave(7)));
     }
 
-    /** Every second node gets twice the weight: thousands of moves that depend on each other. */
+    /** Doubles the weight of every second node, which causes thousands of interdependent moves. */
     @Benchmark
     public Planning reweightHalf() {
         List<Edit> edits = new ArrayList<>();
@@ -65,7 +65,7 @@ public class PlannerBenchmark {
         return Planner.plan(sixtyFour, new PlanRequest(edits, false));
     }
 
-    /** Zones are redrawn: the rows of most partitions break the zone rule. */
+    /** Reassigns all zones, so that most replica sets violate the zone rule. */
     @Benchmark
     public Planning rezoneAll() {
         List<Edit> edits = new ArrayList<>();

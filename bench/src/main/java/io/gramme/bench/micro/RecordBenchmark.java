@@ -28,7 +28,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** What a replica does with each record: decode, merge, hash, encode. Values of 1 000 B, three coordinators. */
+/** Measures a replica's work per record (decode, merge, hash, encode) with 1,000 B values and three coordinators. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -39,7 +39,7 @@ public class RecordBenchmark {
     private static final long NOW = 1_700_000_000_000L;
     private static final int COORDINATORS = 3;
 
-    /** Concurrent values in each record. */
+    /** The number of siblings in each record. */
     @Param({"1", "10"})
     public int siblings;
 
@@ -49,7 +49,7 @@ public class RecordBenchmark {
     private KeyRecord concurrent = older;
     private byte[] encoded = {};
 
-    /** Two records that differ by one write, and one that has a write of its own. */
+    /** Builds a base record and two successors that are concurrent with each other. */
     @Setup
     public void write() {
         Coordination[] coordinators = new Coordination[COORDINATORS];
@@ -77,13 +77,13 @@ public class RecordBenchmark {
         return ((WriteOutcome.Accepted) outcome).stored().record();
     }
 
-    /** A newer record arrives. */
+    /** Merges an incoming record that supersedes the local one. */
     @Benchmark
     public KeyRecord mergeNewer() {
         return KeyRecord.merge(older, newer);
     }
 
-    /** A record arrives that knows nothing of the newest write here. */
+    /** Merges an incoming record that is concurrent with the local one. */
     @Benchmark
     public KeyRecord mergeConcurrent() {
         return KeyRecord.merge(newer, concurrent);

@@ -18,7 +18,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** From a key to its owners: with the hash known, and with the key still to be hashed. The bar is 100 ns. */
+/** Measures finding a key's owners, with and without hashing the key. The target is 100 ns. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -28,7 +28,7 @@ import org.openjdk.jmh.annotations.Warmup;
 public class RingLookupBenchmark {
     private static final int KEYS = 1 << 16;
 
-    /** Q. */
+    /** The number of partitions, Q. */
     @Param({"256", "4096"})
     public int partitions;
 
@@ -48,20 +48,20 @@ public class RingLookupBenchmark {
         return keys[next++ & (KEYS - 1)];
     }
 
-    /** The row of a key whose hash is known. */
+    /** Looks up the replica set of a key that is already hashed. */
     @Benchmark
     public Row lookup() {
         return ring.lookup(nextKey());
     }
 
-    /** The first owner as a member, from the bytes of bucket and key. */
+    /** Hashes the bucket and key, then resolves the first owner to a ring member. */
     @Benchmark
     public Member hashAndFirstOwner() {
         Key known = nextKey();
         Row row = ring.lookup(Key.of(known.bucket(), known.name()));
         Member owner = ring.member(row.owner(0));
         if (owner == null) {
-            throw new IllegalStateException("row without member");
+            throw new IllegalStateException("the first owner of the replica set is not a ring member");
         }
         return owner;
     }

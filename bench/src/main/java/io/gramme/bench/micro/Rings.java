@@ -12,11 +12,11 @@ import io.gramme.ring.plan.Newcomer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Rings to measure with. */
+/** Builds rings for the benchmarks. */
 final class Rings {
     private Rings() {}
 
-    /** A ring of N = 3 whose nodes stand in four zones. */
+    /** Bootstraps a ring with N = 3 whose nodes are spread over four zones. */
     static Ring founded(ClusterId cluster, int partitions, int nodes) {
         List<Newcomer> founders = new ArrayList<>();
         for (int i = 0; i < nodes; i++) {

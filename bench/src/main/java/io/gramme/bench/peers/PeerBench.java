@@ -10,10 +10,11 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * What encryption between nodes costs, and with whose TLS: requests that two transports exchange for each second of processor
- * time, plain, with the JDK's TLS and with BoringSSL, each in a process of its own, in turn, medians of all rounds.
+ * Measures the cost of encryption between nodes, as requests exchanged per second of CPU time: unencrypted, with the
+ * JDK's TLS and with BoringSSL. The variants alternate, each in its own process, and the medians of all rounds are
+ * printed.
  *
- * <p>{@code ./bench/run peers [rounds] [megabytes of each measurement]}
+ * <p>{@code ./bench/run peers [rounds] [megabytes per measurement]}
  */
 public final class PeerBench {
     private static final int[] BODIES = {100, 1_000, 60_000};
@@ -31,7 +32,7 @@ public final class PeerBench {
     public static void main(String[] args) throws Exception {
         int rounds = args.length > 0 ? Integer.parseInt(args[0]) : 5;
         long bytes = 1_000_000L * (args.length > 1 ? Long.parseLong(args[1]) : 1_000);
-        System.out.printf("%-10s %8s %16s %14s %8s%n", "TLS", "bytes", "requests/CPU s", "MB/CPU s", "of plain");
+        System.out.printf("%-10s %8s %16s %14s %8s%n", "TLS", "bytes", "requests/CPU s", "MB/CPU s", "vs plain");
         for (int body : BODIES) {
             Map<String, List<Double>> rates = new LinkedHashMap<>();
             for (int round = 0; round < rounds; round++) {
@@ -71,7 +72,7 @@ public final class PeerBench {
             }
             process.waitFor();
             if (last == null) {
-                throw new IOException(kind + " measured nothing");
+                throw new IOException(kind + " printed no result");
             }
             return 1e9 / Long.parseLong(last);
         }

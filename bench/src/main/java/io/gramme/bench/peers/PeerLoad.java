@@ -33,9 +33,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Two transports of one shard each, on one loop each, that exchange messages over loopback: one sends requests with a body,
- * the other answers in a byte. Prints the processor time of
- * both for each request, in nanoseconds, for {@link PeerBench}.
+ * The child process of {@link PeerBench}. Two single-shard transports, each on its own event loop, exchange messages
+ * over loopback: one sends requests with a body, and the other replies with one byte. Prints their combined CPU time
+ * per request in nanoseconds.
  */
 final class PeerLoad {
     private static final int OUTSTANDING = 64;
@@ -58,7 +58,10 @@ final class PeerLoad {
         this.message = new Forward(0, new byte[bytes]);
     }
 
-    /** Arguments: {@code plain} or {@code tls}, bytes of a request, requests to measure after as many to warm up. */
+    /**
+     * Arguments: {@code plain} or {@code tls}, the request size in bytes, and the number of requests to measure. The
+     * same number of requests is sent first as a warm-up.
+     */
     public static void main(String[] args) throws Exception {
         ClusterSecret secret =
                 args[0].equals("tls") ? ClusterSecret.of("a secret for this run", null) : ClusterSecret.none();
@@ -109,7 +112,7 @@ final class PeerLoad {
 
     private void onOutcome(Peer from, Outcome outcome) {
         if (!(outcome instanceof Forwarded)) {
-            throw new IllegalStateException("not answered: " + outcome);
+            throw new IllegalStateException("request failed: " + outcome);
         }
         done++;
         if (done == requests) {

@@ -1,3 +1,3 @@
-/** What messages between two nodes cost on their transport alone. */
+/** Benchmarks the transport between two nodes in isolation. Each transport is confined to its own event loop. */
 @org.jspecify.annotations.NullMarked
 package io.gramme.bench.peers;

@@ -9,8 +9,8 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 
 /**
- * A bare HTTP server: a fixed body to every GET, 204 to every PUT once its body has arrived. {@code BareServer PORT LOOPS
- * BYTES}.
+ * A minimal HTTP server that returns a fixed body for every GET, and 204 for every PUT after reading its body. Usage:
+ * {@code BareServer PORT LOOPS BYTES}.
  */
 public final class BareServer extends AbstractVerticle {
     private final int port;

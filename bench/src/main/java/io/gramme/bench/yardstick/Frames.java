@@ -6,7 +6,7 @@ import io.vertx.core.net.NetSocket;
 import io.vertx.core.parsetools.RecordParser;
 import java.util.function.Consumer;
 
-/** Length-prefixed frames over a socket: one write for all frames of a turn. */
+/** Length-prefixed frames on a socket, with one write per event loop iteration. Confined to its Vert.x context. */
 final class Frames {
     private final NetSocket socket;
     private final Context context;

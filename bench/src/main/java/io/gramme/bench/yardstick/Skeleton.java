@@ -16,9 +16,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The least a quorum store must do: HTTP in, frames to two peers, one log with group fsync, an answer at two of three. No
- * ring, no versions, no checks, no recovery, values in a hash map. {@code Skeleton NUMBER DIRECTORY} with numbers 0 to 2:
- * HTTP on 8100 + number, peers on 9100 + number.
+ * A minimal quorum store that serves as an upper bound for throughput. It accepts HTTP, replicates to two peers,
+ * appends to one log with group commit and responds after two of three acknowledgements. It keeps values in a hash map
+ * and has no ring, versions, validation or recovery.
+ *
+ * <p>Usage: {@code Skeleton NUMBER DIRECTORY}, with NUMBER from 0 to 2. The HTTP port is 8100 + NUMBER and the peer
+ * port is 9100 + NUMBER.
  */
 public final class Skeleton extends AbstractVerticle {
     private static final int NODES = 3;
@@ -129,7 +132,7 @@ public final class Skeleton extends AbstractVerticle {
         }
     }
 
-    /** Counts to the quorum, then answers; forgets the request when all have spoken. */
+    /** Returns a callback that responds at the quorum and discards the request after the last acknowledgement. */
     private Runnable ack(long id, Runnable answer) {
         int[] acks = {0};
         Runnable ack = () -> {

@@ -11,7 +11,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** An append-only file with one writer thread and one fsync for all that waits: the group commit at its barest. */
+/** A minimal group commit: one writer thread appends the queued records and fsyncs once per batch. Thread-safe. */
 final class SyncedLog {
     private static final int MOST_AT_ONCE = 512;
     private static final int BUFFER_BYTES = 1 << 20;
@@ -29,7 +29,7 @@ final class SyncedLog {
         writer.start();
     }
 
-    /** Appends a record of at most a MiB; {@code done} runs on the context once it is on disk. */
+    /** Appends a record of at most 1 MiB, and runs {@code done} on the context once the record is durable. */
     void append(byte[] record, Context context, Runnable done) {
         queue.add(new Append(record, context, done));
     }
@@ -54,7 +54,7 @@ final class SyncedLog {
                 tell(batch);
             }
         } catch (IOException | InterruptedException fault) {
-            throw new IllegalStateException("the log ends", fault);
+            throw new IllegalStateException("the log writer failed", fault);
         }
     }
 

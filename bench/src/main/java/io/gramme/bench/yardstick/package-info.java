@@ -1,6 +1,7 @@
 /**
- * What the figures are held against: the least that a quorum store can do, and the least that an HTTP server can do, on
- * the same libraries. Throw-away programs, without checks, rings or versions; never shipped.
+ * Baselines for the benchmarks: a minimal quorum store and a minimal HTTP server, built on the same libraries as
+ * Gramme. They have no validation, ring or versions and are never shipped. Their state is confined to Vert.x event
+ * loops, except for the log's writer thread.
  */
 @org.jspecify.annotations.NullMarked
 package io.gramme.bench.yardstick;

@@ -6,18 +6,18 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Processor time of a JVM's just-in-time compilers, as Linux tells it for their threads. */
+/** Reads the CPU time of a JVM's JIT compiler threads from Linux's {@code /proc}. */
 final class CompilerTime {
-    /** Linux cuts names at 15 characters. */
+    /** Linux truncates thread names to 15 characters. */
     private static final String NAME_END = " CompilerThre) ";
-    /** Place of {@code utime} behind the name; {@code stime} follows. */
+    /** The index of {@code utime} among the fields after the name; {@code stime} is the next field. */
     private static final int USER_TICKS = 11;
 
     private static final long TICK_NANOS = 10_000_000;
 
     private CompilerTime() {}
 
-    /** Of the compiler threads that the process has now. */
+    /** Returns the total CPU time of the compiler threads that currently exist in the process. */
     static long nanos(long pid) throws IOException {
         long ticks = 0;
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/" + pid + "/task"))) {

@@ -19,9 +19,10 @@ import site.ycsb.DBException;
 import site.ycsb.Status;
 
 /**
- * YCSB over plain HTTP, one connection of each thread to each node, keys spread over the nodes by hash. Property {@code
- * urls} names the nodes ({@code host:port,host:port}), {@code path} what stands before the key, {@code ca} a file with the
- * authority of nodes that speak TLS, {@code token} who asks.
+ * A YCSB binding for plain HTTP. Each thread has one connection to each node and chooses the node by the key's hash.
+ *
+ * <p>Properties: {@code urls} lists the nodes ({@code host:port,host:port}), {@code path} is the URL prefix of a key,
+ * {@code ca} is the CA certificate file for nodes that use TLS, and {@code token} is the access token.
  */
 public final class HttpDb extends PutGetDb {
     private static final byte[] NOTHING = {};
@@ -77,7 +78,7 @@ public final class HttpDb extends PutGetDb {
         Status with(KeptAlive node) throws IOException;
     }
 
-    /** A connection that failed is opened anew by the next operation; the one it failed in counts as an error. */
+    /** Runs one exchange. If the connection fails, the operation counts as an error and the next one reconnects. */
     private Status ask(String key, Exchange exchange) {
         int index = Math.floorMod(key.hashCode(), addresses.length);
         try {

@@ -12,12 +12,13 @@ import java.util.Locale;
 import javax.net.SocketFactory;
 
 /**
- * One kept-alive HTTP/1.1 connection, one exchange at a time: the least a client can cost, so that it takes little of the
- * cores it shares with what it measures. Understands answers with a length or without a body; nothing else is sent to it.
+ * A minimal client for one keep-alive HTTP/1.1 connection, which takes little CPU time from the servers on the same
+ * machine. It supports only responses that have a {@code Content-Length} or no body. Not thread-safe: it runs one
+ * exchange at a time.
  */
 final class KeptAlive implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 10_000;
-    /** One that has rested for longer may have been closed at the other end. */
+    /** A connection that has been idle for longer may have been closed by the server. */
     private static final long FRESH_NANOS = 1_000_000_000L;
 
     private final String host;
@@ -28,7 +29,7 @@ final class KeptAlive implements AutoCloseable {
     private byte[] body = {};
     private long usedAt = System.nanoTime();
 
-    /** @param token of a bearer, empty for none */
+    /** @param token the bearer token, or empty for none */
     KeptAlive(String address, SocketFactory sockets, String token) throws IOException {
         int colon = address.lastIndexOf(':');
         this.host = address;
@@ -40,12 +41,12 @@ final class KeptAlive implements AutoCloseable {
         this.out = socket.getOutputStream();
     }
 
-    /** Body of the last answer. */
+    /** Returns the body of the last response. */
     byte[] body() {
         return body;
     }
 
-    /** Whether another request may be sent: nodes close connections that nobody has used for a while, as all servers do. */
+    /** Returns whether the connection is still usable; nodes close idle connections. */
     boolean isOpen() throws IOException {
         if (System.nanoTime() - usedAt < FRESH_NANOS) {
             return true;
@@ -62,7 +63,11 @@ final class KeptAlive implements AutoCloseable {
         }
     }
 
-    /** Sends a request and waits for its answer. @return the status */
+    /**
+     * Sends a request and waits for the response.
+     *
+     * @return the status code
+     */
     int exchange(String method, String path, byte[] content) throws IOException {
         String head = method + ' ' + path + " HTTP/1.1\r\nHost: " + host + token
                 + (method.equals("PUT") ? "\r\nContent-Length: " + content.length : "") + "\r\n\r\n";
@@ -87,7 +92,7 @@ final class KeptAlive implements AutoCloseable {
         }
         body = in.readNBytes(length);
         if (body.length < length) {
-            throw new EOFException(host + " closed in the middle of an answer");
+            throw new EOFException(host + " closed the connection in the middle of a response");
         }
         return Integer.parseInt(status.substring("HTTP/1.1 ".length(), "HTTP/1.1 ".length() + 3));
     }
@@ -96,7 +101,7 @@ final class KeptAlive implements AutoCloseable {
         StringBuilder line = new StringBuilder(64);
         for (int c = in.read(); c != '\n'; c = in.read()) {
             if (c < 0) {
-                throw new EOFException(host + " closed");
+                throw new EOFException(host + " closed the connection");
             }
             if (c != '\r') {
                 line.append((char) c);

@@ -10,11 +10,11 @@ import org.HdrHistogram.Histogram;
 import site.ycsb.DB;
 import site.ycsb.Workload;
 
-/** One load, from the start of its threads to their end: what was done, how long each took, and what it cost. */
+/** One load phase: starts the client threads and collects their throughput, latencies and CPU time. */
 final class Load {
     private static final double MICROS = 1_000;
     private static final double P99 = 99;
-    /** At a fixed rate nothing is due before the threads have started: that time is not the store's. */
+    /** Delays a fixed-rate schedule until the threads have started, so their start-up does not count as latency. */
     private static final long START_NANOS = 200_000_000;
 
     private final List<LoadThread> threads = new ArrayList<>();
@@ -27,19 +27,19 @@ final class Load {
     private long serverCost;
 
     /**
-     * What its threads do.
+     * The work of a load phase.
      *
-     * @param inserts whether records are put once, else the workload's reads and updates
-     * @param operations how many of them in all
-     * @param rate a second, 0 for as many as they can
+     * @param inserts true to insert each record once, false to run the workload's reads and updates
+     * @param operations the total number of operations
+     * @param rate operations per second, or 0 for no limit
      */
     record Plan(boolean inserts, long operations, int rate) {}
 
     /**
      * Starts one thread for each binding.
      *
-     * @param ready how many of the bindings are connected; the others do it first, as part of the load
-     * @param pids processes that serve it
+     * @param ready the number of bindings that are already connected; the others connect during the measurement
+     * @param pids the server processes
      */
     Load(Workload workload, List<DB> bindings, int ready, Plan plan, List<Long> pids) {
         this.beganNanos = System.nanoTime() + (plan.rate() == 0 ? 0 : START_NANOS);
@@ -77,7 +77,7 @@ final class Load {
         return new Standstill.Totals(done, cpuNanos(own) + serversNanos(), compilerNanos);
     }
 
-    /** Waits until all that was planned is done. */
+    /** Waits until all planned operations have completed. */
     void awaitEnd() throws InterruptedException {
         for (LoadThread thread : threads) {
             thread.join();
@@ -85,7 +85,7 @@ final class Load {
         account();
     }
 
-    /** Stops: time and cost are those until now, operations under way still count as done. */
+    /** Stops the load. Elapsed time and CPU time end now, but operations in flight still count as completed. */
     void end() throws InterruptedException {
         account();
         threads.forEach(LoadThread::end);
@@ -101,8 +101,8 @@ final class Load {
     }
 
     /**
-     * Operations a second; mean and p99 of reads, then of writes, in ms; errors; processor time for an operation of the client
-     * and of the servers, in us.
+     * Returns tab-separated results: op/s; the mean and p99 latency of reads, then of writes, in ms; errors; and the
+     * CPU time per operation of the client and of the servers, in microseconds.
      */
     String line() {
         Histogram reads = new Histogram(3);

@@ -17,22 +17,22 @@ import site.ycsb.measurements.Measurements;
 import site.ycsb.workloads.CoreWorkload;
 
 /**
- * YCSB's workloads and bindings in a process that stays: what it is told on standard input it does, and answers with one line
- * of values separated by tabs. So each system is measured through a client that is as warm as the system, and what a new
- * process makes of its first seconds is a figure of its own.
+ * Runs YCSB workloads in a long-lived process, so that the client is as warm as the system it measures and a cold
+ * client can be measured separately. It reads commands from standard input and prints one line of tab-separated values
+ * for each.
  *
- * <p>Arguments are YCSB's properties, {@code name=value}, and {@code db}, the binding's class; {@code threads}; {@code pids},
- * the processes that serve it. The lines it takes:
+ * <p>The arguments are {@code name=value} pairs: YCSB's properties, {@code db} (the binding's class), {@code threads}
+ * and {@code pids} (the server processes). The commands are:
  *
  * <ul>
- *   <li>{@code first}: connects and reads once; answers with the milliseconds from the first call to the answer.
- *   <li>{@code load}: puts all records once.
- *   <li>{@code warm READ_SHARE SECONDS}: until {@link Standstill}, so many seconds at most; answers with the seconds, and the
- *       per cent of processor time that compilers still took.
- *   <li>{@code run READ_SHARE SECONDS RATE}: at so many operations a second, 0 for as many as it can.
+ *   <li>{@code first}: connects and reads once. Prints the milliseconds from the first call to the response.
+ *   <li>{@code load}: inserts each record once.
+ *   <li>{@code warm READ_SHARE SECONDS}: runs until {@link Standstill} is reached, for at most SECONDS. Prints the
+ *       elapsed seconds and the JIT compilers' remaining percentage of CPU time.
+ *   <li>{@code run READ_SHARE SECONDS RATE}: runs at RATE operations per second, or without a limit if RATE is 0.
  * </ul>
  *
- * {@code load} and {@code run} answer with {@link Load#line()}.
+ * <p>{@code load} and {@code run} print {@link Load#line()}.
  */
 public final class LoadClient {
     private static final double MICROS = 1_000;
@@ -48,7 +48,7 @@ public final class LoadClient {
     }
 
     public static void main(String[] args) throws Exception {
-        // A thread less would be another load.
+        // Abort if a thread dies, because fewer threads would change the load.
         Thread.setDefaultUncaughtExceptionHandler((thread, fault) -> {
             fault.printStackTrace();
             Runtime.getRuntime().halt(1);
@@ -63,7 +63,7 @@ public final class LoadClient {
         for (DB binding : client.bindings) {
             binding.cleanup();
         }
-        // A client's threads may outlive it.
+        // A driver's threads could otherwise keep the JVM alive.
         System.exit(0);
     }
 
@@ -73,7 +73,7 @@ public final class LoadClient {
             case "load" -> load();
             case "warm" -> warm(order[1], Integer.parseInt(order[2]));
             case "run" -> run(order[1], Integer.parseInt(order[2]), Integer.parseInt(order[3]));
-            default -> throw new IOException("unknown order " + order[0]);
+            default -> throw new IOException("unknown command " + order[0]);
         };
     }
 

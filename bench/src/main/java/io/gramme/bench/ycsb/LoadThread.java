@@ -15,8 +15,8 @@ import site.ycsb.Status;
 import site.ycsb.Workload;
 
 /**
- * One user of a store: does one operation after the other. With a pace, an operation's time counts from the moment at which
- * it was due, so that a store that stalls is charged for all who would have come meanwhile.
+ * One client thread, which runs operations sequentially. At a fixed rate, latency is measured from an operation's
+ * scheduled time, which avoids coordinated omission when the store stalls.
  */
 final class LoadThread extends Thread {
     private final Workload workload;
@@ -34,7 +34,7 @@ final class LoadThread extends Thread {
     private volatile long done;
     private volatile boolean over;
 
-    /** @param left operations that all threads together still have to begin */
+    /** @param left the number of operations not yet started, shared by all threads */
     LoadThread(Workload workload, DB binding, boolean connected, boolean inserts, AtomicLong left) {
         this.workload = workload;
         this.binding = binding;
@@ -43,7 +43,7 @@ final class LoadThread extends Thread {
         this.left = left;
     }
 
-    /** Before its start: when the first operation is due, and how far apart they are, 0 for one after the other. */
+    /** Sets the time of the first operation and the interval, 0 for no pacing. Call before starting the thread. */
     void pace(long firstNanos, long apart) {
         dueNanos = firstNanos;
         apartNanos = apart;
@@ -106,7 +106,7 @@ final class LoadThread extends Thread {
         return status;
     }
 
-    /** The binding, timed. */
+    /** Wraps the binding to record latencies. */
     @SuppressWarnings("NonApiType") // the signature is YCSB's
     private final class TimedDb extends DB {
         @Override

@@ -8,7 +8,7 @@ import site.ycsb.ByteIterator;
 import site.ycsb.DB;
 import site.ycsb.Status;
 
-/** A binding of a store that puts and gets whole values: an update is an insert; the other operations are not used. */
+/** The base of bindings that put and get whole values. An update is an insert; deletes and scans are unsupported. */
 abstract class PutGetDb extends DB {
     static final String FIELD = "field0";
 

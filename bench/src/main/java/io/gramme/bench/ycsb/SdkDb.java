@@ -17,8 +17,9 @@ import site.ycsb.ByteIterator;
 import site.ycsb.Status;
 
 /**
- * YCSB over the SDK, one client for all threads. Properties: {@code urls}, {@code bucket}, and {@code contexts=true} for a
- * bucket that keeps siblings: an update then reads first and writes with the context it was shown.
+ * A YCSB binding for the SDK, with one client for all threads. Properties: {@code urls}, {@code bucket}, and
+ * {@code contexts=true} for a bucket that keeps siblings. With contexts, an update reads the key first and writes with
+ * the returned causal context.
  */
 public final class SdkDb extends PutGetDb {
     private static @Nullable GrammeClient shared;
@@ -79,7 +80,7 @@ public final class SdkDb extends PutGetDb {
         }
     }
 
-    /** Siblings are an answer too, where a bucket keeps them. */
+    /** Reads from a bucket that keeps siblings, in which several values are a successful result. */
     private Status readAll(String key, Map<String, ByteIterator> result) {
         List<Sibling<byte[]>> shown = bucket().getAll(key).all();
         shown.forEach(one -> result.put(FIELD, new ByteArrayByteIterator(one.value())));

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * Says when a store and its client are warm: throughput of the last ten seconds is at most 3 % above that of the ten seconds
- * before, and just-in-time compilers took less than 5 % of their processor time. Throughput alone says too little: it can be level
- * while compilers still take much of a small machine.
+ * Detects the end of the warm-up: the throughput of the last ten seconds is at most 3 % above that of the previous ten,
+ * and JIT compilers used less than 5 % of the CPU time of the client and servers. Throughput alone is not enough,
+ * because it can be flat while compilers still use much of a small machine.
  */
 final class Standstill {
     private static final int WINDOW = 10;
@@ -16,10 +16,10 @@ final class Standstill {
 
     private final List<Totals> seconds = new ArrayList<>();
 
-    /** What client and servers have done so far. */
+    /** The cumulative counters of the client and the servers. */
     record Totals(long operations, long processorNanos, long compilerNanos) {}
 
-    /** At the start, and after each second. */
+    /** Adds a sample. Call at the start and then once per second. */
     void add(Totals totals) {
         seconds.add(totals);
     }
@@ -30,12 +30,12 @@ final class Standstill {
                 && compilerShare() < COMPILING;
     }
 
-    /** Of the processor time of the last ten seconds, 0 to 1. */
+    /** Returns the compilers' share of the CPU time in the last ten seconds, from 0 to 1. */
     double compilerShare() {
         return (double) growth(Totals::compilerNanos, 0) / Math.max(1, growth(Totals::processorNanos, 0));
     }
 
-    /** A total falls when a compiler's thread ends; that second then counts for nothing. */
+    /** Sums the increases over one window. A total drops when a compiler thread exits; that second counts as zero. */
     private long growth(ToLongFunction<Totals> total, int secondsAgo) {
         int end = seconds.size() - secondsAgo;
         long sum = 0;
