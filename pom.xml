@@ -15,11 +15,10 @@
     </license>
   </licenses>
 
-  <!-- Arrows between modules: cli -> client -> ring (node in tests); node -> ring, gossip; chaos -> node, client, ring, gossip;
-       bench -> node, client; testkit -> node, client; examples -> client (testkit in tests);
-       client/spring-boot-starter -> client. No others.
-       dist has no code: it puts the jars of node and cli into one folder. docker has tests alone, and needs node.
-       build has no code either: it checks the sizes and names in all sources. -->
+  <!-- Allowed module dependencies: cli -> client -> ring (node in tests); node -> ring, gossip; chaos -> node, client,
+       ring, gossip; bench -> node, client; testkit -> node, client; examples -> client (testkit in tests);
+       client/spring-boot-starter -> client. dist has no code and assembles the node and cli jars. docker has only tests
+       and depends on node. build has no code and checks sizes and names in all sources. -->
   <modules>
     <module>ring</module>
     <module>gossip</module>
@@ -39,32 +38,33 @@
   </modules>
 
   <properties>
-    <!-- The release's number, here alone: poms, jars, packages, node and tool follow. -->
+    <!-- The only definition of the release version. POMs, jars, packages, the node and the CLI derive theirs from it. -->
     <revision>0.3.0</revision>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- false lists all warnings at once; the first one ends a build that fails on them. -->
+    <!-- Set to false to list all warnings; otherwise the first warning fails the build. -->
     <gramme.failOnWarning>true</gramme.failOnWarning>
-    <!-- Most tests end before optimised code pays. Modules whose tests loop over little code leave this empty. -->
+    <!-- Most tests are too short to benefit from JIT optimization. Modules with hot test loops leave this empty. -->
     <gramme.test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m</gramme.test.compiler>
-    <!-- What would take the build over 15 minutes on two slow cores. -Pslow runs these tests, as CI does. -->
+    <!-- Excludes tests that would push the build past 15 minutes on two slow cores. -Pslow runs them, as CI does. -->
     <excludedGroups>slow</excludedGroups>
-    <!-- The launcher's build sets it; a plain build needs no git. -->
+    <!-- Set by the launcher's build, so that a plain build does not need Git. -->
     <gramme.commit>unknown</gramme.commit>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <!-- How a pom is written for those who take the artefact. What applications take says ossrh: versions instead of a parent. -->
+    <!-- How published POMs are flattened. Modules for applications use ossrh, which inlines versions and drops the
+         parent. -->
     <gramme.published>resolveCiFriendliesOnly</gramme.published>
     <gramme.root>${maven.multiModuleProjectDirectory}</gramme.root>
 
-    <!-- Its BOM names the versions of Netty and Jackson too. -->
+    <!-- This BOM also manages the versions of Netty and Jackson. -->
     <vertx.version>5.2.3</vertx.version>
     <mapdb.version>3.1.0</mapdb.version>
     <kryo.version>5.6.2</kryo.version>
     <dropwizard.metrics.version>4.2.40</dropwizard.metrics.version>
     <micrometer.version>1.15.12</micrometer.version>
     <opentelemetry.version>1.63.0</opentelemetry.version>
-    <!-- Boot's own choice of Log4j stands before the one that comes with Vert.x. -->
+    <!-- Boot's Log4j version takes precedence over the one from Vert.x. -->
     <spring.boot.version>3.5.16</spring.boot.version>
     <spring.boot.log4j.version>2.24.3</spring.boot.log4j.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -88,7 +88,7 @@
     <nullaway.version>0.14.3</nullaway.version>
     <checkstyle.version>10.26.1</checkstyle.version>
     <palantir.version>2.103.0</palantir.version>
-    <!-- Transitive versions that their owners leave open or outdated; docs/adr/0002 says why each is pinned. -->
+    <!-- Pins transitive dependencies whose versions are unbounded or outdated. docs/adr/0002 gives the reasons. -->
     <kotlin.version>1.9.25</kotlin.version>
     <lz4.version>1.13.0</lz4.version>
   </properties>
@@ -155,8 +155,8 @@
         <groupId>org.mapdb</groupId>
         <artifactId>mapdb</artifactId>
         <version>${mapdb.version}</version>
-        <!-- Its sorted tables and volumes, all that we use, need Kotlin's library, and elsa for a list of standard
-             serializers. Guava and Eclipse Collections serve its stores, B-trees and hash maps alone. -->
+        <!-- Gramme uses only MapDB's sorted tables and volumes, which need the Kotlin library and elsa (for a list of
+             standard serializers). Only its stores, B-trees and hash maps need Guava and Eclipse Collections. -->
         <exclusions>
           <exclusion>
             <groupId>com.google.guava</groupId>
@@ -302,7 +302,7 @@
 
   <dependencies>
     <dependency>
-      <!-- Annotations for compilers alone: nobody needs them at run time, and no application has to take them. -->
+      <!-- Compile-time annotations. They are not needed at run time or passed on to applications. -->
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
       <scope>provided</scope>
@@ -412,7 +412,7 @@
           <version>3.7.1</version>
         </plugin>
         <plugin>
-          <!-- The classes that programs were compiled against at the last release still fit them: build/keep-release. -->
+          <!-- Checks binary compatibility with the last release; see build/keep-release. -->
           <groupId>com.github.siom79.japicmp</groupId>
           <artifactId>japicmp-maven-plugin</artifactId>
           <version>0.27.0</version>
@@ -448,7 +448,7 @@
                 <include>io.gramme.spring</include>
               </includes>
               <excludes>
-                <!-- Boot makes it, of properties that ReleasedPropertiesTest looks for. -->
+                <!-- Boot creates this class from properties, which ReleasedPropertiesTest checks. -->
                 <exclude>io.gramme.spring.boot.GrammeProperties</exclude>
               </excludes>
               <onlyModified>true</onlyModified>
@@ -465,7 +465,7 @@
     </pluginManagement>
     <plugins>
       <plugin>
-        <!-- Writes the number into the poms that are installed: an application's Maven does not know ${revision}. -->
+        <!-- Writes the version into installed POMs, because an application's build cannot resolve ${revision}. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
         <version>1.8.0</version>
@@ -502,12 +502,12 @@
                 </requireJavaVersion>
                 <requireMavenVersion>
                   <version>[3.9,)</version>
-                  <message>Use ./mvnw: it brings the Maven this build is tested with.</message>
+                  <message>Use ./mvnw, which provides the Maven version that this build is tested with.</message>
                 </requireMavenVersion>
                 <banDynamicVersions>
                   <allowSnapshots>true</allowSnapshots>
                   <ignores>
-                    <!-- MapDB's own ranges; the managed versions above decide what is used. -->
+                    <!-- MapDB declares version ranges; the managed versions above override them. -->
                     <ignore>org.jetbrains.kotlin:*</ignore>
                     <ignore>net.jpountz.lz4:*</ignore>
                   </ignores>
@@ -565,7 +565,7 @@
               <failOnWarning>${gramme.failOnWarning}</failOnWarning>
               <compilerArgs>
                 <arg>-Xlint:all,-processing,-serial,-options,-exports,-requires-automatic,-classfile</arg>
-                <!-- As the JDK's own classes: linking concatenations costs a new process tens of milliseconds. -->
+                <!-- Inline string concatenation, as the JDK does: linking it costs tens of milliseconds at startup. -->
                 <arg>-XDstringConcat=inline</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
@@ -606,7 +606,7 @@
             <signaturesFile>${gramme.root}/build/forbidden-calls.txt</signaturesFile>
           </signaturesFiles>
           <excludes>
-            <!-- The only places where the outside world enters (docs/adr/0001). -->
+            <!-- Only these adapters may make nondeterministic calls (docs/adr/0001). -->
             <exclude>io/gramme/node/runtime/vertx/**</exclude>
             <exclude>io/gramme/node/runtime/nio/**</exclude>
             <exclude>io/gramme/client/transport/**</exclude>
@@ -637,7 +637,8 @@
 
   <profiles>
     <profile>
-      <!-- Most of the compiler's time. -Derrorprone.skip is for classes that no later ./mvnw verify takes as checked. -->
+      <!-- Error Prone takes most of the compile time. Use -Derrorprone.skip only if no later ./mvnw verify reuses the
+           classes. -->
       <id>error-prone</id>
       <activation>
         <property>
@@ -664,7 +665,7 @@
       </build>
     </profile>
     <profile>
-      <!-- The tests that a plain build leaves out, and no others. -->
+      <!-- Runs only the tests that the default build excludes. -->
       <id>slow</id>
       <properties>
         <groups>slow</groups>
@@ -672,7 +673,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- A test that -Dtest names runs, slow or not. -->
+      <!-- A test selected with -Dtest runs even if it is tagged as slow. -->
       <id>named-tests</id>
       <activation>
         <property>
@@ -701,7 +702,7 @@
             </executions>
           </plugin>
           <plugin>
-            <!-- Beside each jar that applications take; the server's is made in dist. -->
+            <!-- Attaches an SBOM to each jar that applications use. The server's SBOM is built in dist. -->
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
             <version>2.9.3</version>
@@ -731,7 +732,7 @@
               <quiet>true</quiet>
               <doclint>none</doclint>
               <notimestamp>true</notimestamp>
-              <!-- By the class path: a module that has no more than a name is beyond javadoc. -->
+              <!-- Uses the class path, because javadoc cannot handle automatic modules. -->
               <legacyMode>true</legacyMode>
             </configuration>
             <executions>

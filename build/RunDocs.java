@@ -12,17 +12,22 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Runs what documents print: every line that begins with {@code $} in a fence marked {@code console}, in one folder of its
- * own, and compares what comes out with the lines below it.
+ * Tests the examples in documents. Runs each line that starts with {@code $} in a {@code console} code block, in a
+ * temporary directory, and compares its output with the lines that follow it.
  *
  * <pre>java build/RunDocs.java [--cluster | --machines] [--write] [--base-port 7070] [--gramme PATH] FILE.md ...</pre>
  *
- * {@code --cluster} starts a local cluster before the first file; {@code --machines} plays three machines on addresses of this
- * one, joined to a cluster as the manual says, each with a home of its own. Commands run on the first of them; those of a
- * fence after {@code <!-- on each machine -->} on all, one machine after the other, and the last one's output is compared. {@code --write} puts what came out into the files instead of
- * comparing. Numbers, long tokens and the width of columns may differ from run to run and are not compared; a line {@code ...}
- * stands for any lines, and a fence after {@code <!-- output varies -->} is run but not compared. A command must end with 0,
- * unless the comment {@code <!-- exit N -->} stands before its fence. A local cluster left running is taken down.
+ * <ul>
+ *   <li>{@code --cluster} starts a local cluster before the first file.
+ *   <li>{@code --machines} simulates a cluster of three machines on loopback addresses, each with its own home
+ *       directory. Commands run on the first machine. A block after {@code <!-- on each machine -->} runs on each
+ *       machine in turn.
+ *   <li>{@code --write} writes the actual output into the files instead of comparing it.
+ * </ul>
+ *
+ * <p>The comparison ignores numbers, long tokens and column widths. A line {@code ...} matches any lines, and a block
+ * after {@code <!-- output varies -->} is run but not compared. Commands must exit with 0, but {@code <!-- exit N -->}
+ * before a block sets the exit code expected of its last command. A local cluster left running is stopped at the end.
  */
 public final class RunDocs {
     private static final long PATIENCE_SECONDS = 120;
@@ -57,7 +62,7 @@ public final class RunDocs {
             if (cluster) {
                 Ran up = run.run("./gramme local up");
                 if (up.code != 0) {
-                    throw new IOException("no cluster to run the documents with:\n" + up.text);
+                    throw new IOException("could not start a cluster for the examples:\n" + up.text);
                 }
             }
             if (machines) {
@@ -71,11 +76,11 @@ public final class RunDocs {
         }
         run.faults.forEach(System.err::println);
         System.out.println(
-                run.commands + " commands of " + rest.size() + " documents run, " + run.faults.size() + " faults");
+                run.commands + " commands in " + rest.size() + " documents run, " + run.faults.size() + " failures");
         System.exit(run.faults.isEmpty() ? 0 : 1);
     }
 
-    /** Three commands: one here, and the two that it prints. */
+    /** Runs {@code gramme init} on the first machine, and the two join commands that it prints on the others. */
     private void joinMachines() throws IOException, InterruptedException {
         machines = true;
         Ran begun = run("gramme init " + String.join(" ", MACHINES) + " --base-port " + base + " 2>&1");
@@ -85,9 +90,9 @@ public final class RunDocs {
                 .filter(line -> line.startsWith("gramme join "))
                 .toList();
         if (begun.code != 0 || joins.size() != MACHINES.size() - 1) {
-            throw new IOException("no machines to run the documents with:\n" + begun.text);
+            throw new IOException("could not initialize the machines for the examples:\n" + begun.text);
         }
-        // The second waits for nobody's sake: the cluster begins with the third.
+        // The cluster bootstraps only after the third machine has joined.
         for (int i = 1; i < MACHINES.size(); i++) {
             Ran joined = run(joins.get(i - 1), i);
             if (joined.code != 0) {
@@ -163,10 +168,10 @@ public final class RunDocs {
     }
 
     /**
-     * How a fence is run.
+     * The options for running a code block.
      *
-     * @param exit of its last command
-     * @param machine on which, from 0
+     * @param exit the expected exit code of the last command
+     * @param machine the index of the machine, starting at 0
      */
     private record Terms(int exit, int machine) {}
 
@@ -184,7 +189,7 @@ public final class RunDocs {
             commands++;
             boolean last = i >= lines.size();
             if (ran.code != (last ? terms.exit : 0)) {
-                faults.add(where + ": '" + command + "' ended with " + ran.code + ":\n" + ran.text);
+                faults.add(where + ": '" + command + "' exited with " + ran.code + ":\n" + ran.text);
             }
             List<String> came = ran.text.lines().map(this::home).toList();
             if (write && !expected.contains("...")) {
@@ -193,14 +198,14 @@ public final class RunDocs {
                 made.addAll(expected);
             }
             if (!write && !varies && !fits(expected, came)) {
-                faults.add(where + ": '" + command + "' prints\n  " + String.join("\n  ", came) + "\nand not\n  "
+                faults.add(where + ": '" + command + "' printed\n  " + String.join("\n  ", came) + "\ninstead of\n  "
                         + String.join("\n  ", expected));
             }
         }
         return made;
     }
 
-    /** Addresses as the documents have them. */
+    /** Replaces the actual directory and ports with those that the documents show. */
     private String home(String line) {
         String text = line.replace(folder.toString(), "~");
         for (int node = 9; node >= 0; node--) {
@@ -235,7 +240,7 @@ public final class RunDocs {
         return any || at == shapes.size();
     }
 
-    /** What must be equal: all but numbers, tokens, and how wide columns are. */
+    /** Normalizes a line for comparison by masking numbers, tokens and column widths. */
     private static String shape(String line) {
         return line.replaceAll("\\bA[A-Za-z0-9_-]{5,}\\b", "@")
                 .replaceAll("\\b[A-Za-z0-9_-]{16,}", "@")
@@ -273,7 +278,7 @@ public final class RunDocs {
         Process process = builder.start();
         if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
             process.destroyForcibly();
-            return new Ran(-1, "no end within " + PATIENCE_SECONDS + " s");
+            return new Ran(-1, "timed out after " + PATIENCE_SECONDS + " s");
         }
         String text = Files.readString(output, StandardCharsets.UTF_8);
         Files.delete(output);

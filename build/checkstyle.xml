@@ -1,6 +1,6 @@
 <?xml version="1.0"?>
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN" "https://checkstyle.org/dtds/configuration_1_3.dtd">
-<!-- Sizes and names. Layout is Spotless's business, bugs are Error Prone's. -->
+<!-- Checks sizes and names. Spotless checks formatting, and Error Prone checks for bugs. -->
 <module name="Checker">
   <property name="severity" value="error"/>
   <module name="SuppressionFilter">
@@ -12,12 +12,12 @@
   </module>
   <module name="RegexpSingleline">
     <property name="format" value="\b(FIXME|XXX|TODO)\b"/>
-    <property name="message" value="Left-over mark: finish it, or say it where decisions are kept."/>
+    <property name="message" value="Leftover marker: finish the work, or document it in a decision record."/>
     <property name="fileExtensions" value="java"/>
   </module>
   <module name="RegexpOnFilename">
     <property name="fileNamePattern" value="(Impl|Util|Utils|Helper|Helpers|Manager)\.java$"/>
-    <message key="regexp.filename" value="A name that says nothing: use the field's word for the thing."/>
+    <message key="regexp.filename" value="Uninformative name: use a specific term from the domain."/>
   </module>
   <module name="TreeWalker">
     <module name="MethodLength">

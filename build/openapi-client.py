@@ -1,4 +1,4 @@
-"""Uses a node through the client that build/check-openapi has made of openapi.yaml: arguments are the data and admin URLs."""
+"""Tests a node through the client that build/check-openapi generates. Arguments: the data URL and the admin URL."""
 
 import sys
 

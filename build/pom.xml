@@ -8,12 +8,12 @@
   </parent>
   <artifactId>gramme-build</artifactId>
   <packaging>pom</packaging>
-  <name>Gramme sizes and names</name>
-  <description>Checkstyle on the sources of all modules. It needs no classes, so it runs beside the compilers and no module waits for it.</description>
+  <name>Gramme style checks</name>
+  <description>Runs Checkstyle on the sources of all modules. It needs no classes, so it runs in parallel with compilation.</description>
 
   <dependencies>
     <dependency>
-      <!-- For the order alone: by then the node is being compiled, on one core. -->
+      <!-- Only sets the build order: this module then runs while the node compiles on a single core. -->
       <groupId>io.gramme</groupId>
       <artifactId>gramme-client</artifactId>
       <scope>provided</scope>

@@ -1,7 +1,7 @@
 <?xml version="1.0"?>
 <!DOCTYPE suppressions PUBLIC "-//Checkstyle//DTD SuppressionFilter Configuration 1.2//EN" "https://checkstyle.org/dtds/suppressions_1_2.dtd">
-<!-- The one suppression file. Every entry has its reason. -->
+<!-- All Checkstyle suppressions. Give a reason for each entry. -->
 <suppressions>
-  <!-- It is a CacheManager of Spring's, and found by that word. -->
+  <!-- It implements Spring's CacheManager, and users search for that name. -->
   <suppress files="GrammeCacheManager\.java" checks="RegexpOnFilename"/>
 </suppressions>

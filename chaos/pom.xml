@@ -42,7 +42,7 @@
 
   <profiles>
     <profile>
-      <!-- Hundreds of seeds run long enough for optimised code to pay. -->
+      <!-- Hundreds of seeds run long enough to benefit from full JIT optimization. -->
       <id>slow</id>
       <properties>
         <gramme.test.compiler/>

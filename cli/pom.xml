@@ -7,11 +7,11 @@
     <version>${revision}</version>
   </parent>
   <artifactId>gramme-cli</artifactId>
-  <name>Gramme cli</name>
-  <description>The gramme tool: data, cluster, local clusters, shell.</description>
+  <name>Gramme CLI</name>
+  <description>The gramme CLI: data access, cluster administration, local clusters and an interactive shell.</description>
 
   <properties>
-    <!-- Many of its tests wait for sockets or processes: two JVMs share the test classes. -->
+    <!-- Many tests wait for sockets or processes, so the test classes are split across two JVMs. -->
     <forkCount>2</forkCount>
   </properties>
 
@@ -41,12 +41,12 @@
       <artifactId>snakeyaml</artifactId>
     </dependency>
     <dependency>
-      <!-- Signs certificates, which the JDK cannot; for gramme init and cert alone. -->
+      <!-- Signs certificates, which the JDK cannot do. Used only by gramme init and gramme cert. -->
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>
     <dependency>
-      <!-- For tests with real nodes. Not testkit: this module would wait for all of its tests. -->
+      <!-- For tests with real nodes. Depending on testkit would make this module wait for testkit's tests. -->
       <groupId>io.gramme</groupId>
       <artifactId>gramme-node</artifactId>
       <scope>test</scope>
@@ -73,7 +73,7 @@
           <archive>
             <manifest>
               <mainClass>io.gramme.cli.Gramme</mainClass>
-              <!-- A fixed class path without wildcards: the class archive is bound to it. -->
+              <!-- The class archive requires a fixed class path without wildcards. -->
               <addClasspath>true</addClasspath>
               <useUniqueVersions>false</useUniqueVersions>
             </manifest>

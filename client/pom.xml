@@ -8,10 +8,10 @@
   </parent>
   <artifactId>gramme-client</artifactId>
   <name>Gramme client</name>
-  <description>The Java SDK: ring-aware, on the JDK alone, with the causal context in every signature.</description>
+  <description>The Java SDK: a ring-aware client that uses the JDK's networking and makes the causal context explicit.</description>
 
   <properties>
-    <!-- Applications see its classes. -->
+    <!-- Applications compile against this module. -->
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <gramme.published>ossrh</gramme.published>
     <gramme.released>sdk.jar</gramme.released>
@@ -30,7 +30,7 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <!-- For applications that have one of them: io.gramme.client.metrics and io.gramme.client.traces. -->
+    <!-- Optional dependencies of io.gramme.client.metrics and io.gramme.client.traces. -->
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
@@ -63,7 +63,7 @@
             <id>default-compile</id>
             <configuration>
               <compilerArgs combine.children="append">
-                <!-- Linking the first text that is put together costs a new process 15 ms, before its first request. -->
+                <!-- Linking the first string concatenation would delay a new process's first request by 15 ms. -->
                 <arg>-XDstringConcat=inline</arg>
               </compilerArgs>
             </configuration>

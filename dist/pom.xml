@@ -9,7 +9,7 @@
   <artifactId>gramme-dist</artifactId>
   <packaging>pom</packaging>
   <name>Gramme distribution</name>
-  <description>Puts node and tool into one folder, target/gramme: bin, lib, conf. No code of its own (docs/adr/0018). Its profile release makes packages of that.</description>
+  <description>Assembles the node and the CLI in target/gramme (bin, lib, conf). Contains no code (docs/adr/0018). The release profile builds the packages.</description>
 
   <properties>
     <gramme.home>${project.build.directory}/gramme</gramme.home>
@@ -48,7 +48,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- What libraries say of their licences in their own jars. -->
+            <!-- Extracts the licence files from the libraries' jars. -->
             <id>licenses</id>
             <phase>package</phase>
             <goals>
@@ -68,7 +68,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- THIRD-PARTY.txt. A library whose licence is not told, or not listed here, ends the build. -->
+        <!-- Generates THIRD-PARTY.txt. The build fails if a library's licence is missing or not listed here. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>license-maven-plugin</artifactId>
         <version>2.7.1</version>
@@ -87,7 +87,7 @@
               <excludedGroups>^io\.gramme</excludedGroups>
               <failOnMissing>true</failOnMissing>
               <failOnBlacklist>true</failOnBlacklist>
-              <!-- Each by the names that poms give it; its text is in src/licenses or in the library's jar. -->
+              <!-- Each licence with the aliases used in POMs. Its text is in src/licenses or in the library's jar. -->
               <licenseMerges>
                 <licenseMerge>Apache-2.0|Apache License 2.0|Apache License, Version 2.0|The Apache License, Version 2.0|The Apache Software License, Version 2.0|The Apache Software License, version 2.0</licenseMerge>
                 <licenseMerge>BSD-3-Clause|3-Clause BSD License|The BSD License</licenseMerge>
@@ -120,7 +120,7 @@
             </goals>
             <configuration>
               <target>
-                <!-- A jar of an older version would stay on the class path. -->
+                <!-- Otherwise a jar from an older version would stay on the class path. -->
                 <delete dir="${gramme.home}" quiet="true"/>
               </target>
             </configuration>
@@ -160,7 +160,7 @@
                   <arg line="man -q --to"/>
                   <arg value="${gramme.home}/share/man/man1"/>
                 </exec>
-                <!-- The launcher compares this with the sources. -->
+                <!-- The launcher compares this file's timestamp with the sources. -->
                 <touch file="${gramme.home}/built"/>
               </target>
             </configuration>
@@ -172,12 +172,12 @@
 
   <profiles>
     <profile>
-      <!-- build/release: everything that is published of a release, in target/release. -->
+      <!-- Used by build/release to build all release artifacts in target/release. -->
       <id>release</id>
       <properties>
         <gramme.release>${project.build.directory}/release</gramme.release>
         <gramme.home>${project.build.directory}/gramme-${project.version}</gramme.home>
-        <!-- They are good for one folder and one Java. -->
+        <!-- Class archives are valid only for one directory and one JVM. -->
         <gramme.archive>false</gramme.archive>
         <gramme.deb>${project.build.directory}/deb</gramme.deb>
       </properties>
@@ -189,7 +189,7 @@
             <executions>
               <execution>
                 <id>tar</id>
-                <!-- After the folder is whole. -->
+                <!-- Runs after the distribution directory is complete. -->
                 <phase>verify</phase>
                 <goals>
                   <goal>single</goal>

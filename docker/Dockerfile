@@ -1,6 +1,6 @@
-# Gramme from its source. From the project's folder:
+# Builds Gramme from source. Run from the project root:
 #   docker build -f docker/Dockerfile -t gramme .
-# Both bases have Java 17 or later and a C library of GNU. Behind a mirror of Maven Central, add
+# Both base images need Java 17 or later and glibc. To use a mirror of Maven Central, add
 #   --secret id=maven,src=$HOME/.m2/settings.xml
 ARG JDK=eclipse-temurin:17-jdk
 ARG JRE=eclipse-temurin:17-jre
@@ -21,15 +21,15 @@ RUN echo 'gramme:x:10001:10001:Gramme:/home/gramme:/bin/sh' >>/etc/passwd \
     && chown 10001:10001 /home/gramme /var/lib/gramme \
     && ln -s /opt/gramme/bin/gramme /usr/local/bin/gramme
 COPY --from=build /opt/gramme /opt/gramme
-# Archives of parsed classes halve the time in which nodes and commands start. They are good for this Java alone, not for that
-# of the other base. Where they cannot be made, as under an emulator, all goes on without.
+# Class data sharing (CDS) archives halve the startup time of nodes and commands. They are specific to one JVM, so they
+# are built in the runtime image. If that fails, for example under an emulator, Gramme runs without them.
 RUN GRAMME_MAKE_ARCHIVE=1 gramme >/dev/null || rm -f /opt/gramme/lib/*.jsa /opt/gramme/lib/*.classes
 COPY docker/gramme.yaml /etc/gramme/gramme.yaml
 USER 10001:10001
 WORKDIR /etc/gramme
 VOLUME /var/lib/gramme
 EXPOSE 7070 7071 7072 7072/udp
-# The node's own answer, whatever its ports and certificate are.
+# `gramme health` queries the node using its configured ports and certificate.
 HEALTHCHECK --interval=15s --timeout=15s --start-period=60s --retries=3 CMD ["gramme", "health"]
 ENTRYPOINT ["gramme"]
 CMD ["server"]

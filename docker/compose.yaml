@@ -1,7 +1,7 @@
-# Three nodes on one machine, encrypted, each with a volume of its own. From the project's folder:
+# Three nodes on one machine, with encryption and one volume each. Run from the project root:
 #   docker compose -f docker/compose.yaml up --wait
 #   docker compose -f docker/compose.yaml exec n1 gramme put cart/alice apples
-# More: docs/how-to/run-in-containers.md
+# See docs/how-to/run-in-containers.md
 name: gramme
 
 x-node: &node
@@ -10,7 +10,7 @@ x-node: &node
     keys:
       condition: service_completed_successfully
   restart: unless-stopped
-  # A node that is told to stop finishes what it does and writes everything.
+  # On SIGTERM, a node completes in-flight work and flushes its data.
   stop_grace_period: 1m
 
 x-settings: &settings
@@ -21,14 +21,15 @@ x-settings: &settings
   GRAMME_LISTEN_PEER: 0.0.0.0:7072
   GRAMME_TRACES_EXPORTER: ${GRAMME_TRACES_EXPORTER:-none}
   GRAMME_TRACES_ENDPOINT: ${GRAMME_TRACES_ENDPOINT:-http://zipkin:9411}
-  # Where `gramme` in these containers finds the nodes, their authority and its token.
+  # The CLI in these containers reads its endpoints, CA certificate and access token from this directory.
   GRAMME_DIR: /keys
 
 services:
-  # Makes a secret, certificates and a token for an administrator, once; then it is done.
+  # Creates the cluster secret, certificates and access tokens on the first run, then exits.
   keys:
     image: ${GRAMME_IMAGE:-gramme}
-    # Here alone: Docker builds for several services at once, and the second to end finds the name taken.
+    # Only this service builds the image: Docker builds services concurrently, and a second build would conflict on the
+    # image name.
     build:
       context: ..
       dockerfile: docker/Dockerfile
@@ -106,7 +107,7 @@ services:
       - keys:/keys:ro
       - prometheus:/prometheus
 
-  # Has something to show when GRAMME_TRACES_EXPORTER=zipkin is in the environment.
+  # Receives traces if GRAMME_TRACES_EXPORTER=zipkin is set in the environment.
   zipkin:
     image: openzipkin/zipkin-slim:3
     profiles: [monitoring]

@@ -1,5 +1,6 @@
-# One node in a container. GRAMME_SECTION_KEY in the environment wins over this file; a file of yours takes its place.
-# Every setting: docs/reference/configuration.md, or `gramme config print`.
+# Configuration for one node in a container. Override it with GRAMME_SECTION_KEY environment variables, or mount your
+# own file in its place.
+# For all settings, see docs/reference/configuration.md or run `gramme config print`.
 cluster:
   seeds: ["127.0.0.1:7072"]
 node:

@@ -8,7 +8,7 @@
   </parent>
   <artifactId>gramme-docker</artifactId>
   <name>Gramme in containers</name>
-  <description>Image, compose file and Helm chart; here the chart's tests. What runs for real is docker/try.</description>
+  <description>Container image, Compose file and Helm chart. This module tests the chart; docker/try runs the end-to-end tests.</description>
 
   <dependencies>
     <dependency>
@@ -45,7 +45,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <environmentVariables>
-            <!-- The tests write it: Helm asks the cluster that it names. -->
+            <!-- The tests write this file, which selects the cluster that Helm queries. -->
             <KUBECONFIG>${project.build.directory}/kubeconfig</KUBECONFIG>
           </environmentVariables>
           <systemPropertyVariables>

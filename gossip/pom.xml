@@ -8,7 +8,7 @@
   </parent>
   <artifactId>gramme-gossip</artifactId>
   <name>Gramme gossip</name>
-  <description>Membership and failure detection by gossip: SWIM with Lifeguard as a state machine. Pure: JDK only.</description>
+  <description>Gossip membership and failure detection: SWIM with Lifeguard as a pure state machine. Depends only on the JDK.</description>
 
   <properties>
     <gramme.test.compiler/>

@@ -11,9 +11,9 @@
   <description>One storage node: causality, storage, coordination, handoff, anti-entropy, ring change, transport, HTTP.</description>
 
   <properties>
-    <!-- build/console/package.json names the same one. -->
+    <!-- Must match the version in build/console/package.json. -->
     <preact.version>10.27.2</preact.version>
-    <!-- Many of its tests wait for sockets or processes: three JVMs share the test classes. -->
+    <!-- Many tests wait for sockets or processes, so the test classes are split across three JVMs. -->
     <forkCount>3</forkCount>
   </properties>
 
@@ -45,7 +45,7 @@
       <artifactId>netty-tcnative-boringssl-static</artifactId>
       <classifier>linux-x86_64</classifier>
       <exclusions>
-        <!-- It names itself for every other platform. -->
+        <!-- This artifact depends on its own variants for all other platforms. -->
         <exclusion>
           <groupId>io.netty</groupId>
           <artifactId>netty-tcnative-boringssl-static</artifactId>
@@ -57,7 +57,7 @@
       <artifactId>netty-tcnative-boringssl-static</artifactId>
       <classifier>linux-aarch_64</classifier>
       <exclusions>
-        <!-- It names itself for every other platform. -->
+        <!-- This artifact depends on its own variants for all other platforms. -->
         <exclusion>
           <groupId>io.netty</groupId>
           <artifactId>netty-tcnative-boringssl-static</artifactId>
@@ -89,7 +89,7 @@
       <artifactId>HdrHistogram</artifactId>
     </dependency>
     <dependency>
-      <!-- Loaded only where traces.exporter is otlp. -->
+      <!-- Loaded only if traces.exporter is otlp. -->
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-exporter-otlp</artifactId>
       <exclusions>
@@ -100,7 +100,7 @@
       </exclusions>
     </dependency>
     <dependency>
-      <!-- Tells what a collector answered. -->
+      <!-- Reports the collector's response. -->
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-exporter-common</artifactId>
     </dependency>
@@ -130,7 +130,7 @@
       <artifactId>logback-classic</artifactId>
     </dependency>
     <dependency>
-      <!-- Signs the certificates of tests; a node reads its own by the JDK alone. -->
+      <!-- Signs test certificates. A node needs only the JDK to read its certificate. -->
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
       <scope>test</scope>
@@ -160,7 +160,7 @@
     </resources>
     <plugins>
       <plugin>
-        <!-- The console's one library: browsers get it from a node as /ui/lib/preact.module.js. -->
+        <!-- The console's only library. Nodes serve it as /ui/lib/preact.module.js. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
@@ -190,7 +190,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- The simulated clock, disk and network serve chaos/ too, and are in no jar that is shipped. -->
+        <!-- Shares the simulated clock, disk and network with chaos/. No shipped jar contains them. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>

@@ -8,10 +8,10 @@
   </parent>
   <artifactId>gramme-ring</artifactId>
   <name>Gramme ring</name>
-  <description>The consistent-hash ring: hash, partitions, owner tables, the planner, fallbacks, ring versions. Pure: JDK only.</description>
+  <description>The consistent-hash ring: hashing, partitions, replica sets, the planner, fallbacks and ring versions. Depends only on the JDK.</description>
 
   <properties>
-    <!-- Applications see its classes. -->
+    <!-- Applications compile against this module. -->
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <gramme.published>ossrh</gramme.published>
     <gramme.test.compiler/>
@@ -27,7 +27,7 @@
             <id>default-compile</id>
             <configuration>
               <compilerArgs combine.children="append">
-                <!-- Linking the first text that is put together costs a new process 15 ms, before its first request. -->
+                <!-- Linking the first string concatenation would delay a new process's first request by 15 ms. -->
                 <arg>-XDstringConcat=inline</arg>
               </compilerArgs>
             </configuration>

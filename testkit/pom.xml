@@ -42,7 +42,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <!-- Loading the flight recorder holds the client's loops up, for seconds where nodes take the processor. -->
+            <!-- Loading the flight recorder stalls the client's event loops, for seconds if the nodes saturate the CPU. -->
             <io.netty.jfr.enabled>false</io.netty.jfr.enabled>
           </systemPropertyVariables>
         </configuration>

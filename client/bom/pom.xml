@@ -10,7 +10,7 @@
   <artifactId>gramme-bom</artifactId>
   <packaging>pom</packaging>
   <name>Gramme BOM</name>
-  <description>One version for all that applications take of Gramme; it names nobody else's libraries.</description>
+  <description>Aligns the versions of the Gramme artifacts that applications use. Manages no third-party libraries.</description>
 
   <properties>
     <gramme.published>bom</gramme.published>

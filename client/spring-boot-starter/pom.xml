@@ -9,10 +9,10 @@
   </parent>
   <artifactId>gramme-spring-boot-starter</artifactId>
   <name>Gramme starter for Spring Boot</name>
-  <description>The SDK in a Spring Boot 3 application: client, health, metrics, caches and HTTP sessions by properties.</description>
+  <description>Spring Boot 3 auto-configuration for the SDK: client, health, metrics, caches and HTTP sessions.</description>
 
   <properties>
-    <!-- Applications see its classes. -->
+    <!-- Applications compile against this module. -->
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <gramme.published>ossrh</gramme.published>
     <gramme.released>starter.jar</gramme.released>
@@ -27,7 +27,7 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- Before Boot, for Jackson's version. -->
+      <!-- Listed before Boot's BOM, so that it determines the Jackson version. -->
       <dependency>
         <groupId>io.vertx</groupId>
         <artifactId>vertx-stack-depchain</artifactId>
@@ -54,7 +54,7 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
     </dependency>
-    <!-- For applications that have them. -->
+    <!-- Optional integrations, used if the application has these libraries. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-actuator</artifactId>
@@ -96,7 +96,7 @@
           <execution>
             <id>default-compile</id>
             <configuration>
-              <!-- What editors know of the properties, and what Boot knows of the conditions before it loads a class. -->
+              <!-- Generate property metadata for IDEs, and condition metadata that Boot reads before loading classes. -->
               <annotationProcessorPaths combine.children="append">
                 <path>
                   <groupId>org.springframework.boot</groupId>

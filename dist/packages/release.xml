@@ -1,5 +1,5 @@
 <project>
-  <!-- The tree that the .deb installs, but for the modes of files, which jdeb sets. -->
+  <!-- Builds the file tree that the .deb installs. jdeb sets the file modes. -->
   <target name="stage">
     <property name="doc" value="${gramme.deb}/usr/share/doc/gramme"/>
     <delete dir="${gramme.deb}"/>
@@ -10,7 +10,7 @@
     <copy todir="${gramme.deb}/usr/share/man">
       <fileset dir="${gramme.home}/share/man"/>
     </copy>
-    <!-- Debian wants them so; where there is no gzip, man reads them as they are. -->
+    <!-- Debian expects compressed man pages. If gzip is missing, they stay uncompressed, which man also reads. -->
     <exec executable="gzip" failifexecutionfails="false">
       <arg line="-rn9"/>
       <arg value="${gramme.deb}/usr/share/man"/>
@@ -27,7 +27,7 @@
         </tokenfilter>
       </filterchain>
     </copy>
-    <!-- What `gramme init` writes too. Java is the system's. -->
+    <!-- The same systemd unit that `gramme init` writes. It uses the system's Java. -->
     <copy file="${gramme.root}/cli/src/main/resources/io/gramme/cli/gramme.service" todir="${gramme.deb}/usr/lib/systemd/system">
       <filterchain>
         <linecontains negate="true">
@@ -44,7 +44,7 @@
     <copy todir="${doc}/licenses">
       <fileset dir="${gramme.home}/licenses"/>
     </copy>
-    <!-- With the places that they have in the repository, so that links lead there. -->
+    <!-- Keeps the repository's layout, so that relative links work. -->
     <copy todir="${doc}">
       <fileset dir="${gramme.root}" includes="README.md,ARCHITECTURE.md,HACKING.md,docs/**,docker/helm/gramme/alerts.yaml,docker/monitoring/**"/>
     </copy>
@@ -64,7 +64,7 @@
     <delete file="${gramme.deb}/changelog"/>
   </target>
 
-  <!-- What applications take beside the packages, and the checksums. -->
+  <!-- Adds the artifacts for applications and the checksums. -->
   <target name="finish">
     <copy todir="${gramme.release}" flatten="true">
       <fileset dir="${gramme.root}" includes="client/target/gramme-client-${project.version}*.jar,ring/target/gramme-ring-${project.version}*.jar,client/spring-boot-starter/target/gramme-spring-boot-starter-${project.version}*.jar,client/target/*.cdx.json,ring/target/*.cdx.json,client/spring-boot-starter/target/*.cdx.json"/>

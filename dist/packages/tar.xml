@@ -22,7 +22,7 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
-      <!-- With the places that they have in the repository, so that links lead there. -->
+      <!-- Keeps the repository's layout, so that relative links work. -->
       <directory>${gramme.root}</directory>
       <outputDirectory>/</outputDirectory>
       <includes>

@@ -1,11 +1,12 @@
-# What each alert of ../helm/gramme/alerts.yaml fires at, and what it does not: promtool test rules alerts.test.yaml
+# Tests when each alert in ../helm/gramme/alerts.yaml fires. Run with: promtool test rules alerts.test.yaml
 rule_files: [../helm/gramme/alerts.yaml]
 evaluation_interval: 1m
-# Prometheus keeps no order among groups. This is the one in which an alert outside the group of its records would read old ones.
+# Prometheus does not order groups. In this order, an alert outside the group of its recording rules would read stale
+# values.
 group_eval_order: [gramme, gramme-objectives]
 
 tests:
-  - name: a day on which all is well
+  - name: a healthy day
     interval: 1m
     input_series:
       - {series: 'up{job="gramme", instance="n1"}', values: "1x1440"}
@@ -31,7 +32,7 @@ tests:
       - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 3h, exp_samples: []}
       - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 1d, exp_samples: []}
 
-  - name: a node dies, 10 minutes in, and comes back after 20
+  - name: a node dies after 10 minutes and returns 20 minutes later
     interval: 1m
     input_series:
       - {series: 'up{job="shop", instance="n2"}', values: "1x9 0x19 1x20"}
@@ -58,10 +59,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: shop}
             exp_annotations:
-              summary: "256 partitions miss an owner, and the next node that fails may take their quorum: n2 (dead)"
+              summary: "256 partitions have an unavailable owner and may lose quorum if another node fails: n2 (dead)"
               runbook: docs/how-to/runbook.md#grammequorumindanger
 
-  - name: two of three nodes are gone
+  - name: two of three nodes are down
     interval: 1m
     input_series:
       - {series: 'gramme_ring_partitions{job="shop", instance="n1", state="without_quorum"}', values: "0x4 256x10"}
@@ -78,7 +79,7 @@ tests:
               summary: "256 partitions lack a majority of their owners: n2 (disk-full) n2 (stopped) n3 (stopped)"
               runbook: docs/how-to/runbook.md#grammequorumlost
 
-  - name: a node is there and cannot be heard, another one's disk is full
+  - name: one node is running but unreachable, and another node's disk is full
     interval: 1m
     input_series:
       - {series: 'gramme_member_trouble{job="shop", instance="n1", member="n2", reason="unheard"}', values: "_x5 1x20"}
@@ -93,7 +94,7 @@ tests:
           - {labels: 'ALERTS{alertname="GrammeNodeUnwell", alertstate="firing", job="shop", member="n2", reason="unheard", severity="warning"}', value: 1}
           - {labels: 'ALERTS{alertname="GrammeDiskFull", alertstate="firing", job="shop", instance="n3", severity="critical"}', value: 1}
 
-  - name: every twentieth request for one bucket fails from the second hour on, and for an hour only; others allow that
+  - name: 5% of one bucket's requests fail during the second hour; the objectives of other buckets allow that rate
     interval: 1m
     input_series:
       - {series: 'gramme_objective_ratio{job="shop", instance="n1", bucket="cart", objective="availability"}', values: "0.999x600"}
@@ -117,7 +118,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: shop, bucket: cart, objective: availability}
             exp_annotations:
-              summary: "bucket cart: 4.59% of the requests of an hour missed the objective of availability, and a month's budget is gone in two days"
+              summary: "bucket cart: 4.59% of requests in the last hour missed the availability objective; the monthly error budget will last about two days at most"
               runbook: docs/how-to/runbook.md#grammebudgetburnsfast
 
   - name: every tenth request is slower than its objective, for a night
@@ -132,7 +133,7 @@ tests:
         eval_time: 9h
         exp_samples: [{labels: 'ALERTS{alertname="GrammeBudgetBurnsSlowly", alertstate="firing", job="shop", bucket="cart", objective="latency", severity="warning"}', value: 1}]
 
-  - name: one failure in a quiet night wakes nobody
+  - name: one failure in a quiet night raises no alert
     interval: 1m
     input_series:
       - {series: 'gramme_objective_ratio{job="shop", instance="n1", bucket="cart", objective="availability"}', values: "0.999x600"}
@@ -142,7 +143,7 @@ tests:
       - {expr: 'ALERTS{alertstate="firing"}', eval_time: 1h3m, exp_samples: []}
       - {expr: 'ALERTS{alertstate="firing"}', eval_time: 2h, exp_samples: []}
 
-  - name: disks that fill up, are damaged, are slow
+  - name: filling, damaged and slow disks
     interval: 1m
     input_series:
       - {series: 'gramme_storage_bytes{job="shop", instance="n1", kind="free"}', values: "100e9x360 100e9-50000000x600"}

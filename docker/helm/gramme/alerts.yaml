@@ -1,12 +1,12 @@
-# Prometheus rules: what wakes people (severity critical) and what can wait until the morning (warning). One job is one cluster.
-# Each alert names its section in docs/how-to/runbook.md, which packages bring along; docs/how-to/monitor.md says how to make
-# links of that.
+# Prometheus rules. Critical alerts should page the on-call engineer; warnings can wait for working hours. Each
+# Prometheus job is one cluster. Each alert refers to its section in docs/how-to/runbook.md, which ships with the
+# packages. docs/how-to/monitor.md explains how to turn these references into links.
 groups:
-  # Records and the alerts that read them are one group, since only the rules of one group are evaluated in order.
+  # Recording rules share a group with their alerts, because evaluation is ordered only within a group.
   - name: gramme-objectives
     rules:
-      # Of each bucket, what clients of all nodes got. What is asked of a bucket is a setting of it, or of the nodes; so no number
-      # of an objective stands here. The share of requests that may miss it:
+      # Service level per bucket, across all nodes. Objectives are bucket or node settings, so no target is hard-coded
+      # here. The first rule records the share of requests that may miss the objective.
       - record: gramme:objective:allowed
         expr: 1 - max by (job, bucket, objective) (gramme_objective_ratio)
       - record: gramme:requests:rate5m
@@ -14,7 +14,7 @@ groups:
       - record: gramme:missed:rate5m
         expr: sum by (job, bucket, objective) (rate(gramme_objective_missed_total[5m]))
 
-      # 14.4 times the pace at which a budget lasts a month. A handful of requests wakes nobody.
+      # Fires at 14.4 times the burn rate that spends the budget in a month. Ignores up to 10 missed requests.
       - alert: GrammeBudgetBurnsFast
         expr: |
           avg_over_time(gramme:missed:rate5m[1h]) / avg_over_time(gramme:requests:rate5m[1h])
@@ -23,7 +23,7 @@ groups:
           and avg_over_time(gramme:missed:rate5m[1h]) * 3600 > 10
         labels: {severity: critical}
         annotations:
-          summary: "bucket {{ $labels.bucket }}: {{ $value | humanizePercentage }} of the requests of an hour missed the objective of {{ $labels.objective }}, and a month's budget is gone in two days"
+          summary: "bucket {{ $labels.bucket }}: {{ $value | humanizePercentage }} of requests in the last hour missed the {{ $labels.objective }} objective; the monthly error budget will last about two days at most"
           runbook: docs/how-to/runbook.md#grammebudgetburnsfast
       - alert: GrammeBudgetBurnsSlowly
         expr: |
@@ -34,7 +34,7 @@ groups:
           and avg_over_time(gramme:missed:rate5m[30m]) * 1800 > 10
         labels: {severity: warning}
         annotations:
-          summary: "bucket {{ $labels.bucket }}: {{ $value | humanizePercentage }} of the requests of six hours missed the objective of {{ $labels.objective }}, and a month's budget is gone in five days"
+          summary: "bucket {{ $labels.bucket }}: {{ $value | humanizePercentage }} of requests in the last six hours missed the {{ $labels.objective }} objective; the monthly error budget will last five days at most"
           runbook: docs/how-to/runbook.md#grammebudgetburnsslowly
 
   - name: gramme
@@ -49,14 +49,14 @@ groups:
             {{- range printf "max by (member, reason) (gramme_member_trouble{job='%s'})" $labels.job | query
             | sortByLabel "reason" | sortByLabel "member" }} {{ .Labels.member }} ({{ .Labels.reason }}){{ end }}
           runbook: docs/how-to/runbook.md#grammequorumlost
-      # Longer than a restart takes.
+      # The delay is longer than a node restart.
       - alert: GrammeQuorumInDanger
         expr: max by (job) (gramme_ring_partitions{state="degraded"}) > 0
         for: 15m
         labels: {severity: critical}
         annotations:
           summary: >-
-            {{ $value }} partitions miss an owner, and the next node that fails may take their quorum:
+            {{ $value }} partitions have an unavailable owner and may lose quorum if another node fails:
             {{- range printf "max by (member, reason) (gramme_member_trouble{job='%s'})" $labels.job | query
             | sortByLabel "reason" | sortByLabel "member" }} {{ .Labels.member }} ({{ .Labels.reason }}){{ end }}
           runbook: docs/how-to/runbook.md#grammequorumindanger
@@ -65,42 +65,42 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.member }} is dead, as other nodes see it"
+          summary: "{{ $labels.member }} is reported dead by other nodes"
           runbook: docs/how-to/runbook.md#grammenodedead
-      # Whatever its job is called.
+      # Matches Gramme nodes regardless of the job name.
       - alert: GrammeNodeNotScraped
         expr: up == 0 and on (job, instance) last_over_time(gramme_build_info[1d])
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} does not answer Prometheus: it is down, or its admin port cannot be reached"
+          summary: "{{ $labels.instance }} cannot be scraped: the node is down or its admin port is unreachable"
           runbook: docs/how-to/runbook.md#grammenodenotscraped
       - alert: GrammeNodeUnwell
         expr: max by (job, member, reason) (gramme_member_trouble{reason!~"dead|disk-full|certificate-ends"}) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.member }} is not well: {{ $labels.reason }}"
+          summary: "{{ $labels.member }} is unhealthy: {{ $labels.reason }}"
           runbook: docs/how-to/runbook.md#grammenodeunwell
 
       - alert: GrammeDiskFull
         expr: gramme_storage_full == 1
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} takes no new values: its disk is full"
+          summary: "{{ $labels.instance }} rejects new values because its disk is full"
           runbook: docs/how-to/runbook.md#grammediskfull
       - alert: GrammeDiskFillsUp
         expr: predict_linear(gramme_storage_bytes{kind="free"}[6h], 3 * 86400) < 0
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: "the disk of {{ $labels.instance }} is full within three days if it goes on as in the last six hours"
+          summary: "the disk of {{ $labels.instance }} will be full within three days at the rate of the last six hours"
           runbook: docs/how-to/runbook.md#grammediskfillsup
       - alert: GrammeDiskDamaged
         expr: increase(gramme_storage_errors_total[1h]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} could not read records of its disk"
+          summary: "{{ $labels.instance }} could not read records from its disk"
           runbook: docs/how-to/runbook.md#grammediskdamaged
       - alert: GrammeDiskSlow
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(gramme_log_fsync_seconds_bucket[5m]))) > 0.1
@@ -122,14 +122,14 @@ groups:
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} keeps more and more writes for other nodes"
+          summary: "{{ $labels.instance }} has a growing backlog of hints for other nodes"
           runbook: docs/how-to/runbook.md#grammehintsgrow
-      # From hints.maxAge on, 3 hours, they may be dropped.
+      # Hints older than hints.maxAge (3 hours by default) may be dropped.
       - alert: GrammeHintsOld
         expr: gramme_hints_oldest_seconds > 2 * 3600
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has kept writes for another node for {{ $value | humanizeDuration }}, and drops them soon"
+          summary: "{{ $labels.instance }} has held hints for another node for {{ $value | humanizeDuration }} and may drop them soon"
           runbook: docs/how-to/runbook.md#grammehintsold
       - alert: GrammeRepairBehind
         expr: |
@@ -138,11 +138,11 @@ groups:
         for: 2h
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has had partitions to compare with other owners for two hours"
+          summary: "{{ $labels.instance }} has had partitions due for anti-entropy for two hours"
           runbook: docs/how-to/runbook.md#grammerepairbehind
       - alert: GrammeCertificateEnds
         expr: gramme_tls_certificate_remaining_seconds < 7 * 86400
         labels: {severity: warning}
         annotations:
-          summary: "the certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}"
+          summary: "the certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
           runbook: docs/how-to/runbook.md#grammecertificateends

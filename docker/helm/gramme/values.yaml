@@ -1,21 +1,21 @@
 image:
   repository: gramme
-  # The chart's appVersion when empty.
+  # Defaults to the chart's appVersion.
   tag: ""
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# Pods. One that is added owns nothing until a plan gives it its part (gramme plan join).
+# Number of pods. A new pod owns no partitions until it joins the ring (gramme plan join).
 replicas: 3
-# How many of them begin the cluster. It stays as it was when the cluster was installed.
+# Number of initial members, which bootstrap the cluster. Do not change it after installation.
 founders: 3
 
-# Settings of the nodes beyond those that the chart makes, as in gramme.yaml:
+# Additional node settings, in the format of gramme.yaml:
 #   replication: {w: 2}
 #   limits: {maxValue: 4MiB}
 settings: {}
 
-# Heap is half of the memory limit, at most 1 GiB; GRAMME_NODE_OPTS in extraEnv replaces all flags of the JVM.
+# The heap is half the memory limit, up to 1 GiB. GRAMME_NODE_OPTS in extraEnv replaces all JVM flags.
 resources:
   requests: {cpu: 500m, memory: 2Gi}
   limits: {memory: 2Gi}
@@ -23,18 +23,18 @@ extraEnv: []
 
 storage:
   size: 20Gi
-  # The default class of the Kubernetes cluster when empty.
+  # Defaults to the Kubernetes cluster's default storage class.
   className: ""
 
-# A Secret of yours with the keys secret, tokens.yaml, admin.token, ca.crt, tls.crt and tls.key, and metrics.token for the
-# ServiceMonitor. When empty, the chart makes one and keeps it through upgrades. `helm template` cannot know what is there and
-# makes a new one each time, so whoever installs by it (Argo CD does) gives one.
+# An existing Secret with the keys secret, tokens.yaml, admin.token, ca.crt, tls.crt and tls.key, plus metrics.token for
+# the ServiceMonitor. If empty, the chart generates a Secret and preserves it across upgrades. `helm template` cannot
+# look up that Secret and generates a new one each time, so set this value if you install that way (as Argo CD does).
 secretName: ""
 
 tls:
-  # false: nodes speak plain HTTP to clients, behind a mesh that encrypts.
+  # If false, nodes serve plain HTTP to clients. Use this behind a service mesh that encrypts traffic.
   enabled: true
-  # Certificates by cert-manager instead of those in the Secret.
+  # Use certificates from cert-manager instead of those in the Secret.
   certManager:
     enabled: false
     issuer: {kind: Issuer, name: ""}
@@ -47,12 +47,12 @@ service:
 disruptionBudget:
   enabled: true
 
-# For the Prometheus operator. Labels are those that your Prometheus selects monitors by.
+# A ServiceMonitor for the Prometheus Operator. Set the labels by which your Prometheus selects monitors.
 serviceMonitor:
   enabled: false
   interval: 15s
   labels: {}
-# The alerts of alerts.yaml, for the same operator.
+# The rules in alerts.yaml, as a PrometheusRule for the Prometheus Operator.
 prometheusRule:
   enabled: false
   labels: {}

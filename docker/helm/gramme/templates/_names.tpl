@@ -18,7 +18,7 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
 {{- end }}
 
-{{- /* What the names of all nodes end in. */ -}}
+{{- /* The DNS suffix of all node names. */ -}}
 {{- define "gramme.domain" -}}
 {{ include "gramme.name" . }}-nodes.{{ .Release.Namespace }}.svc
 {{- end }}
@@ -35,13 +35,13 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- if .Values.tls.enabled }}https{{ else }}http{{ end -}}
 {{- end }}
 
-{{- /* Names that clients reach a node by. */ -}}
+{{- /* The host names that clients use to reach a node. */ -}}
 {{- define "gramme.hosts" -}}
 {{- $name := include "gramme.name" . -}}
 {{- list "localhost" $name (printf "%s.%s" $name .Release.Namespace) (printf "%s.%s.svc" $name .Release.Namespace) (printf "*.%s" (include "gramme.domain" .)) | toJson -}}
 {{- end }}
 
-{{- /* The settings that all nodes share, and how the tool in their pods finds them. */ -}}
+{{- /* The settings shared by all nodes. */ -}}
 {{- define "gramme.settings" -}}
 {{- $seeds := list -}}
 {{- range until (int .Values.founders) -}}

@@ -7,7 +7,7 @@ metadata:
     {{- include "gramme.labels" . | nindent 4 }}
 spec:
   secretName: {{ include "gramme.certificates" . }}
-  # Nodes take up a renewed certificate without a restart.
+  # Nodes load a renewed certificate without a restart.
   privateKey: {algorithm: ECDSA, size: 256, rotationPolicy: Always}
   usages: [digital signature, server auth]
   dnsNames:
@@ -15,5 +15,5 @@ spec:
   ipAddresses: ["127.0.0.1"]
   issuerRef:
     kind: {{ .Values.tls.certManager.issuer.kind }}
-    name: {{ required "tls.certManager.issuer.name: the Issuer that signs the nodes' certificates" .Values.tls.certManager.issuer.name }}
+    name: {{ required "tls.certManager.issuer.name: set it to the Issuer that signs the nodes' certificates" .Values.tls.certManager.issuer.name }}
 {{- end }}

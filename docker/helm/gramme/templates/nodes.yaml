@@ -8,7 +8,7 @@ metadata:
 spec:
   serviceName: {{ include "gramme.name" . }}-nodes
   replicas: {{ .Values.replicas }}
-  # The founders wait for each other. Updates go pod by pod all the same.
+  # The initial members wait for each other, so pods start in parallel. Updates still roll one pod at a time.
   podManagementPolicy: Parallel
   selector:
     matchLabels:
@@ -25,7 +25,7 @@ spec:
     spec:
       enableServiceLinks: false
       automountServiceAccountToken: false
-      # Time to finish requests, bring the index to disk and end.
+      # Allows time to complete requests and flush the index.
       terminationGracePeriodSeconds: 90
       securityContext:
         runAsNonRoot: true
@@ -42,7 +42,7 @@ spec:
         - name: gramme
           image: {{ include "gramme.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
-          # Kubernetes names a pod's zone from 1.35 on, where its machine has one. Without, all nodes are in zone a.
+          # Kubernetes 1.35 and later labels a pod with its machine's zone, if any. Otherwise all nodes are in zone a.
           command: ["/bin/sh", "-c", 'exec gramme server ${ZONE:+--node.zone "$ZONE"}']
           env:
             - name: GRAMME_NODE_NAME
@@ -61,7 +61,7 @@ spec:
             - {name: admin, containerPort: 7071}
             - {name: peer, containerPort: 7072}
             - {name: gossip, containerPort: 7072, protocol: UDP}
-          # A long log to read takes its time.
+          # Replaying a long log can take minutes.
           startupProbe:
             httpGet: {path: /health/live, port: admin, scheme: {{ $scheme }}}
             periodSeconds: 2
@@ -77,7 +77,7 @@ spec:
             timeoutSeconds: 2
           lifecycle:
             preStop:
-              # Services stop sending requests here meanwhile; then SIGTERM has the node drain.
+              # Gives Services time to stop routing requests here before SIGTERM drains the node.
               exec: {command: ["sleep", "5"]}
           resources:
             {{- toYaml .Values.resources | nindent 12 }}

@@ -17,7 +17,7 @@ metadata:
   labels:
     {{- include "gramme.labels" . | nindent 4 }}
   annotations:
-    # The volumes outlive the release too, and open only with this secret.
+    # The volumes also outlive the release, and cannot be opened without this secret.
     helm.sh/resource-policy: keep
 type: Opaque
 data:

@@ -24,7 +24,7 @@ spec:
       tlsConfig:
         ca:
           secret: {name: {{ include "gramme.certificates" . }}, key: ca.crt}
-        # Prometheus asks by address.
+        # Prometheus scrapes by IP address, so it needs a name to verify the certificate against.
         serverName: {{ include "gramme.name" . }}
       {{- end }}
 {{- end }}

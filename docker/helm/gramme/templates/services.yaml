@@ -1,4 +1,4 @@
-# For clients: the pods that are ready.
+# Routes client requests to ready pods.
 apiVersion: v1
 kind: Service
 metadata:
@@ -16,7 +16,7 @@ spec:
   ports:
     - {name: data, port: 7070, targetPort: data}
 ---
-# Gives each node a name, also before it is ready: nodes become ready by finding each other.
+# Gives each node a DNS name before it is ready, because nodes must find each other to become ready.
 apiVersion: v1
 kind: Service
 metadata:

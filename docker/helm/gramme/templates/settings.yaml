@@ -1,5 +1,5 @@
 {{- if lt (int .Values.replicas) (int .Values.founders) }}
-{{- fail (printf "replicas is %d, and the cluster begins when all %d founders are there: set founders to the same for a smaller cluster" (int .Values.replicas) (int .Values.founders)) }}
+{{- fail (printf "replicas is %d, but the cluster needs all %d founders (initial members) to bootstrap; for a smaller cluster, set founders equal to replicas" (int .Values.replicas) (int .Values.founders)) }}
 {{- end }}
 apiVersion: v1
 kind: ConfigMap

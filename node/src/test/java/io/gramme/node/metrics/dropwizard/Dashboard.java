@@ -9,8 +9,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 
 /**
- * Writes {@code docker/monitoring/dashboard.json} for Grafana from the families: rows are questions, a panel's description is
- * what the reference says of its metric.
+ * Generates the Grafana dashboard {@code docker/monitoring/dashboard.json} from the metric families. Each dashboard row
+ * covers one topic, and a panel's description is the help text of its metric.
  */
 final class Dashboard {
     private static final String LEGEND = "{{bucket}} {{objective}}";
@@ -27,7 +27,7 @@ final class Dashboard {
 
     private Dashboard() {}
 
-    /** One curve, or one for each set of the labels that are left. */
+    /** One query of a panel. It draws a series for each remaining label set. */
     record Curve(String legend, String expression) {}
 
     static String json() throws JsonProcessingException {
@@ -77,26 +77,26 @@ final class Dashboard {
     }
 
     private void served() {
-        row("Are clients served?");
+        row("Availability");
         panel(
                 Families.COORDINATOR_SECONDS,
-                "Requests by how they ended",
+                "Requests by result",
                 "reqps",
                 new Curve("{{op}} {{result}}", rate(Families.COORDINATOR_SECONDS, "op, result")));
         panel(
                 Families.QUORUM_FAILURES,
-                "Missed quorums, and requests turned away",
+                "Quorum failures and shed requests",
                 "reqps",
                 new Curve("{{op}} {{reason}}", rate(Families.QUORUM_FAILURES, "op, reason")),
-                new Curve("turned away: {{reason}}", rate(Families.SHED, "reason")));
+                new Curve("shed: {{reason}}", rate(Families.SHED, "reason")));
         text(
-                "Error budget left of the last 30 days, by bucket",
-                "What is left of what each objective allows; 0 is used up. From the rules in alerts.yaml.",
+                "Remaining 30-day error budget by bucket",
+                "Unspent share of each objective's error budget. Requires the rules in alerts.yaml.",
                 "percentunit",
                 new Curve(LEGEND, "1 - " + burnt("30d")));
         text(
-                "How fast the last hour used it up",
-                "At 1 the budget lasts 30 days, at 14 two: that wakes somebody. From the rules in alerts.yaml.",
+                "Error budget burn rate, last hour",
+                "At 1 the budget lasts 30 days; 14.4 (two days) is critical. Requires the rules in alerts.yaml.",
                 "short",
                 new Curve(LEGEND, burnt("1h")));
         panel(
@@ -114,34 +114,34 @@ final class Dashboard {
                                 + "[$__rate_interval]))"));
         panel(
                 Families.PARTITIONS,
-                "Partitions that miss owners",
+                "Partitions with unavailable owners",
                 "short",
                 new Curve(
                         "{{job}} {{state}}",
                         "max by (job, state) (" + of(Families.PARTITIONS, "state!=\"whole\"") + ")"));
         panel(
                 Families.TROUBLES,
-                "What is wrong with which node",
+                "Health problems by node",
                 "short",
                 new Curve("{{member}} {{reason}}", "sum by (member, reason) (" + of(Families.TROUBLES) + ")"));
         panel(
                 Families.MEMBERS,
-                "Members, as each node sees them",
+                "Member states reported by each node",
                 "short",
                 new Curve("{{instance}} {{state}}", of(Families.MEMBERS) + " > 0"));
     }
 
     private void fast() {
-        row("How fast, and by whom?");
+        row("Latency and load");
         panel(
                 Families.COORDINATOR_SECONDS,
-                "Time of a request: median and p99",
+                "Request latency, p50 and p99",
                 "s",
                 new Curve("{{op}} p50", quantile("0.5", Families.COORDINATOR_SECONDS, "op")),
                 new Curve("{{op}} p99", quantile("0.99", Families.COORDINATOR_SECONDS, "op")));
         panel(
                 Families.COORDINATOR_SECONDS,
-                "Time of a request by node, p99",
+                "Request latency by node, p99",
                 "s",
                 new Curve("{{instance}}", quantile("0.99", Families.COORDINATOR_SECONDS, "instance")));
         panel(
@@ -151,12 +151,12 @@ final class Dashboard {
                 new Curve("{{instance}}", rate(Families.COORDINATOR_SECONDS, "instance")));
         panel(
                 Families.FSYNC_SECONDS,
-                "Fsync by node, p99: every write waits for one",
+                "Fsync latency by node, p99 (affects every write)",
                 "s",
                 new Curve("{{instance}}", quantile("0.99", Families.FSYNC_SECONDS, "instance")));
         panel(
                 Families.READ_SECONDS,
-                "Read from the store by node, p99",
+                "Storage read latency by node, p99",
                 "s",
                 new Curve("{{instance}}", quantile("0.99", Families.READ_SECONDS, "instance")));
         panel(
@@ -167,25 +167,25 @@ final class Dashboard {
     }
 
     private void behind() {
-        row("What is behind?");
-        each(Families.HINTS_PENDING, "Writes kept for other nodes", "short");
-        each(Families.HINTS_OLDEST, "Age of the oldest of them", "s");
+        row("Handoff and repair");
+        each(Families.HINTS_PENDING, "Pending hints", "short");
+        each(Families.HINTS_OLDEST, "Age of the oldest hint", "s");
         each(Families.PARTITIONS_DUE, "Partitions due for repair", "short");
         panel(
                 Families.KEYS_REPAIRED,
-                "Keys repaired a second",
+                "Keys repaired per second",
                 "short",
                 new Curve("{{instance}}", rate(Families.KEYS_REPAIRED, "instance")));
         panel(
                 Families.BACKGROUND_BYTES,
-                "Background work: moves, repair, hints, compaction",
+                "Background work: transfers, repair, hints, compaction",
                 "Bps",
                 new Curve("{{task}}", rate(Families.BACKGROUND_BYTES, "task")));
-        each(Families.EPOCH, "Ring version that each node knows", "short");
+        each(Families.EPOCH, "Ring epoch by node", "short");
     }
 
     private void runningOut() {
-        row("What runs out?");
+        row("Capacity");
         panel(
                 Families.STORAGE_BYTES,
                 "Free disk",
@@ -204,17 +204,17 @@ final class Dashboard {
                         "{{instance}}",
                         of(Families.JVM_MEMORY_USED, "area=\"heap\"") + " / "
                                 + of(Families.JVM_MEMORY_MAX, "area=\"heap\"")));
-        each(Families.HTTP_CONNECTIONS, "Connections of clients", "short");
+        each(Families.HTTP_CONNECTIONS, "Client connections", "short");
         panel(
                 Families.INFLIGHT,
-                "Requests at once, and how many a shard allows",
+                "In-flight requests and the limit per shard",
                 "short",
                 new Curve("{{instance}} {{kind}}", of(Families.INFLIGHT)),
                 new Curve("{{instance}} limit", of(Families.INFLIGHT_LIMIT)));
-        each(Families.CERTIFICATE, "Certificates: time left", "s");
+        each(Families.CERTIFICATE, "Time until certificate expiry", "s");
     }
 
-    /** The share of its error budget that each bucket used up within a time, were it to go on for 30 days. */
+    /** Each bucket's burn rate over a time window. A rate of 1 spends the error budget in 30 days. */
     private static String burnt(String time) {
         String rates = "{job=~\"$job\"}[" + time + "]";
         return "avg_over_time(gramme:missed:rate5m" + rates + ") / avg_over_time(gramme:requests:rate5m" + rates
@@ -225,7 +225,7 @@ final class Dashboard {
         return family.name() + "{" + WHERE + (more.length == 0 ? "" : ", " + String.join(", ", more)) + "}";
     }
 
-    /** Events a second: of a histogram, its numbers. */
+    /** Events per second. For a histogram, the rate of its observation count. */
     private static String rate(Family family, String by) {
         String name = family.kind().bounds().isEmpty() ? family.name() : family.name() + "_count";
         return "sum by (" + by + ") (rate(" + name + "{" + WHERE + "}[$__rate_interval]))";
