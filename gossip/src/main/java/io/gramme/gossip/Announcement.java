@@ -4,19 +4,19 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * A small cluster-wide register of the host's, one per kind: the highest version wins, at equal versions the greater
- * bytes. Spread like a member change and with the full state.
+ * A small cluster-wide register that the host application defines, one per kind. The highest version wins, and ties go
+ * to the greater payload. Announcements spread like member changes and with the full state.
  *
- * @param kind 0 to 31; the host gives them their meaning
+ * @param kind 0 to 31; the host application assigns the meaning
  * @param version not negative
- * @param payload at most 64 bytes; not copied, not to be changed
+ * @param payload at most 64 bytes; not copied, so it must not be modified
  */
-@SuppressWarnings("ArrayRecordComponent") // equality is by content, below
+@SuppressWarnings("ArrayRecordComponent") // equals compares the content
 public record Announcement(int kind, long version, byte[] payload) {
     public Announcement {
         Bounds.require(kind >= 0 && kind < Bounds.ANNOUNCEMENT_KINDS, "announcement kind " + kind + " is not in 0..31");
-        Bounds.require(version >= 0, "a version is not negative");
-        Bounds.require(payload.length <= Bounds.ANNOUNCEMENT_BYTES, "an announcement has at most 64 bytes");
+        Bounds.require(version >= 0, "the version must not be negative");
+        Bounds.require(payload.length <= Bounds.ANNOUNCEMENT_BYTES, "an announcement must have at most 64 bytes");
     }
 
     boolean wins(Announcement other) {

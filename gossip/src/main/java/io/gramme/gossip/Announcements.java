@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 final class Announcements {
     private final @Nullable Announcement[] byKind = new Announcement[Bounds.ANNOUNCEMENT_KINDS];
 
-    /** True if it wins and is now the one held. */
+    /** Stores the announcement if it beats the current one of its kind, and returns whether it did. */
     boolean hear(Announcement heard) {
         Announcement held = byKind[heard.kind()];
         if (held != null && !heard.wins(held)) {
@@ -18,7 +18,7 @@ final class Announcements {
         return true;
     }
 
-    /** By ascending kind. */
+    /** All announcements, by ascending kind. */
     List<Announcement> all() {
         List<Announcement> all = new ArrayList<>();
         for (Announcement announcement : byKind) {

@@ -3,41 +3,42 @@ package io.gramme.gossip;
 import java.util.Arrays;
 
 /**
- * The ways on which a member answered this process's newest pings. One that it answered by a detour alone, through a helper or
- * over TCP, was lost, or its ack was: the member was well. So a busy machine, whose answers are late on every way, does not
- * look like a bad link, and a ping without any answer says nothing of the link.
+ * Classifies the link to a member from the responses to this process's latest pings. If a ping is acknowledged only
+ * indirectly, through a helper or over TCP, the member is healthy and the ping or its ack was lost. A busy machine is
+ * slow on every route, so it does not look like a bad link. A ping with no response at all is no evidence about the
+ * link.
  */
 final class Answers {
     static final int KEPT = 10;
-    /** Of those kept, so many lost ones with others between them are no chance. */
+    /** This many non-consecutive losses within the window mark the link as lossy. */
     static final int LOSSY = 3;
-    /** Neither are so many in a row: nothing gets through. On a link that loses some, only {@link #KEPT} are. */
+    /** This many consecutive losses mark the link as cut. A lossy link requires {@link #KEPT}. */
     static final int CUT = 6;
-    /** A link that lost some is well after so many acks in a row. */
+    /** A lossy link counts as good again after this many consecutive acks. */
     static final int WELL = 20;
 
-    /** The sequences of pings whose ack did not arrive, 0 for an ack that did; a circle. */
+    /** A ring buffer with the sequence number of each lost ping, or 0 for an acknowledged one. */
     private final long[] lost = new long[KEPT];
 
     private int next;
     private boolean lossy;
-    /** Acks in a row. */
+    /** The number of consecutive acks. */
     private int acks;
-    /** Answers by TCP in a row. */
+    /** The number of consecutive responses over TCP. */
     private int tcp;
-    /** When a packet of the member's own last arrived. */
+    /** The arrival time of the last packet that came directly from the member. */
     private long heardMillis;
-    /** Whether one did since the newest pings in a row began to be lost. */
+    /** Whether such a packet has arrived during the current series of losses. */
     private boolean heard;
-    /** Whether none did for so long that the member must have sent some. */
+    /** Whether no packet has arrived for so long that the member must have sent some. */
     private boolean silent;
-    /** Whether the newest ping had no answer at all. */
+    /** Whether the latest ping had no response at all. */
     private boolean missing;
 
     /**
-     * The ping was answered, and its own ack was not there yet.
+     * Records a ping that was acknowledged indirectly before its direct ack arrived.
      *
-     * @param passMillis within which the member has sent this process a ping
+     * @param passMillis the period within which the member must have pinged this process
      */
     void onDetour(long sequence, boolean overTcp, long now, long passMillis) {
         heard &= lostInRow() > 0;
@@ -48,7 +49,7 @@ final class Answers {
         add(sequence);
     }
 
-    /** The ack of a ping that was under way. */
+    /** Records the direct ack of a ping in flight. */
     void onAck() {
         if (isCut()) {
             forget();
@@ -59,7 +60,7 @@ final class Answers {
         lossy &= acks < WELL;
     }
 
-    /** The ack of a ping that is over: late, not lost. */
+    /** Records the ack of a completed ping, which was therefore late and not lost. */
     void onLateAck(long sequence) {
         for (int i = 0; i < KEPT; i++) {
             lost[i] = lost[i] == sequence ? 0 : lost[i];
@@ -67,12 +68,12 @@ final class Answers {
         tcp = 0;
     }
 
-    /** No answer came on any way. */
+    /** Records a ping that had no response on any route. */
     void onNone() {
         missing = true;
     }
 
-    /** Any packet of the member's own. */
+    /** Records any packet that came directly from the member. */
     void onHeard(long now) {
         if (silent && isCut()) {
             forget();
@@ -83,7 +84,7 @@ final class Answers {
         silent = false;
     }
 
-    /** What was before has nothing to do with what comes. */
+    /** Resets the history, which no longer predicts the link's state. */
     void forget() {
         Arrays.fill(lost, 0);
         lossy = false;
@@ -97,7 +98,7 @@ final class Answers {
         lost[next] = sequence;
         next = (next + 1) % KEPT;
         long all = Arrays.stream(lost).filter(one -> one != 0).count();
-        // While all of them are in a row, it will soon be known whether anything gets through.
+        // If all losses are consecutive, wait: the next pings will show whether the link is cut.
         lossy |= all >= LOSSY && all > lostInRow();
     }
 
@@ -113,13 +114,13 @@ final class Answers {
         return lostInRow() >= (lossy ? KEPT : CUT);
     }
 
-    /** Whether more answers are wanted to tell how the link is. */
+    /** Whether more samples are needed to classify the link. */
     boolean areTooFew() {
         LinkState link = link();
         return link == LinkState.LOSSY || (link == LinkState.GOOD && lostInRow() > 0);
     }
 
-    /** Whether the member did not answer the newest ping at all, and has not been heard since. */
+    /** Whether the latest ping had no response and no packet has arrived from the member after it. */
     boolean areMissing() {
         return missing;
     }
@@ -134,7 +135,7 @@ final class Answers {
                 return LinkState.DEAF;
             }
         }
-        // Nothing gets through, and in a large cluster it takes a while to know on which way.
+        // The link is cut, but in a large cluster it takes a while to determine the direction.
         return lossy || lostInRow() == KEPT ? LinkState.LOSSY : LinkState.GOOD;
     }
 }

@@ -2,25 +2,25 @@ package io.gramme.gossip;
 
 import java.nio.charset.StandardCharsets;
 
-/** The limits every record and message keeps; what breaks one is never built. */
+/** The limits of all records and messages, enforced on construction. */
 final class Bounds {
-    /** Longest name or zone, bytes of UTF-8. */
+    /** The maximum length of a name or zone, in UTF-8 bytes. */
     static final int NAME_BYTES = 63;
-    /** Longest host, bytes: a DNS name has at most 253. */
+    /** The maximum length of a host in bytes, which is the limit for DNS names. */
     static final int HOST_BYTES = 253;
-    /** Heaviest weight. */
+    /** The maximum weight. */
     static final int WEIGHT = 1_000_000;
-    /** Longest payload of an announcement, bytes. */
+    /** The maximum size of an announcement's payload, in bytes. */
     static final int ANNOUNCEMENT_BYTES = 64;
-    /** Announcement kinds run from 0 to this minus 1. */
+    /** The number of announcement kinds, which are numbered from 0. */
     static final int ANNOUNCEMENT_KINDS = 32;
-    /** Longest datagram, bytes: passes IPv6 and tunnels without fragments. */
+    /** The maximum size of a datagram in bytes, chosen to avoid fragmentation on IPv6 and in tunnels. */
     static final int DATAGRAM_BYTES = 1_200;
-    /** Most member changes in a datagram. */
+    /** The maximum number of member changes in a datagram. */
     static final int DELTAS = 32;
-    /** Most members that a table or a state message holds: the node index of a ring is below 4 096. */
+    /** The maximum number of members in a table or state message. A ring has at most 4096 node indices. */
     static final int MEMBERS = 4_608;
-    /** Longest state message, bytes. */
+    /** The maximum size of a state message, in bytes. */
     static final int STATE_BYTES = 8 << 20;
 
     private Bounds() {}

@@ -1,8 +1,8 @@
 package io.gramme.gossip;
 
-/** Where the machine's random choices come from; the same numbers give the same run. */
+/** The state machine's source of randomness. The same numbers reproduce the same execution. */
 @FunctionalInterface
 public interface Chance {
-    /** A number from 0 to bound - 1; the bound is positive. */
+    /** Returns a number from 0 to bound - 1. The bound is positive. */
     int nextInt(int bound);
 }

@@ -4,10 +4,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Settles who is who when a process claims the place of another one of its node (a copied or restored disk, or a node that
- * moved). The known process is pinged: if it answers that very ping, which proves that both run, the newcomer alone is
- * refused. Once it is dead, a newcomer of the same boot counter is notified that its disk counts as restored, and comes back
- * with a higher one; one of a higher boot counter is taken in.
+ * Resolves conflicts between two processes with the same node id, caused by a copied or restored disk or by a node that
+ * moved. The known process is pinged. If it acknowledges that specific ping, both are running, and only the new process
+ * is refused. If the known process is dead, a new process with the same boot counter is notified that its disk counts
+ * as restored, and returns with a higher counter. A new process with a higher boot counter is then accepted.
  */
 final class CloneWatch {
     private static final int MOST_CASES = 64;
@@ -22,7 +22,7 @@ final class CloneWatch {
     private static final class Case {
         ProcessId newcomer;
         Address address;
-        /** The ping of the known process whose answer is waited for, 0 for none. */
+        /** The sequence number of the outstanding ping to the known process, or 0. */
         long pinged;
 
         long alarmedMillis = Long.MIN_VALUE / 2;
@@ -40,7 +40,7 @@ final class CloneWatch {
         this.spreader = spreader;
     }
 
-    /** A newcomer claims the identity of a known member. */
+    /** Handles a new process that claims the identity of a known member. */
     void onClaim(Member known, ProcessId newcomer, Address address, long now) {
         Case open = cases.computeIfAbsent(known.node(), node -> new Case(newcomer, address));
         boolean asked = open.newcomer.equals(newcomer) && prober.isUnderWay(open.pinged);
@@ -56,7 +56,7 @@ final class CloneWatch {
         }
     }
 
-    /** A process has answered a ping: if its identity was in dispute before that was sent, it keeps it. */
+    /** Handles an ack. The known process keeps its identity if the ping was sent after the conflict arose. */
     void onAnswer(long sequence, ProcessId answered, long now) {
         Case open = cases.get(answered.node());
         Member known = members.get(answered.node());
@@ -66,7 +66,7 @@ final class CloneWatch {
         }
     }
 
-    /** A newcomer claims this very process's identity. */
+    /** Refuses a new process that claims this process's own identity. */
     void refuseOwnClone(ProcessId newcomer, Address address) {
         spreader.send(address, new Message.Refusal(newcomer, local.process, Effect.Verdict.REFUSED), null);
     }

@@ -1,6 +1,6 @@
 package io.gramme.gossip;
 
-/** The cluster a packet belongs to: 128 random bits made at the founding. */
+/** The cluster that a packet belongs to: 128 random bits chosen at bootstrap. */
 public record ClusterId(long high, long low) {
     /** 32 lower-case hexadecimal digits. */
     @Override

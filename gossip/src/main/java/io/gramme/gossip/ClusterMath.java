@@ -1,6 +1,6 @@
 package io.gramme.gossip;
 
-/** The formulas of the protocol; n is the number of members present, this one included. */
+/** The protocol's formulas, in which n is the number of present members, including this one. */
 final class ClusterMath {
     private static final int PUSH_PULL_THRESHOLD = 32;
 
@@ -12,7 +12,7 @@ final class ClusterMath {
         return (long) (config.suspicionMult() * scale * config.probeIntervalMillis());
     }
 
-    /** Independent confirmations that bring a suspicion down to its minimum; 0 where too few others exist. */
+    /** The independent confirmations that reduce a suspicion timeout to its minimum; 0 if n is too small. */
     static int confirmationsWanted(GossipConfig config, int n) {
         int wanted = Math.max(0, config.suspicionMult() - 2);
         return n - 2 < wanted ? 0 : wanted;
@@ -32,7 +32,7 @@ final class ClusterMath {
         return config.retransmitMult() * (int) Math.ceil(Math.log10(n + 1.0));
     }
 
-    /** Longer in large clusters, so that the exchanges in the whole cluster grow with n / log n. */
+    /** The push-pull interval. It grows with n, so that the cluster's total exchanges grow as n / log n. */
     static long pushPullMillis(GossipConfig config, int n) {
         if (n <= PUSH_PULL_THRESHOLD) {
             return config.pushPullMillis();

@@ -1,7 +1,7 @@
 package io.gramme.gossip;
 
-/** A constant with a frozen code on the wire. */
+/** A constant whose wire code never changes. */
 interface Coded {
-    /** 0 to 255, never given to another constant. */
+    /** The wire code, 0 to 255. A code is never reused. */
     int code();
 }

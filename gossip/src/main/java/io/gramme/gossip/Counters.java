@@ -1,14 +1,14 @@
 package io.gramme.gossip;
 
 /**
- * What the machine has counted since its start.
+ * The state machine's counters, accumulated from its start.
  *
- * @param droppedOtherCluster packets of another cluster
- * @param droppedUnsigned packets whose signature fits neither key
- * @param droppedMalformed signed or too short packets that do not decode
- * @param probesFailed own probes without an answer
- * @param refutations accusations of this process that it answered
- * @param stalls times this process found that it had stood still
+ * @param droppedOtherCluster packets from another cluster
+ * @param droppedUnsigned packets whose signature matches neither key
+ * @param droppedMalformed packets that are too short, or signed but not decodable
+ * @param probesFailed probes by this process that had no response
+ * @param refutations accusations that this process refuted
+ * @param stalls detected pauses of this process
  */
 public record Counters(
         long datagramsReceived,

@@ -3,10 +3,11 @@ package io.gramme.gossip;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One change as it is spread: "this process, in this incarnation, is in this state".
+ * A membership change for dissemination: the state of one process in one incarnation.
  *
- * @param profile what the process says of itself; there when alive, else null
- * @param accuser who says so: the process's own node when alive or left, else who suspects or declares
+ * @param profile the process's own description if the state is alive, or else null
+ * @param accuser the source: the node itself for alive and left, or else the member that suspects it or declared it
+ *     dead
  */
 record Delta(
         ProcessId process,
@@ -14,13 +15,13 @@ record Delta(
         MemberState state,
         @Nullable Profile profile,
         NodeId accuser) {
-    /** What a process says of itself. */
+    /** The description that a process publishes about itself. */
     record Profile(Meta meta, Marks marks) {}
 
     Delta {
-        Bounds.require(incarnation >= 0, "an incarnation is not negative");
+        Bounds.require(incarnation >= 0, "the incarnation must not be negative");
         Bounds.require(
-                (profile != null) == (state == MemberState.ALIVE), "an alive delta, and no other, carries the meta");
+                (profile != null) == (state == MemberState.ALIVE), "a delta must have a profile if and only if it is alive");
     }
 
     static Delta alive(ProcessId process, long incarnation, Profile profile) {

@@ -3,15 +3,15 @@ package io.gramme.gossip;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the host is to do. The effects of one step are carried out in list order: what concerns this node's own identity
- * first (it must stop coordinating before anything more is said), then changes of the view, then sends. No effect waits
- * for another's completion, and a lost send is no error: the protocol sends again.
+ * An action for the host application. The effects of one step must be executed in list order. Effects about this node's
+ * identity come first, because the node must stop coordinating before it sends anything else; view changes follow, and
+ * then sends. No effect waits for another to complete. A lost send is not an error, because the protocol retransmits.
  */
 public sealed interface Effect {
-    /** For an exhaustive switch. */
+    /** The effect's kind, for an exhaustive switch. */
     Kind kind();
 
-    /** One constant for each effect. */
+    /** One constant per effect type. */
     enum Kind {
         TOLD_OF_GREATER_SELF,
         REFUSED,
@@ -27,9 +27,9 @@ public sealed interface Effect {
     }
 
     /**
-     * A peer knows a greater boot counter, generation, lease end or log sequence of this node than its own: this disk is
-     * restored. The host raises its generation above the known one and its boot counter too, makes both
-     * durable and calls {@link Gossip#onIdentityRaised}. Given again for each peer that says so.
+     * A peer knows a higher boot counter, generation, counter range end or log sequence for this node, so this disk was
+     * restored. The host must raise its generation and boot counter above the known ones, make both durable and call
+     * {@link Gossip#onIdentityRaised}. Emitted again for each peer that reports it.
      */
     record ToldOfGreaterSelf(Greatest told, NodeId by) implements Effect {
         @Override
@@ -39,11 +39,12 @@ public sealed interface Effect {
     }
 
     /**
-     * A peer refuses this process: another one runs, or ran, under its node id and boot counter.
+     * A peer refused this process, because another process runs or ran with the same node id and boot counter.
      *
-     * @param known the process the peer holds on to
-     * @param verdict REFUSED: it answers, so this directory is a copy and this process has to stop. RESTORED: it is dead,
-     *     so this disk counts as restored; raise generation and boot counter as for {@link ToldOfGreaterSelf}
+     * @param known the process that the peer recognizes
+     * @param verdict REFUSED if the known process responds: this directory is a copy, and this process must stop.
+     *     RESTORED if it is dead: this disk counts as restored, so raise the generation and boot counter as for
+     *     {@link ToldOfGreaterSelf}
      */
     record Refused(ProcessId known, Verdict verdict, NodeId by) implements Effect {
         @Override
@@ -52,7 +53,7 @@ public sealed interface Effect {
         }
     }
 
-    /** What becomes of a process whose node id and boot counter another process already has. */
+    /** The decision about a process whose node id and boot counter duplicate those of another process. */
     enum Verdict implements Coded {
         REFUSED(0),
         RESTORED(1);
@@ -69,7 +70,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Two processes of one node id and boot counter were seen; an alarm for people. The newcomer has been notified. */
+    /** An operator alarm: two processes have the same node id and boot counter. The new one has been notified. */
     record IdentityConflict(ProcessId known, ProcessId newcomer, Verdict verdict) implements Effect {
         @Override
         public Kind kind() {
@@ -77,7 +78,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Packets of another cluster arrive here; an alarm, at most one in 30 s. Nothing in them was believed. */
+    /** An alarm, at most one per 30 s: packets from another cluster are arriving. Their content is ignored. */
     record OtherClusterMet(ClusterId cluster, Address from) implements Effect {
         @Override
         public Kind kind() {
@@ -85,7 +86,7 @@ public sealed interface Effect {
         }
     }
 
-    /** A member is new (before is null) or its process, incarnation, state or meta changed. Marks alone give none. */
+    /** A member is new (before is null), or its process, incarnation, state or meta changed; not for marks alone. */
     record MemberChanged(@Nullable MemberView before, MemberView after) implements Effect {
         @Override
         public Kind kind() {
@@ -93,7 +94,7 @@ public sealed interface Effect {
         }
     }
 
-    /** A dead member without a seat in the ring was given up after 72 h, or one was removed by order. */
+    /** A member was dropped, either on request or after being dead for 72 h without being a ring member. */
     record MemberForgotten(MemberView last) implements Effect {
         @Override
         public Kind kind() {
@@ -101,7 +102,7 @@ public sealed interface Effect {
         }
     }
 
-    /** A peer's announcement won. The peer held it when it sent; it may be asked for what the announcement points to. */
+    /** A peer's announcement won. The peer held it when sending, so it can serve the data that it refers to. */
     record AnnouncementChanged(Announcement announcement, NodeId from) implements Effect {
         @Override
         public Kind kind() {
@@ -109,7 +110,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Send a UDP packet of at most 1 200 bytes. */
+    /** Send a UDP packet of at most 1200 bytes. */
     record SendDatagram(
             Address to,
             @SuppressWarnings("ArrayRecordComponent") byte[] bytes) implements Effect {
@@ -120,8 +121,9 @@ public sealed interface Effect {
     }
 
     /**
-     * Exchange full states over TCP: send the bytes to {@code to}; there they go to {@link Gossip#onStateRequested}; what
-     * comes back goes to {@link Gossip#onStateReceived}. When nothing does, nothing need be said.
+     * Exchange full states over TCP. Send the bytes to {@code to}, which passes them to
+     * {@link Gossip#onStateRequested}, and pass the response to {@link Gossip#onStateReceived}. A failure need not be
+     * reported.
      */
     record ExchangeState(
             Address to,
@@ -132,7 +134,7 @@ public sealed interface Effect {
         }
     }
 
-    /** The answer to the state request of this step, on the connection it came by. */
+    /** Send the response to this step's state request, on the same connection. */
     record ReplyState(
             @SuppressWarnings("ArrayRecordComponent") byte[] bytes) implements Effect {
         @Override
@@ -142,8 +144,8 @@ public sealed interface Effect {
     }
 
     /**
-     * Ask over TCP whether the process there still answers (under the same health rule as {@link Gossip#onHealth}), and
-     * report an answer by {@link Gossip#onTcpAnswer} with the same sequence. No answer needs no report.
+     * Ping a process over TCP, subject to the health rule of {@link Gossip#onHealth}. Report a response through
+     * {@link Gossip#onTcpAnswer} with the same sequence number. A timeout need not be reported.
      */
     record TcpPing(long sequence, NodeId target, Address to) implements Effect {
         @Override

@@ -8,11 +8,11 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is around every message, in 34 bytes: what it is (1), format version (1), cluster id (16), HMAC-SHA256 over all the
- * rest truncated to 16. A packet is looked into only when cluster and signature fit.
+ * The 34-byte header of every message: form (1), format version (1), cluster id (16), and an HMAC-SHA256 of all other
+ * bytes, truncated to 16. A packet is parsed only if its cluster id and signature are valid.
  */
 final class Envelope {
-    /** What a message is; part of what is signed, so that one cannot pass for the other. */
+    /** The type of a message. It is signed, so that one type cannot be passed off as the other. */
     enum Form {
         DATAGRAM('g'),
         STATE('s');
@@ -24,7 +24,7 @@ final class Envelope {
         }
     }
 
-    /** What was found when a message was opened. */
+    /** The result of checking an envelope. */
     enum Opening {
         OPENED,
         OTHER_CLUSTER,
@@ -52,7 +52,7 @@ final class Envelope {
         previous = optionalMac(secrets);
     }
 
-    /** A writer with the room for the envelope; close it with {@link #seal}. */
+    /** Returns a writer that starts with an unsigned envelope. Finish it with {@link #seal}. */
     Writer open(Form form, int capacity) {
         Writer out = new Writer(capacity);
         return out.u8(form.mark)
@@ -108,7 +108,7 @@ final class Envelope {
             mac.init(new SecretKeySpec(key, "HmacSHA256"));
             return mac;
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has HmacSHA256", e);
+            throw new IllegalStateException("HmacSHA256 is not available", e);
         }
     }
 }

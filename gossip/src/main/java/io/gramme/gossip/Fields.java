@@ -1,6 +1,6 @@
 package io.gramme.gossip;
 
-/** How the records inside messages are written. */
+/** Encodes and decodes the records inside messages. */
 final class Fields {
     private static final MemberState[] STATES = MemberState.values();
     private static final int SAME_HOST = 0;
@@ -66,7 +66,7 @@ final class Fields {
         return new Delta.Profile(meta, marks(in));
     }
 
-    /** An address whose host is mostly that of another one: then the host is left empty. */
+    /** Writes an address, leaving the host empty if it equals that of the known address, as it usually does. */
     private static void writeBeside(Writer out, Address address, Address known) {
         if (address.host().equals(known.host())) {
             out.u8(SAME_HOST).u16(address.port());
@@ -78,7 +78,7 @@ final class Fields {
     private static Address addressBeside(Reader in, Address known) {
         String host = in.text();
         if (host.equals(known.host())) {
-            throw new Malformed("the same host is left empty");
+            throw new Malformed("a repeated host must be encoded as empty");
         }
         return new Address(host.isEmpty() ? known.host() : host, in.u16());
     }

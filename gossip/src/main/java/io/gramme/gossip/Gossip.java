@@ -9,15 +9,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The membership protocol of one process as a state machine: events and the time go in, effects come out.
+ * The membership protocol of one process, as a state machine: events and the time go in, and effects come out.
  *
- * <p>{@code now} is a monotonic clock in milliseconds that never goes back; {@link #onStart} is the first event and comes
- * once. One thread at a time. Nothing here throws for what arrives from outside.
+ * <p>{@code now} is a monotonic clock in milliseconds. {@link #onStart} must be the first event and occur only once.
+ * Only one thread at a time may use an instance. Input from the network never causes an exception.
  *
- * <p>The parts, one idea each: {@link MemberStates} and {@link Suspicion} (who is in which state), {@link Refutation}
- * (refutation, restored disks), {@link Prober}, {@link ProbeOrder}, {@link IndirectProbes} and {@link LocalHealth} (failure
+ * <p>The components are {@link MemberStates} and {@link Suspicion} (member states), {@link Refutation} (refutation and
+ * restored disks), {@link Prober}, {@link ProbeOrder}, {@link IndirectProbes} and {@link LocalHealth} (failure
  * detection), {@link Spreader} and {@link RetransmitQueue} (dissemination), {@link StateExchange} (push-pull and
- * reconnecting), {@link CloneWatch} (one identity, two processes).
+ * reconnection), and {@link CloneWatch} (identity conflicts).
  */
 public final class Gossip {
     private static final long FORGET_CHECK_MILLIS = 60_000;
@@ -43,7 +43,7 @@ public final class Gossip {
     private long forgetCheckMillis = Long.MAX_VALUE;
     private long otherClusterMillis = Long.MIN_VALUE / 2;
 
-    /** A machine that has not started yet. */
+    /** Creates a state machine that has not started yet. */
     public Gossip(GossipConfig config, Self self, Secrets secrets, Chance chance) {
         local = new Local(config, self, chance);
         envelope = new Envelope(self.cluster(), secrets);
@@ -60,7 +60,7 @@ public final class Gossip {
                 local, members, beliefs, spreader, prober, helperPings, cloneWatch, announcements, greatest));
     }
 
-    /** The first event: starts the timers and asks the seeds and the remembered ring members for their state. */
+    /** Starts the timers and requests the state of the seeds and the remembered ring members. */
     public Step onStart(long now, List<Address> seeds, List<Remembered> remembered) {
         remembered.forEach(one -> greatest.hear(one.greatest()));
         hearOwnMarks();
@@ -74,7 +74,7 @@ public final class Gossip {
         return step(now);
     }
 
-    /** The time asked for by {@link Step#wakeAtMillis} has come. Early calls do no harm; a late one counts as a stall. */
+    /** Runs the timers at {@link Step#wakeAtMillis}. An early call is harmless; a very late one counts as a pause. */
     public Step onTick(long now) {
         begin(now);
         beliefs.onTick(now);
@@ -86,7 +86,7 @@ public final class Gossip {
         return step(now);
     }
 
-    /** A UDP packet came in. Anything may be in it: what is not signed and well formed is dropped and counted. */
+    /** Handles a UDP packet. A packet that is unsigned or malformed is counted and dropped. */
     public Step onDatagram(long now, Address from, byte[] bytes) {
         begin(now);
         local.tally.received++;
@@ -97,7 +97,7 @@ public final class Gossip {
         return step(now);
     }
 
-    /** A peer sent its full state by TCP: gives a {@link Effect.ReplyState} unless the bytes were dropped. */
+    /** Handles a peer's full state. Emits a {@link Effect.ReplyState} unless the message is dropped. */
     public Step onStateRequested(long now, byte[] bytes) {
         begin(now);
         FullState state = stateMessages.open(bytes);
@@ -107,7 +107,7 @@ public final class Gossip {
         return step(now);
     }
 
-    /** The answer to an {@link Effect.ExchangeState}. */
+    /** Handles the response to an {@link Effect.ExchangeState}. */
     public Step onStateReceived(long now, byte[] bytes) {
         begin(now);
         FullState state = stateMessages.open(bytes);
@@ -117,28 +117,28 @@ public final class Gossip {
         return step(now);
     }
 
-    /** A process answered the {@link Effect.TcpPing} of that sequence. */
+    /** Handles the response to the {@link Effect.TcpPing} with the given sequence number. */
     public Step onTcpAnswer(long now, long sequence, ProcessId answered) {
         begin(now);
         inbox.onTcpAnswer(sequence, answered, now);
         return step(now);
     }
 
-    /** Replaces the seeds; they are asked at once. */
+    /** Replaces the seeds and contacts them immediately. */
     public Step onSeeds(long now, List<Address> seeds) {
         begin(now);
         stateExchange.seeds(seeds, now);
         return step(now);
     }
 
-    /** The nodes with a seat in the ring (current or target rows): they are never forgotten and are retried for ever. */
+    /** Sets the ring members (current and target owners), which are never forgotten and retried indefinitely. */
     public Step onRingMembers(long now, Collection<NodeId> members) {
         begin(now);
         this.members.ringMembers(members);
         return step(now);
     }
 
-    /** Nodes that a plan removed or replaced: forgotten, and whatever comes from them is dropped. Replaces the set. */
+    /** Sets the nodes that a plan removed or replaced. They are forgotten, and their messages are dropped. */
     public Step onBanned(long now, Collection<NodeId> nodes) {
         begin(now);
         members.banned(nodes);
@@ -146,7 +146,7 @@ public final class Gossip {
         return step(now);
     }
 
-    /** This member announces something else about itself from now on: a new incarnation. */
+    /** Updates this member's meta. A change starts a new incarnation. */
     public Step onMeta(long now, Meta meta) {
         begin(now);
         if (!meta.equals(local.meta)) {
@@ -157,7 +157,7 @@ public final class Gossip {
         return step(now);
     }
 
-    /** The own disk has come further. Costs nothing: the marks ride along. */
+    /** Advances this node's marks. This causes no extra traffic, because every packet header carries them. */
     public Step onMarks(long now, Marks marks) {
         begin(now);
         local.marks = local.marks.max(marks);
@@ -166,8 +166,9 @@ public final class Gossip {
     }
 
     /**
-     * Whether every loop of this process has turned within the last second. While not, it answers no probe, refutes
-     * nothing and suspects no member; back in health it refutes what it was accused of.
+     * Reports whether every event loop of this process has made progress within the last second. An unhealthy process
+     * does not acknowledge probes, refute accusations or suspect members. Once healthy again, it refutes the
+     * accusations that it received in the meantime.
      */
     public Step onHealth(long now, boolean healthy) {
         begin(now);
@@ -178,7 +179,7 @@ public final class Gossip {
         return step(now);
     }
 
-    /** Announces to the cluster, if it wins against what is known of its kind. */
+    /** Publishes an announcement, if it beats the current one of its kind. */
     public Step onAnnounce(long now, Announcement announcement) {
         begin(now);
         if (announcements.hear(announcement)) {
@@ -187,10 +188,10 @@ public final class Gossip {
         return step(now);
     }
 
-    /** After {@link Effect.ToldOfGreaterSelf} or a RESTORED refusal: the new identity, durable by now. */
+    /** Adopts the new, already durable identity after {@link Effect.ToldOfGreaterSelf} or a RESTORED refusal. */
     public Step onIdentityRaised(long now, long bootCounter, Marks marks) {
         begin(now);
-        Bounds.require(bootCounter > local.process.bootCounter(), "a raised boot counter is above the one before");
+        Bounds.require(bootCounter > local.process.bootCounter(), "the new boot counter must be higher than the previous one");
         local.process = new ProcessId(local.node(), bootCounter, local.process.nonce());
         local.incarnation = 0;
         local.marks = local.marks.max(marks);
@@ -200,14 +201,14 @@ public final class Gossip {
         return step(now);
     }
 
-    /** The keys of a rotation step. */
+    /** Installs the keys for one step of a key rotation. */
     public Step onSecrets(long now, Secrets secrets) {
         begin(now);
         envelope.rotate(secrets);
         return step(now);
     }
 
-    /** Says good-bye: the others see LEFT instead of a failure. Keep going for about a second so that it spreads. */
+    /** Announces a graceful stop, so that peers see LEFT and not a failure. Run for another second to spread it. */
     public Step onLeave(long now) {
         begin(now);
         local.leaving = true;
@@ -215,12 +216,12 @@ public final class Gossip {
         return step(now);
     }
 
-    /** This member as it announces itself. */
+    /** This member's own view of itself. */
     public MemberView self() {
         return local.view();
     }
 
-    /** Every known member, this one included, dead ones too, by ascending node id. */
+    /** All known members, including this one and dead ones, by ascending node id. */
     public List<MemberView> members() {
         List<MemberView> views = new ArrayList<>();
         views.add(local.view());
@@ -229,7 +230,7 @@ public final class Gossip {
         return views;
     }
 
-    /** One of them. */
+    /** The member with the given id, if it is known. */
     public Optional<MemberView> member(NodeId node) {
         if (node.equals(local.node())) {
             return Optional.of(local.view());
@@ -237,14 +238,14 @@ public final class Gossip {
         return Optional.ofNullable(members.get(node)).map(Member::view);
     }
 
-    /** The greatest boot counter and marks heard of each node, by ascending node id; the host keeps ring members' durably. */
+    /** Each node's highest known boot counter and marks, by node id. The host persists those of ring members. */
     public List<Greatest> greatest() {
         return greatest.all();
     }
 
     /**
-     * Whether nothing has come from any member for some intervals, in each of which this process was to get two packets: an
-     * ack, and the ping of another. Far sooner than every single one of them is suspected.
+     * Whether no member has sent anything for several probe intervals, although each interval should bring an ack and a
+     * ping. This detects isolation much sooner than suspecting every member individually.
      */
     public boolean hearsNobody(long now) {
         return !members.all().isEmpty()
@@ -256,12 +257,12 @@ public final class Gossip {
         return local.health.score();
     }
 
-    /** What was counted since the start. */
+    /** A snapshot of the counters. */
     public Counters counters() {
         return local.tally.snapshot();
     }
 
-    /** Changes that are still being spread. */
+    /** The number of changes that are still being disseminated. */
     int unspread() {
         return spreader.backlog();
     }
@@ -271,7 +272,10 @@ public final class Gossip {
         return members.get(node);
     }
 
-    /** An event that comes much later than it was asked for shows that this process stood still, not the others. */
+    /**
+     * Detects a pause: if an event is much later than scheduled, this process was paused and its peers are not at
+     * fault.
+     */
     private void begin(long now) {
         long late = now - wakeAtMillis;
         if (late >= local.config.stallMillis()) {
@@ -324,8 +328,8 @@ public final class Gossip {
     }
 
     /**
-     * Whether somebody else has the sender's place, or may have; what it says is not taken in, and who has it is asked. A
-     * state without members only tells its receiver what is known of it.
+     * Whether the sender's identity is in dispute. If so, its state is ignored and the known process is pinged. A state
+     * without members is not disputed, because it only reports the receiver's own marks.
      */
     private boolean isDisputed(FullState state, long now) {
         ProcessId sender = state.sender();
@@ -347,7 +351,7 @@ public final class Gossip {
         return true;
     }
 
-    /** Whether another process runs under this one's identity. Who has peers refuses who may have none. */
+    /** Whether the sender duplicates this process's identity. This process refuses it only if it has peers itself. */
     private boolean isSecondSelf(ProcessId sender, Address at, long now) {
         boolean elsewhere = !at.equals(local.meta.peer());
         boolean itself = sender.nonce() == local.process.nonce();

@@ -1,12 +1,12 @@
 package io.gramme.gossip;
 
 /**
- * The greatest boot counter and marks ever heard of a node. Spread with the full state, kept for ring members even when
- * they are dead: it is how a restored disk is found out.
+ * The highest boot counter and marks ever observed for a node, which are used to detect a restored disk. They spread
+ * with the full state and are kept even for dead ring members.
  */
 public record Greatest(NodeId node, long bootCounter, Marks marks) {
     public Greatest {
-        Bounds.require(bootCounter > 0, "the boot counter is positive");
+        Bounds.require(bootCounter > 0, "the boot counter must be positive");
     }
 
     Greatest max(Greatest other) {

@@ -6,9 +6,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The greatest boot counter and marks heard of each node. Bounded like the member table. */
+/** The highest observed boot counter and marks of each node. Has the same bound as the member table. */
 final class GreatestTable {
-    /** Never iterated but to be sorted. */
+    /** Always sorted before iteration, so its order does not matter. */
     private final Map<NodeId, Greatest> byNode = new HashMap<>();
 
     void hear(Greatest heard) {
@@ -24,7 +24,7 @@ final class GreatestTable {
         byNode.remove(node);
     }
 
-    /** By ascending node id. */
+    /** All entries, by ascending node id. */
     List<Greatest> all() {
         List<Greatest> all = new ArrayList<>(byNode.values());
         all.sort(Comparator.comparing(Greatest::node));

@@ -2,7 +2,7 @@ package io.gramme.gossip;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a packet that came in leads to: its riders are taken in first, then its message is answered. */
+/** Processes incoming packets: applies the piggybacked changes first, and then handles the message. */
 final class Inbox {
     private final Local local;
     private final MemberTable members;
@@ -14,7 +14,7 @@ final class Inbox {
     private final Announcements announcements;
     private final GreatestTable greatest;
 
-    /** The parts of one machine that a packet may concern. */
+    /** The components of the state machine that a packet can affect. */
     record Parts(
             Local local,
             MemberTable members,
@@ -72,7 +72,10 @@ final class Inbox {
         }
     }
 
-    /** Whether the packet comes from the run of the sender that is known, or a newer one; others get an answer, and their content is ignored. */
+    /**
+     * Whether the sender is the known process of its node, or a newer one. Any other sender gets a correction or
+     * refusal, and its content is ignored.
+     */
     private boolean isCurrent(Member member, Packet packet, Address from, long now) {
         ProcessId sender = packet.sender();
         if (sender.isCloneOf(member.process)) {
@@ -98,7 +101,7 @@ final class Inbox {
         return member.state == MemberState.SUSPECT || member.state == MemberState.DEAD;
     }
 
-    /** The sender is suspected or declared dead here and does not know it: it is notified once an interval, so that it can refute. */
+    /** Sends our record to a sender that is suspect, dead or outdated, once per interval, so that it can react. */
     private void correct(Member member, Address from, long now) {
         if (now - member.correctedMillis >= local.config.probeIntervalMillis()) {
             member.correctedMillis = now;
@@ -106,7 +109,7 @@ final class Inbox {
         }
     }
 
-    /** Even a process that is not heard may prove, by its answer, who sits at an address. */
+    /** Processes an ack even from an ignored sender, because it proves which process is at the address. */
     private void answerProbe(Packet packet, Address from, long now) {
         if (packet.message() instanceof Message.Ack ack) {
             onAck(ack.sequence(), packet.sender(), from, now);
@@ -130,7 +133,7 @@ final class Inbox {
         }
     }
 
-    /** Answered only while every loop of the process turns: a stuck process must look stuck. */
+    /** Acknowledges only while all event loops make progress, so that peers detect a stalled process. */
     private void onPing(Message.Ping ping, Packet packet, Address from) {
         if (!local.able) {
             return;

@@ -5,8 +5,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Pings made for others (SWIM §3.1, ping-req). An answer is passed on; if there is none after four fifths of the probe
- * timeout, the asker gets a nack, which shows that this helper at least is well (Lifeguard §IV-A), in time for its own verdict.
+ * Performs pings on behalf of other members (SWIM §3.1, ping-req) and relays the acks. If no ack arrives within four
+ * fifths of the probe timeout, the requester receives a nack before its own deadline. The nack shows that at least this
+ * helper is reachable (Lifeguard §IV-A).
  */
 final class IndirectProbes {
     private static final int MOST = 1_024;
@@ -45,7 +46,7 @@ final class IndirectProbes {
         spreader.send(ask.address(), new Message.Ping(own, ask.target(), ask.bootCounter()), null);
     }
 
-    /** Passes an answer on; false if the sequence belongs to no errand. */
+    /** Relays an ack. Returns false if the sequence number does not belong to an indirect probe. */
     boolean onAck(long sequence, ProcessId answered) {
         Errand errand = errands.remove(sequence);
         if (errand == null) {

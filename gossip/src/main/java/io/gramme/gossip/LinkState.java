@@ -1,15 +1,15 @@
 package io.gramme.gossip;
 
-/** How packets fare between this process and another that is alive, by what became of this process's pings. */
+/** The state of the link between this process and a live peer, inferred from this process's pings. */
 public enum LinkState {
-    /** They arrive. */
+    /** Packets arrive in both directions. */
     GOOD,
-    /** Some get lost, on one way or on both. */
+    /** Some packets are lost, in one or both directions. */
     LOSSY,
-    /** None of the other's arrives here. */
+    /** None of the peer's packets arrive here. */
     UNHEARD,
-    /** The other's arrive here, and none arrives there. */
+    /** The peer's packets arrive here, but none of this process's packets reach the peer. */
     DEAF,
-    /** No UDP gets through, on whichever way, and TCP does. */
+    /** UDP is blocked in at least one direction, but TCP works. */
     TCP_ALONE
 }

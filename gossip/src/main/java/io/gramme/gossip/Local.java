@@ -1,6 +1,6 @@
 package io.gramme.gossip;
 
-/** This process: who it is, what it says of itself, how well it is. Changed by the machine's parts, on its thread. */
+/** This process's identity, published state and health. Confined to the state machine's thread. */
 final class Local {
     final GossipConfig config;
     final ClusterId cluster;
@@ -14,9 +14,9 @@ final class Local {
     Marks marks;
     long incarnation;
     boolean leaving;
-    /** Whether the host's loops turn, so that probes may be answered. */
+    /** Whether the host's event loops are making progress, which is required for acknowledging probes. */
     boolean able = true;
-    /** When anything of another member last came, on whichever way. */
+    /** The time of the last message from any other member, over UDP or TCP. */
     long heardMillis;
 
     private long lastSequence;
@@ -34,7 +34,7 @@ final class Local {
         return process.node();
     }
 
-    /** A number for a probe, unique in this process. */
+    /** Returns a probe sequence number that is unique within this process. */
     long nextSequence() {
         return ++lastSequence;
     }

@@ -1,6 +1,6 @@
 package io.gramme.gossip;
 
-/** Lifeguard §IV-A: how much this process should distrust itself, 0 (healthy) to 7. */
+/** The local health score (Lifeguard §IV-A), from 0 (healthy) to 7. A higher score slows down probing. */
 final class LocalHealth {
     static final int WORST = 7;
 
@@ -14,7 +14,7 @@ final class LocalHealth {
         score = Math.min(WORST, Math.max(0, score + delta));
     }
 
-    /** The interval stretched by the score. */
+    /** Scales an interval by (score + 1). */
     long scaled(long millis) {
         return millis * (score + 1);
     }

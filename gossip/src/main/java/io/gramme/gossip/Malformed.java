@@ -2,7 +2,7 @@ package io.gramme.gossip;
 
 import java.io.Serial;
 
-/** The bytes are no message. Thrown and caught inside the codecs alone; costs no stack trace. */
+/** Signals an invalid message. Used only inside the codecs; has no stack trace, so it is cheap to throw. */
 final class Malformed extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;

@@ -1,22 +1,22 @@
 package io.gramme.gossip;
 
 /**
- * How far a data directory has come. The marks of one directory only grow, so a node that hears of greater ones than
- * its own runs on a restored disk. They ride in the header of every packet and need no incarnation.
+ * The progress marks of a data directory. They only increase, so a node that learns of higher marks than its own is
+ * running on a restored disk. Every packet header carries them, and a change needs no new incarnation.
  *
  * @param generation raised after a restore, a clone or corruption
- * @param leaseEnd end of the durable lease of actor epochs
- * @param logSequence last fsynced sequence of the value log
+ * @param leaseEnd the end of the durable counter range of actor numbers
+ * @param logSequence the last fsynced sequence number of the value log
  */
 public record Marks(long generation, long leaseEnd, long logSequence) {
-    /** Of an empty directory. */
+    /** The marks of an empty directory. */
     public static final Marks NONE = new Marks(0, 0, 0);
 
     public Marks {
-        Bounds.require(generation >= 0 && leaseEnd >= 0 && logSequence >= 0, "marks are not negative");
+        Bounds.require(generation >= 0 && leaseEnd >= 0 && logSequence >= 0, "marks must not be negative");
     }
 
-    /** The join: the higher generation's marks; within one generation the greater of each. */
+    /** Merges marks: the higher generation wins, and within one generation each field takes its maximum. */
     public Marks max(Marks other) {
         if (generation != other.generation) {
             return generation > other.generation ? this : other;

@@ -2,7 +2,7 @@ package io.gramme.gossip;
 
 import org.jspecify.annotations.Nullable;
 
-/** One other member in the table. Invariant: there is a suspicion exactly while the state is SUSPECT. */
+/** The table entry of another member. Invariant: it has a suspicion if and only if its state is SUSPECT. */
 final class Member {
     ProcessId process;
     long incarnation;
@@ -13,11 +13,13 @@ final class Member {
 
     @Nullable
     Suspicion suspicion;
-    /** It came back after another process had answered at its address: from then on that only makes it suspect. */
+    /**
+     * Set if the member came back from being declared dead. Another process at its address then only makes it suspect.
+     */
     boolean addressDisputed;
 
     final Answers answers = new Answers();
-    /** When it was last notified that it counts as suspect or dead. */
+    /** The time when the member was last notified that it is considered suspect or dead. */
     long correctedMillis = Long.MIN_VALUE / 2;
 
     Member(ProcessId process, long incarnation, Delta.Profile profile, long now) {
@@ -56,8 +58,9 @@ final class Member {
     }
 
     /**
-     * Whether another process claims this one's place: one of the same boot counter, or of a higher one at another address
-     * while this one is present, which is a node that moved or a second process on a copy of its disk.
+     * Whether another process claims this member's identity. It does if it has the same boot counter, or a higher one
+     * at another address while this member is present. The latter is either a node that moved or a second process on a
+     * copy of its disk.
      */
     boolean isClaimedBy(ProcessId other, @Nullable Address at) {
         boolean elsewhere = at != null && !at.equals(meta.peer());
@@ -65,7 +68,7 @@ final class Member {
         return other.isCloneOf(process) || (later && elsewhere && isPresent());
     }
 
-    /** The record as a change to pass on. */
+    /** This entry as a delta for dissemination. */
     Delta delta(NodeId teller) {
         return state == MemberState.ALIVE
                 ? Delta.alive(process, incarnation, new Delta.Profile(meta, marks))

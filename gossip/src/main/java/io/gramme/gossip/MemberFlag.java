@@ -1,26 +1,26 @@
 package io.gramme.gossip;
 
-/** What a member says of its own condition. The bit of a flag is frozen. */
+/** A condition that a member reports about itself. The bit of each flag must never change. */
 public enum MemberFlag {
-    /** Refuses writes by order of an operator. */
+    /** Rejects writes because an operator requested it. */
     READ_ONLY(0),
-    /** Refuses writes for want of disk space. */
+    /** Rejects writes because its disk is full. */
     DISK_FULL(1),
-    /** A shard loop or the log writer has not turned for a second. */
+    /** A shard's event loop or the log writer has stalled for a second. */
     SHARD_STUCK(2),
-    /** Stopping: takes no new requests. */
+    /** Is stopping and accepts no new requests. */
     DRAINING(3),
     /** Runs on a restored or copied disk and does not coordinate or vote yet. */
     RESTORED(4),
-    /** Its clock is too far ahead to stamp versions. */
+    /** Its clock is too far ahead to timestamp versions. */
     CLOCK_AHEAD(5),
-    /** Its disk was restored under the ring it holds: it may have forgotten what it promised about the next one. */
+    /** Its disk was restored under its current ring, so it may have forgotten its promises about the next one. */
     NO_VOTE(6),
-    /** Holds keys and has no seat in the ring: they are not served. */
+    /** Holds keys but is not a ring member, so the keys are not served. */
     SEATLESS_DATA(7),
-    /** Shows clients an older certificate than its files should hold: they cannot be used. */
+    /** Still presents an older certificate, because its certificate files are unusable. */
     CERTIFICATE_FILES(8),
-    /** The certificate that it shows clients ends soon, or has. */
+    /** The certificate that it presents to clients expires soon or has expired. */
     CERTIFICATE_ENDS(9);
 
     private final int bit;
@@ -29,7 +29,7 @@ public enum MemberFlag {
         this.bit = bit;
     }
 
-    /** A mask with the flag's bit alone. */
+    /** A mask with only this flag's bit set. */
     public int mask() {
         return 1 << bit;
     }

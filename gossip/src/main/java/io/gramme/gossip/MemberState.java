@@ -1,11 +1,11 @@
 package io.gramme.gossip;
 
-/** What is believed of a member, in rising rank: at one incarnation the higher rank wins. The order is frozen. */
+/** A member's state, in ascending rank. Within one incarnation, the higher rank wins. The order must never change. */
 public enum MemberState implements Coded {
     ALIVE(0),
     SUSPECT(1),
     DEAD(2),
-    /** Said itself that it stops. */
+    /** The member announced that it is stopping. */
     LEFT(3);
 
     private final int code;

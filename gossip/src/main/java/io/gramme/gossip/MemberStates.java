@@ -7,13 +7,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is believed of each member, and how it changes (SWIM §4.2). A record gives way only to a greater one in the order
- * (boot counter, incarnation, alive &lt; suspect &lt; dead &lt; left); what changed a record is passed on, what did not is not.
+ * Applies state changes to members (SWIM §4.2). An entry is replaced only by one that is greater in the order (boot
+ * counter, incarnation, alive &lt; suspect &lt; dead &lt; left). Only updates that change an entry are disseminated
+ * further.
  *
- * <p>Departures: the original lets "confirm" win over any incarnation; here, as in memberlist, a dead record is beaten by
- * a higher incarnation, so that a member declared dead by mistake can come back. And each member probes a suspect once more
- * before its own clock runs out, and starts that clock again if there is an answer: in large clusters under loss some
- * members miss a refutation, and one of them is enough to declare a death.
+ * <p>There are two deviations from SWIM. First, SWIM lets "confirm" override any incarnation; here, as in memberlist, a
+ * higher incarnation overrides a dead entry, so that a member that was wrongly declared dead can return. Second, each
+ * member probes a suspect once more before its suspicion timeout expires, and restarts the timeout if the suspect
+ * responds. In a large cluster with packet loss, some members miss a refutation, and any one of them could otherwise
+ * declare the suspect dead.
  */
 final class MemberStates {
     private final Local local;
@@ -21,7 +23,7 @@ final class MemberStates {
     private final Spreader spreader;
     private final Refutation selfDefence;
     private final GreatestTable greatest;
-    /** The suspects, in the order they became so. */
+    /** The suspects, in the order in which they were suspected. */
     private final Map<NodeId, Member> suspects = new LinkedHashMap<>();
 
     MemberStates(Local local, MemberTable members, Spreader spreader, Refutation selfDefence, GreatestTable greatest) {
@@ -33,9 +35,9 @@ final class MemberStates {
     }
 
     /**
-     * Takes a change in.
+     * Applies a change.
      *
-     * @return the member whose place the change's process claims, else null
+     * @return the member whose identity the change's process claims, or null
      */
     @Nullable
     Member hear(Delta delta, NodeId teller, long now) {
@@ -61,7 +63,7 @@ final class MemberStates {
         return null;
     }
 
-    /** Takes in a member of a peer's full state; there, too, the dead are only suspected, so that they can refute. */
+    /** Applies an entry of a peer's full state. A dead entry only causes a suspicion, so that it can be refuted. */
     @Nullable
     Member hear(FullState.Entry entry, NodeId teller, long now) {
         NodeId node = entry.process().node();
@@ -93,7 +95,7 @@ final class MemberStates {
         return hear(Delta.accusation(entry.process(), entry.incarnation(), state, local.node()), teller, now);
     }
 
-    /** A run that is over and was not known: worth a record only where the ring names the node. */
+    /** Records a previously unknown process that has ended, but only for a known node or a ring member. */
     private void adoptGone(@Nullable Member known, FullState.Entry entry, long now) {
         boolean wanted = known != null || (members.isRingMember(entry.process().node()) && !members.isFull());
         if (!wanted) {
@@ -143,7 +145,7 @@ final class MemberStates {
         greatest.hear(new Greatest(process.node(), process.bootCounter(), profile.marks()));
     }
 
-    /** Starts or confirms a suspicion. Of a member or a run that is not known yet there is nothing to suspect. */
+    /** Starts or confirms a suspicion. Ignores members and processes that are not known yet. */
     private void suspect(@Nullable Member member, Delta delta, long now) {
         if (member == null || !delta.process().equals(member.process)) {
             return;
@@ -154,8 +156,7 @@ final class MemberStates {
             return;
         }
         Suspicion running = member.suspicion;
-        // A higher incarnation was made by refuting: the old suspicion is answered, this is another one with its own
-        // time.
+        // A higher incarnation has refuted the old suspicion, so it starts a new one with its own timeout.
         if (running != null && delta.incarnation() == member.incarnation) {
             if (running.confirm(delta.accuser())) {
                 spreader.spread(delta);
@@ -186,7 +187,7 @@ final class MemberStates {
         spreader.spread(delta);
     }
 
-    /** This process itself accuses a member, in the incarnation it knows. */
+    /** Accuses a member on behalf of this process, at the member's known incarnation. */
     void accuse(Member member, MemberState state, long now) {
         hear(Delta.accusation(member.process, member.incarnation, state, local.node()), local.node(), now);
     }
@@ -219,7 +220,7 @@ final class MemberStates {
         return due;
     }
 
-    /** A probe of this process was answered: on its own evidence the member lives, whatever is still to be refuted. */
+    /** Restarts a suspect's timeout after it acknowledged a probe, which is direct evidence that it is alive. */
     void answered(ProcessId process, long now) {
         Member member = members.get(process.node());
         if (member != null && member.suspicion != null && member.process.equals(process)) {
@@ -231,7 +232,7 @@ final class MemberStates {
         return 2 * local.health.scaled(local.config.probeIntervalMillis());
     }
 
-    /** This process stood still for so long: no refutation could arrive meanwhile. */
+    /** Extends all suspicions by the length of a local pause, during which no refutation could arrive. */
     void prolong(long millis) {
         for (Member suspect : suspects.values()) {
             if (suspect.suspicion != null) {

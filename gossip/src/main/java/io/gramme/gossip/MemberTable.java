@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The other members, in the order they were met. At most {@link Bounds#MEMBERS}; further ones are not taken in. */
+/** The other members, in order of discovery. Members beyond {@link Bounds#MEMBERS} are ignored. */
 final class MemberTable {
-    /** Up to this size members are drawn without putting back, above it by trial. */
+    /** Up to this size, members are sampled without replacement; larger tables use rejection sampling. */
     private static final int SMALL = 32;
 
     private final Map<NodeId, Member> byNode = new LinkedHashMap<>();
@@ -67,7 +67,7 @@ final class MemberTable {
         return list;
     }
 
-    /** Members present, this process included: the n of the formulas. */
+    /** The number of present members, including this process: the n of the formulas. */
     int size() {
         return present + 1;
     }
@@ -89,7 +89,7 @@ final class MemberTable {
         probeOrder.promote(member.node());
     }
 
-    /** Up to count different members that qualify, at random; in a large table it may miss some rare ones. */
+    /** Picks up to {@code count} distinct matching members at random. In a large table, it may miss rare matches. */
     List<Member> pick(int count, Predicate<Member> qualifies) {
         List<Member> picked = new ArrayList<>(count);
         if (list.size() <= SMALL) {

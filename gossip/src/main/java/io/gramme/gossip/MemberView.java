@@ -1,17 +1,17 @@
 package io.gramme.gossip;
 
 /**
- * One member as this process sees it.
+ * This process's view of one member.
  *
- * @param process its newest known run
- * @param incarnation raised by the member itself, from 0 in each run
- * @param state what is believed
- * @param meta what it announced about itself in that incarnation
- * @param marks the greatest heard
- * @param sinceMillis when the state began, on the clock of the {@code now} arguments
- * @param link how packets fare between it and this process
- * @param silent whether a ping went without an answer, on any way, and nothing has come of it since; it may be far from a
- *     suspect's death, or from this process's own turn to suspect it
+ * @param process the member's latest known process
+ * @param incarnation raised only by the member itself, starting from 0 in each process
+ * @param state the state according to this process
+ * @param meta the description that the member published in that incarnation
+ * @param marks the highest observed marks
+ * @param sinceMillis the time when the state began, on the clock of the {@code now} arguments
+ * @param link the state of the link between the member and this process
+ * @param silent whether a ping had no response on any route and no packet has arrived from the member after it; this
+ *     can be true long before the member is suspected or declared dead
  */
 public record MemberView(
         ProcessId process,
@@ -22,7 +22,7 @@ public record MemberView(
         long sinceMillis,
         LinkState link,
         boolean silent) {
-    /** Whose record it is. */
+    /** The member's node id. */
     public NodeId node() {
         return process.node();
     }

@@ -1,6 +1,6 @@
 package io.gramme.gossip;
 
-/** What a datagram is sent for; changes ride along with each kind. The codes are frozen. */
+/** The main message of a datagram. Changes can be piggybacked on any kind. The codes must never change. */
 sealed interface Message {
     Kind kind();
 
@@ -25,7 +25,7 @@ sealed interface Message {
         }
     }
 
-    /** Nothing but the changes that ride along. */
+    /** Carries only piggybacked changes. */
     record News() implements Message {
         @Override
         public Kind kind() {
@@ -33,7 +33,7 @@ sealed interface Message {
         }
     }
 
-    /** Are you there? Names whom it is meant for, so that another process on the address shows itself. */
+    /** A direct probe. It names its target, so that a different process at the address can identify itself. */
     record Ping(long sequence, NodeId target, long bootCounter) implements Message {
         @Override
         public Kind kind() {
@@ -41,7 +41,7 @@ sealed interface Message {
         }
     }
 
-    /** Here is the process in the packet's header. */
+    /** Acknowledges a ping. The packet header identifies the responding process. */
     record Ack(long sequence) implements Message {
         @Override
         public Kind kind() {
@@ -49,7 +49,7 @@ sealed interface Message {
         }
     }
 
-    /** I, the helper, am well, but the target has not answered me yet (Lifeguard §IV-A). */
+    /** Reports that the helper is reachable but has no ack from the target yet (Lifeguard §IV-A). */
     record Nack(long sequence) implements Message {
         @Override
         public Kind kind() {
@@ -57,7 +57,7 @@ sealed interface Message {
         }
     }
 
-    /** Ping that member for me. */
+    /** Requests that the recipient ping a member on the sender's behalf. */
     record IndirectPing(long sequence, NodeId target, long bootCounter, Address address) implements Message {
         @Override
         public Kind kind() {
@@ -65,7 +65,7 @@ sealed interface Message {
         }
     }
 
-    /** This process answered me when I pinged for you. */
+    /** Relays the ack of an indirect ping and names the process that responded. */
     record IndirectAck(long sequence, ProcessId answered) implements Message {
         @Override
         public Kind kind() {
@@ -73,7 +73,7 @@ sealed interface Message {
         }
     }
 
-    /** You are not taken for the node you say you are. */
+    /** Notifies a process that its claim to a node's identity is rejected. */
     record Refusal(ProcessId refused, ProcessId known, Effect.Verdict verdict) implements Message {
         @Override
         public Kind kind() {

@@ -1,17 +1,18 @@
 package io.gramme.gossip;
 
 /**
- * What a member announces about itself; a change is spread under a new incarnation, so keep fast-moving things in {@link Marks}.
+ * The description that a member publishes about itself. Each change needs a new incarnation, so frequently changing
+ * values belong in {@link Marks}.
  *
- * @param name 1 to 63 bytes of UTF-8, for people; not unique
- * @param peer where its peers reach it, by UDP for this protocol and by TCP
- * @param data where clients reach it
- * @param admin where operators reach it
- * @param zone failure zone, up to 63 bytes; empty is "none"
- * @param weight share of the data, 0 to 1 000 000
- * @param ring newest ring version it holds
- * @param features bits of what its software can do
- * @param flags masks of {@link MemberFlag}; unknown bits are carried on
+ * @param name a display name of 1 to 63 UTF-8 bytes; not unique
+ * @param peer the address for peers: UDP for this protocol, and TCP
+ * @param data the address for clients
+ * @param admin the address for operators
+ * @param zone the failure zone, up to 63 bytes; empty if there is none
+ * @param weight the member's share of the data, 0 to 1,000,000
+ * @param ring the newest ring version that the member has
+ * @param features the feature bits that its software supports
+ * @param flags a mask of {@link MemberFlag} bits; unknown bits are preserved
  */
 public record Meta(
         String name,
@@ -24,11 +25,11 @@ public record Meta(
         long features,
         int flags) {
     public Meta {
-        Bounds.require(!name.isEmpty(), "a member has a name");
+        Bounds.require(!name.isEmpty(), "a member's name must not be empty");
         Bounds.requireText(name, Bounds.NAME_BYTES, "name");
         Bounds.requireText(zone, Bounds.NAME_BYTES, "zone");
         Bounds.require(weight >= 0 && weight <= Bounds.WEIGHT, "weight " + weight + " is not in 0.." + Bounds.WEIGHT);
-        Bounds.require(flags >= 0, "flags have 31 bits");
+        Bounds.require(flags >= 0, "flags must fit in 31 bits");
     }
 
     /** Whether the flag is set. */
@@ -36,13 +37,13 @@ public record Meta(
         return (flags & flag.mask()) != 0;
     }
 
-    /** The same with the flag set or cleared. */
+    /** A copy with the flag set or cleared. */
     public Meta with(MemberFlag flag, boolean set) {
         int changed = set ? flags | flag.mask() : flags & ~flag.mask();
         return new Meta(name, peer, data, admin, zone, weight, ring, features, changed);
     }
 
-    /** The same at another ring version. */
+    /** A copy with another ring version. */
     public Meta withRing(RingStamp newest) {
         return new Meta(name, peer, data, admin, zone, weight, newest, features, flags);
     }

@@ -1,17 +1,17 @@
 package io.gramme.gossip;
 
 /**
- * Who owns a data directory: 128 random bits, made once with the directory and never used again. Ordered as an unsigned
- * number. The zero id is not used.
+ * The identity of a data directory: 128 random bits, generated with the directory and never reused. Ids are ordered as
+ * unsigned numbers. Zero is not a valid id.
  */
 public record NodeId(long high, long low) implements Comparable<NodeId> {
     public NodeId {
-        Bounds.require((high | low) != 0, "the zero node id is nobody's");
+        Bounds.require((high | low) != 0, "a node id must not be zero");
     }
 
-    /** The id written as 32 hexadecimal digits by {@link #toString()}. */
+    /** Parses the 32 hexadecimal digits that {@link #toString()} produces. */
     public static NodeId parse(String hex) {
-        Bounds.require(hex.length() == 32, "a node id has 32 hexadecimal digits");
+        Bounds.require(hex.length() == 32, "a node id must have 32 hexadecimal digits");
         return new NodeId(
                 Long.parseUnsignedLong(hex.substring(0, 16), 16), Long.parseUnsignedLong(hex.substring(16), 16));
     }

@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Datagrams: envelope, sender, its marks, one message, then changes and announcements, each list after its count. Bytes
- * are frozen by golden tests.
+ * Encodes and decodes datagrams: envelope, sender, marks, one message, and count-prefixed lists of changes and
+ * announcements. Golden tests keep the format from changing.
  */
 final class PacketCodec {
     private static final Message.Kind[] KINDS = Message.Kind.values();
@@ -14,7 +14,7 @@ final class PacketCodec {
 
     private PacketCodec() {}
 
-    /** Writes everything before the riders. */
+    /** Writes everything that precedes the piggybacked lists. */
     static void writeHead(Writer out, ProcessId sender, Marks marks, Message message) {
         Fields.write(out, sender);
         Fields.write(out, marks);
@@ -62,7 +62,7 @@ final class PacketCodec {
         return out.toBytes();
     }
 
-    /** The packet in a checked envelope, or null if it is none. */
+    /** Decodes a packet whose envelope has been verified. Returns null if it is malformed. */
     static @Nullable Packet decode(byte[] bytes) {
         try {
             Reader in = new Reader(bytes, Envelope.BYTES);

@@ -1,24 +1,24 @@
 package io.gramme.gossip;
 
-/** One probe under way: a direct ping, then helpers and TCP, then a verdict. */
+/** One probe in flight. It starts with a direct ping, falls back to helpers and TCP, and fails at its deadline. */
 final class Probe {
     final long sequence;
-    /** When the ping is sent. */
+    /** The time to send the ping. */
     final long startMillis;
 
     final ProcessId target;
     final Address address;
-    /** When others are asked. */
+    /** The time to start probing indirectly. */
     final long indirectAtMillis;
-    /** When it has failed. */
+    /** The time at which the probe fails. */
     final long deadlineMillis;
 
-    /** Of pings that tell of the link alone: how many there are from this one on. 0 for one of the failure detector. */
+    /** For a link probe, the pings left in its series, including this one. 0 for a failure detector probe. */
     int ofLink;
 
     boolean sent;
     boolean indirect;
-    /** Helpers asked; each answers with an ack or a nack if it and the way to it are well. */
+    /** The number of helpers. Each returns an ack or a nack if it is healthy and reachable. */
     int helpers;
 
     int nacks;

@@ -9,8 +9,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom to probe next (SWIM §4.3): round robin over a shuffled list, shuffled again after each pass, newcomers at a random
- * place. So every member is probed once a pass, and a failure is found within 2n - 1 intervals at worst.
+ * Chooses the next probe target (SWIM §4.3) by round robin over a list that is reshuffled after each pass. New members
+ * are inserted at a random position. Every member is probed once per pass, so a failure is detected within at most 2n -
+ * 1 intervals.
  */
 final class ProbeOrder {
     private static final int MOST_URGENT = 64;
@@ -44,8 +45,8 @@ final class ProbeOrder {
     }
 
     /**
-     * Puts it before the others once, beside its turn and not instead of it: if all members probed a suspect out of turn and
-     * it lived, it would not be probed again in this pass. Such probes are at most every second one.
+     * Schedules an extra, early probe. The member keeps its regular turn; otherwise a suspect that all members had
+     * probed early would not be probed again in this pass. At most every second probe is an extra one.
      */
     void promote(NodeId node) {
         if (urgent.size() < MOST_URGENT && !urgent.contains(node)) {
@@ -53,7 +54,7 @@ final class ProbeOrder {
         }
     }
 
-    /** The next one that qualifies, or null when a whole pass finds none. */
+    /** The next matching member, or null if a whole pass finds none. */
     @Nullable
     NodeId next(Predicate<NodeId> qualifies) {
         while (!lastWasUrgent && !urgent.isEmpty()) {

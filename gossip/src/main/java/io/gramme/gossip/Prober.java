@@ -7,16 +7,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The failure detector (SWIM §3.1 with Lifeguard §IV-A): each interval one member is pinged; without an ack in time,
- * some others are asked to ping it and TCP is tried; without any answer by the end of the interval it is accused. The
- * interval grows with the local health score.
+ * The failure detector (SWIM §3.1 with Lifeguard §IV-A). It pings one member per interval. Without a timely ack, it
+ * requests indirect pings from other members and tries TCP. Without any response by the end of the interval, it
+ * suspects the member. The interval grows with the local health score.
  *
- * <p>One lost ping may be chance. So that people hear within seconds of a link that loses packets, some more follow it, one
- * after the other. They tell of the link alone ({@link Answers}): no verdict on the member, and none on this process, comes of
- * them, and no change rides on them, for each is sent a few times only.
+ * <p>A single lost ping may be random, so it triggers a series of link probes that can reveal a lossy link within
+ * seconds. They only feed the link's classification ({@link Answers}) and affect neither the member's state nor the
+ * local health score. They carry no piggybacked changes, because each change has only a few transmissions.
  */
 final class Prober {
-    /** Bounds the probes out of turn, made to settle who owns an identity. */
+    /** Bounds the extra probes that resolve identity conflicts. */
     private static final int MOST_PROBES = 64;
 
     private final Local local;
@@ -33,7 +33,7 @@ final class Prober {
         this.spreader = spreader;
     }
 
-    /** The first probe comes at a random time within one interval, so that members do not probe in step. */
+    /** Schedules the first probe at a random time within one interval, so that members do not probe in lockstep. */
     void onStart(long now) {
         nextProbeMillis = now + 1 + local.chance.nextInt(local.config.probeIntervalMillis());
     }
@@ -69,7 +69,7 @@ final class Prober {
         return due;
     }
 
-    /** Pings a member out of turn, to learn which process is behind an identity; the ping's sequence, 0 for no room. */
+    /** Sends an extra ping to resolve an identity conflict. Returns its sequence number, or 0 at the probe limit. */
     long verify(Member member, long now) {
         return probes.values().stream().filter(probe -> probe.ofLink == 0).count() < MOST_PROBES
                 ? ping(member, now, local.health.scaled(local.config.probeIntervalMillis()))
@@ -79,7 +79,7 @@ final class Prober {
     private long ping(Member target, long now, long interval) {
         Probe probe = begin(target, now, interval);
         probe.sent = true;
-        // Lifeguard §IV-C, the buddy: a suspect hears of the suspicion with the ping itself.
+        // The buddy system (Lifeguard §IV-C): the ping itself notifies a suspect of the suspicion.
         Delta suspicion = target.state == MemberState.SUSPECT ? target.delta(local.node()) : null;
         spreader.send(probe.address, ping(probe), suspicion);
         return probe.sequence;
@@ -95,7 +95,7 @@ final class Prober {
         return new Message.Ping(probe.sequence, probe.target.node(), probe.target.bootCounter());
     }
 
-    /** Pings a member to learn of the link to it alone; so many pings in all, one after the other. */
+    /** Starts a series of {@code pings} sequential link probes to a member. */
     private void pingLink(Member member, long start, int pings) {
         begin(member, start, local.config.probeIntervalMillis()).ofLink = pings;
     }
@@ -139,8 +139,8 @@ final class Prober {
     }
 
     /**
-     * Where a helper is as silent as the member, the network may have cut off more of them, or this process. Their own turns
-     * would show it late: the worse this process hears, the longer are its intervals.
+     * Probes all links after a helper failed to respond too, which suggests a network partition. Regular probes would
+     * detect it late, because failures lengthen this process's probe interval.
      */
     private void callAll(long now) {
         if (members.size() > MOST_PROBES) {
@@ -161,9 +161,9 @@ final class Prober {
     }
 
     /**
-     * A process answered a probe by UDP, without a detour.
+     * Handles a direct UDP ack.
      *
-     * @return the probed member if it is another process of the same boot counter that answered, else null
+     * @return the probed member if a different process with the same boot counter responded, or else null
      */
     @Nullable
     Member onAck(long sequence, ProcessId answered, long now) {
@@ -180,7 +180,7 @@ final class Prober {
         return probe == null ? null : onUdp(probe, answered, now);
     }
 
-    /** A helper was answered in our stead. */
+    /** Handles an ack that a helper relayed. */
     @Nullable
     Member onIndirectAck(long sequence, ProcessId answered, long now) {
         Probe probe = probes.remove(sequence);
@@ -202,7 +202,7 @@ final class Prober {
         return null;
     }
 
-    /** A process answered over TCP. Its UDP did not: that is no merit of ours, the health score stays. */
+    /** Handles a response over TCP. The local health score does not improve, because UDP failed. */
     @Nullable
     Member onTcpAnswer(long sequence, ProcessId answered, long now) {
         Probe probe = probes.remove(sequence);
@@ -222,14 +222,14 @@ final class Prober {
     private void onDetour(Probe probe, ProcessId answered, boolean overTcp, long now) {
         Member member = members.get(answered.node());
         if (member != null && member.process.equals(answered) && answered.equals(probe.target)) {
-            // Every other member pings this one within two passes over the members.
+            // Every other member pings this process within two passes over the member list.
             long passMillis = 2L * (members.size() - 1) * local.config.probeIntervalMillis();
             member.answers.onDetour(probe.sequence, overTcp, now, passMillis);
             follow(probe, member, now);
         }
     }
 
-    /** Sends the next ping of a link that is in doubt. */
+    /** Schedules the next link probe, if the link's state is still uncertain. */
     private void follow(Probe before, Member member, long now) {
         int left = before.ofLink - 1;
         if (before.ofLink == 0 && member.answers.areTooFew() && !isFollowed(member)) {
@@ -245,8 +245,9 @@ final class Prober {
     }
 
     /**
-     * Another process at the address proves that the old one is gone: it fails at once. If it comes back from that, two
-     * members share an address or one tells a wrong one; from then on it is suspected in the ordinary way.
+     * Handles an ack from a different process at the member's address. This proves that the old process is gone, so it
+     * is declared dead immediately. If it later returns, two members share an address or one advertises a wrong one,
+     * and from then on it is only suspected.
      */
     private @Nullable Member onOtherProcess(Probe probe, ProcessId answered, long now) {
         Member member = members.get(probe.target.node());
@@ -261,13 +262,13 @@ final class Prober {
         return answered.isCloneOf(probe.target) ? member : null;
     }
 
-    /** This process stood still: what is under way says nothing about the others. */
+    /** Discards the probes in flight after a local pause, because their timeouts are no evidence about peers. */
     void excuse(long now) {
         probes.clear();
         nextProbeMillis = Math.max(nextProbeMillis, now + 1);
     }
 
-    /** Whether the ping of a sequence is neither answered nor over. */
+    /** Whether the ping with this sequence number is still in flight. */
     boolean isUnderWay(long sequence) {
         return probes.containsKey(sequence);
     }

@@ -1,16 +1,16 @@
 package io.gramme.gossip;
 
 /**
- * One run of a node. A higher boot counter of the same node supersedes at once; the same boot counter with another nonce
- * is a copied or restored disk.
+ * Identifies one process of a node. A higher boot counter supersedes a lower one immediately. The same boot counter
+ * with a different nonce indicates a copied or restored disk.
  *
- * @param node whose data directory it runs on
- * @param bootCounter raised and fsynced in the directory before the first packet of each run, from 1
- * @param nonce 64 random bits of this run
+ * @param node the id of the process's data directory
+ * @param bootCounter starts at 1; raised and fsynced before each process sends its first packet
+ * @param nonce 64 random bits chosen by this process
  */
 public record ProcessId(NodeId node, long bootCounter, long nonce) {
     public ProcessId {
-        Bounds.require(bootCounter > 0, "the boot counter is positive");
+        Bounds.require(bootCounter > 0, "the boot counter must be positive");
     }
 
     boolean isCloneOf(ProcessId other) {

@@ -5,7 +5,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Reads what {@link Writer} wrote and accepts nothing else: no number in more bytes than it needs, no broken UTF-8. */
+/** Reads the output of {@link Writer} and rejects anything else, such as padded varints or invalid UTF-8. */
 final class Reader {
     private final byte[] bytes;
     private int position;
@@ -40,7 +40,7 @@ final class Reader {
             value |= (long) (next & 0x7f) << shift;
             if (next < 0x80) {
                 if (next == 0 && shift > 0) {
-                    throw new Malformed("number longer than it needs");
+                    throw new Malformed("varint is not minimal");
                 }
                 return value;
             }
@@ -48,7 +48,7 @@ final class Reader {
         throw new Malformed("number above 63 bits");
     }
 
-    /** A number up to the bound, as an int. */
+    /** Reads a number of at most {@code bound}, as an int. */
     int number(int bound) {
         long value = number();
         if (value > bound) {
@@ -99,13 +99,13 @@ final class Reader {
 
     void end() {
         if (position != bytes.length) {
-            throw new Malformed((bytes.length - position) + " bytes too many");
+            throw new Malformed((bytes.length - position) + " trailing bytes");
         }
     }
 
     private void need(int count) {
         if (bytes.length - position < count) {
-            throw new Malformed("ends early");
+            throw new Malformed("unexpected end of input");
         }
     }
 }

@@ -1,15 +1,15 @@
 package io.gramme.gossip;
 
 /**
- * What this process does about news of itself: it refutes by an incarnation above the accusation (SWIM §4.2), and reports
- * what shows that its disk or its identity is not its own.
+ * Handles gossip about this process. It refutes an accusation with a higher incarnation (SWIM §4.2), and reports
+ * evidence of a restored disk or a duplicate identity.
  */
 final class Refutation {
     private static final long QUIET_MILLIS = 30_000;
 
     private final Local local;
     private final Spreader spreader;
-    /** Accused up to this incarnation while unable to answer probes; -1 is "not accused". */
+    /** The highest incarnation accused while this process was unhealthy, or -1. */
     private long accusedIncarnation = -1;
 
     private long lastConflictMillis = Long.MIN_VALUE / 2;
@@ -31,7 +31,7 @@ final class Refutation {
         }
     }
 
-    /** Somebody knows these as the greatest of this node. */
+    /** Checks a peer's highest known marks for this node, to detect a restored disk. */
     void hear(Greatest known, NodeId teller) {
         boolean restored = known.bootCounter() > local.process.bootCounter()
                 || known.marks().exceeds(local.marks);
@@ -61,7 +61,7 @@ final class Refutation {
         spreader.spread(local.delta());
     }
 
-    /** The process answers probes again: time to refute what it was accused of meanwhile. */
+    /** Refutes the accusations that arrived while this process was unhealthy. */
     void onAble() {
         if (accusedIncarnation >= local.incarnation) {
             refute(accusedIncarnation);
@@ -69,7 +69,7 @@ final class Refutation {
         accusedIncarnation = -1;
     }
 
-    /** Another process runs under this one's identity. */
+    /** Raises a rate-limited alarm that another process is using this process's identity. */
     void conflict(ProcessId other, long now) {
         if (now - lastConflictMillis >= QUIET_MILLIS) {
             lastConflictMillis = now;

@@ -1,7 +1,7 @@
 package io.gramme.gossip;
 
 /**
- * A ring member that this node knew before it started: where to try it, and how far it had come. It is not believed to be
- * alive or dead until somebody says so, but it is tried for ever.
+ * A ring member that this node knew before it started, with its address and marks. Its state is unknown until gossip
+ * reports one, and this node keeps trying to contact it.
  */
 public record Remembered(Address peer, Greatest greatest) {}

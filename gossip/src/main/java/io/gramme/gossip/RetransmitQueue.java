@@ -8,16 +8,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What is still to be spread (SWIM §4.1): the least sent first, each at most limit times, a newer change about the same
- * subject replacing the older. One queue for each number of sends; replaced entries stay in their queue, marked, until
- * they come up. At most {@code capacity} subjects: past it the most sent goes.
+ * The changes that await dissemination (SWIM §4.1). The least transmitted change goes first, each is sent at most
+ * {@code limit} times, and a newer change about the same subject replaces an older one. There is one queue per
+ * transmission count; replaced entries are marked and removed lazily. Beyond {@code capacity} subjects, the most
+ * transmitted change is dropped.
  */
 final class RetransmitQueue {
-    /** Changes looked at that do not fit any more before a packet is taken to be full. */
+    /** A packet counts as full once this many changes have failed to fit. */
     private static final int MISFITS = 8;
 
     private final int capacity;
-    /** Never iterated: the order is that of the queues. */
+    /** Never iterated; the queues define the order. */
     private final Map<Object, Entry> bySubject = new HashMap<>();
 
     private final List<Deque<Entry>> bySends = new ArrayList<>();
@@ -30,7 +31,7 @@ final class RetransmitQueue {
         return bySubject.size();
     }
 
-    /** Puts in a change about a subject (anything with equality), to be sent from the start. */
+    /** Adds a change with a transmission count of zero. Subjects are compared with {@code equals}. */
     void put(Object subject, byte[] encoded) {
         Entry replaced = bySubject.remove(subject);
         if (replaced != null) {
@@ -43,7 +44,7 @@ final class RetransmitQueue {
         queue(0).addLast(entry);
     }
 
-    /** Up to maxCount changes of together at most maxBytes; each counts as sent once, and goes after limit sends. */
+    /** Takes up to maxCount changes within maxBytes and counts a transmission of each, dropping those at the limit. */
     List<byte[]> take(int maxBytes, int maxCount, int limit) {
         List<byte[]> taken = new ArrayList<>();
         List<Entry> sent = new ArrayList<>();

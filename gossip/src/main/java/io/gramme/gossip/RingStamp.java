@@ -1,17 +1,17 @@
 package io.gramme.gossip;
 
 /**
- * The newest ring version a member holds: a higher term wins over any number of a lower one.
+ * Identifies the newest ring version that a member has. A higher term outranks any number.
  *
- * @param term from 0
- * @param number epoch number in the term, from 0; (0, 0, 0) is "no ring yet"
- * @param hash of the version's body: two hashes for one (term, number) are an alarm
+ * @param term the epoch's term, from 0
+ * @param number the epoch's number, from 0; (0, 0, 0) means that the member has no ring yet
+ * @param hash the hash of the ring; two different hashes for one epoch raise an alarm
  */
 public record RingStamp(long term, long number, long hash) {
     /** No ring yet. */
     public static final RingStamp NONE = new RingStamp(0, 0, 0);
 
     public RingStamp {
-        Bounds.require(term >= 0 && number >= 0, "term and number are not negative");
+        Bounds.require(term >= 0 && number >= 0, "term and number must not be negative");
     }
 }

@@ -1,4 +1,4 @@
 package io.gramme.gossip;
 
-/** This process at its start: its id, what it announces about itself, how far its disk has come. */
+/** This process's identity, meta and marks at startup. */
 public record Self(ClusterId cluster, ProcessId process, Meta meta, Marks marks) {}

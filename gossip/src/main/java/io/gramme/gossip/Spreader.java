@@ -5,11 +5,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends packets and lets what is to be spread ride on them; while there is something to spread, it also sends it to a few
- * random members in rounds (memberlist's gossip beside SWIM's piggyback).
+ * Sends packets and piggybacks pending changes on them, as in SWIM. While changes are pending, it also sends them to a
+ * few random members in periodic gossip rounds, as in memberlist.
  */
 final class Spreader {
-    /** The two counts behind the riders. */
+    /** The bytes for the two counts of the piggybacked lists. */
     private static final int COUNTS = 2;
 
     private final Local local;
@@ -37,7 +37,7 @@ final class Spreader {
         return changes.size() + announcements.size();
     }
 
-    /** When the next round is due; never, while there is nothing to spread or no other member. */
+    /** The time of the next round; never, if there are no pending changes or no other members. */
     long dueMillis() {
         boolean idle = backlog() == 0 || members.all().isEmpty();
         return idle ? Long.MAX_VALUE : roundAtMillis;
@@ -59,7 +59,7 @@ final class Spreader {
         return member.isPresent() || newlyDead;
     }
 
-    /** Sends a message on which nothing rides. */
+    /** Sends a message without piggybacked changes. */
     void sendAlone(Address to, Message message) {
         Writer out = envelope.open(Envelope.Form.DATAGRAM, 256);
         PacketCodec.writeHead(out, local.process, local.marks, message);
@@ -68,7 +68,7 @@ final class Spreader {
         send(to, out);
     }
 
-    /** Sends a message with one change that must be on it, if given, and as many others as fit. */
+    /** Sends a message with the mandatory change {@code first}, if given, and as many pending changes as fit. */
     void send(Address to, Message message, @Nullable Delta first) {
         Writer out = envelope.open(Envelope.Form.DATAGRAM, 256);
         PacketCodec.writeHead(out, local.process, local.marks, message);

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Full states: envelope, sender, members, greatest marks, announcements, each list after its count. */
+/** Encodes and decodes full states: envelope, sender, and count-prefixed members, marks and announcements. */
 final class StateCodec {
     private StateCodec() {}
 
@@ -18,7 +18,7 @@ final class StateCodec {
         state.announcements().forEach(announcement -> Fields.write(out, announcement));
     }
 
-    /** The state in a checked envelope, or null if it is none. */
+    /** Decodes a state whose envelope has been verified. Returns null if it is malformed. */
     static @Nullable FullState decode(byte[] bytes) {
         if (bytes.length > Bounds.STATE_BYTES) {
             return null;

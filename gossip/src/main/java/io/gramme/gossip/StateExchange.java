@@ -6,21 +6,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Whom to exchange full states with, and when: a random present member now and then (push-pull), and in every reconnect
- * cycle one dead member and one seed that is no present member, so that a healed partition finds itself again.
+ * Schedules full state exchanges. It periodically runs push-pull with a random live member. In every reconnect cycle,
+ * it also contacts one dead member and one absent seed, so that the cluster reunites after a network partition.
  *
- * <p>Departure from memberlist, which uses seeds only at the start: a member that sees no other tries its seeds each second, and a first
- * push-pull within 5 s.
+ * <p>Unlike memberlist, which uses seeds only at startup, an isolated member retries its seeds every second. The first
+ * push-pull also happens within 5 s.
  */
 final class StateExchange {
     private static final int SEEDS_AT_ONCE = 3;
-    /** The first push-pull comes within this: who starts with many others misses some of what was spread meanwhile. */
+    /** The deadline of the first push-pull, which catches up on gossip missed while many members start together. */
     private static final int SETTLING_MILLIS = 5_000;
 
     private final Local local;
     private final MemberTable members;
     private final StateMessages messages;
-    /** Ring members that no message has named yet in this run. */
+    /** Remembered ring members that no message has mentioned to this process yet. */
     private final Map<NodeId, Address> remembered = new LinkedHashMap<>();
 
     private List<Address> seeds = List.of();
@@ -62,7 +62,7 @@ final class StateExchange {
         if (reconnectMillis <= now) {
             reconnect();
             int interval = members.isAlone() ? local.config.seedRetryMillis() : local.config.reconnectMillis();
-            // A tenth of jitter each way keeps the cycles of many members apart.
+            // Jitter of 10% in each direction keeps the members' cycles from synchronizing.
             reconnectMillis = now + interval - interval / 10 + local.chance.nextInt(interval / 5 + 1);
         } else if (members.isAlone()) {
             reconnectMillis = Math.min(reconnectMillis, now + local.config.seedRetryMillis());

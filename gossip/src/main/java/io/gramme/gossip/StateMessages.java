@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the full state and takes in those of peers. */
+/** Builds this process's full state messages, and verifies and decodes those of peers. */
 final class StateMessages {
     private final Local local;
     private final MemberTable members;
@@ -29,7 +29,7 @@ final class StateMessages {
         local.outbox.add(new Effect.ReplyState(encoded(full())));
     }
 
-    /** For a process whose identity is in dispute: what it must know of itself, and no members. */
+    /** Replies to a process whose identity is disputed, with only its own highest marks and no members. */
     void replyBare(NodeId to) {
         List<Greatest> about = new ArrayList<>(greatest.all());
         about.removeIf(one -> !one.node().equals(to));
@@ -52,7 +52,7 @@ final class StateMessages {
         return envelope.seal(out);
     }
 
-    /** The state in the bytes, or null if they are to be dropped; they are counted then. */
+    /** Verifies and decodes a state. Counts an invalid message and returns null. */
     @Nullable
     FullState open(byte[] bytes) {
         FullState state = null;

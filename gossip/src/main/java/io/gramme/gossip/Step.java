@@ -3,10 +3,11 @@ package io.gramme.gossip;
 import java.util.List;
 
 /**
- * What one event led to.
+ * The result of one event.
  *
- * @param effects to be carried out in this order
- * @param wakeAtMillis call {@link Gossip#onTick} then, if no other event comes before; replaces the earlier one
+ * @param effects the effects to execute, in order
+ * @param wakeAtMillis the time to call {@link Gossip#onTick} unless another event comes first; replaces the previous
+ *     time
  */
 public record Step(List<Effect> effects, long wakeAtMillis) {
     public Step {

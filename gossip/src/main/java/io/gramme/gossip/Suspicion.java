@@ -4,18 +4,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The clock of one accusation (Lifeguard §IV-B, "dynamic suspicion timeout"): long at first, shorter with each further
- * member that accuses independently.
+ * The timer of one suspicion (Lifeguard §IV-B, "dynamic suspicion timeout"). It starts long and shortens with each
+ * independent confirmation.
  */
 final class Suspicion {
     private final int wanted;
     private final long minMillis;
     private final long maxMillis;
-    /** Everybody counted, the first accuser at the front; at most 1 + wanted. */
+    /** The counted accusers, starting with the first; at most 1 + wanted. */
     private final List<NodeId> accusers = new ArrayList<>();
 
     private long startMillis;
-    /** Whether the last probe before the verdict has been ordered. */
+    /** Whether the final probe before the deadline has been scheduled. */
     private boolean heard;
 
     Suspicion(GossipConfig config, int n, NodeId accuser, long now) {
@@ -26,7 +26,7 @@ final class Suspicion {
         accusers.add(accuser);
     }
 
-    /** Counts a confirmation; true if it is new and worth passing on. */
+    /** Counts a confirmation. Returns true if it is new and should be disseminated. */
     boolean confirm(NodeId accuser) {
         if (accusers.size() > wanted || accusers.contains(accuser)) {
             return false;
@@ -39,7 +39,7 @@ final class Suspicion {
         return startMillis + ClusterMath.suspicionMillis(accusers.size() - 1, wanted, minMillis, maxMillis);
     }
 
-    /** When the suspect is to be probed once more: its refutation may have been lost on the way here alone. */
+    /** The time to probe the suspect once more, in case only this process missed its refutation. */
     long hearingMillis(long leadMillis) {
         return heard ? Long.MAX_VALUE : deadlineMillis() - leadMillis;
     }
@@ -48,13 +48,13 @@ final class Suspicion {
         heard = true;
     }
 
-    /** The suspect has answered a probe of this process: what was heard before does not condemn it. */
+    /** Restarts the timer, because the suspect acknowledged a probe from this process. */
     void answered(long now) {
         startMillis = now;
         heard = false;
     }
 
-    /** Time in which this process did not run was no chance for anyone to refute. */
+    /** Extends the timer by the length of a local pause, during which no refutation could arrive. */
     void prolong(long millis) {
         startMillis += millis;
     }

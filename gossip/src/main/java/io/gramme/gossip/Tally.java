@@ -1,6 +1,6 @@
 package io.gramme.gossip;
 
-/** The running numbers behind {@link Counters}. */
+/** The mutable counters behind {@link Counters}. */
 final class Tally {
     long received;
     long sent;

@@ -3,7 +3,7 @@ package io.gramme.gossip;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Appends the primitive parts of messages to a growing array. Big-endian; numbers as LEB128 where mostly small. */
+/** Appends message primitives to a growing array: big-endian, with LEB128 for numbers that are usually small. */
 final class Writer {
     private byte[] bytes;
     private int size;
@@ -38,7 +38,7 @@ final class Writer {
         return this;
     }
 
-    /** A number that is not negative, 1 to 9 bytes. */
+    /** Writes a non-negative number as a varint of 1 to 9 bytes. */
     Writer number(long value) {
         Bounds.require(value >= 0, "negative number");
         ensure(9);

@@ -1,21 +1,28 @@
 /**
  * Membership and failure detection: SWIM (Das, Gupta, Motivala 2002) with suspicion and Lifeguard (Dadgar, Phillips,
- * Currey 2017) as one state machine, {@link io.gramme.gossip.Gossip}. Pure: JDK only; the time is an argument, chance is
- * given in, output is a list of effects.
+ * Currey 2017), implemented as one state machine, {@link io.gramme.gossip.Gossip}. It depends only on the JDK and
+ * performs no I/O: the host application supplies time and randomness, and executes the returned effects.
  *
- * <p>Invariants: a member's record only grows in the order (boot counter, incarnation, state); an alive record of a
- * process is made by that process alone; nothing that is not signed with the cluster's key is looked at; a datagram never
- * exceeds 1 200 bytes; every table, queue and message is bounded.
+ * <p>Invariants: a member's entry only grows in the order (boot counter, incarnation, state); only a process itself
+ * creates its alive entries; a message that is not signed with the cluster's key is never parsed; a datagram never
+ * exceeds 1200 bytes; every table, queue and message is bounded.
  *
- * <p>Departures from memberlist, each for a fault that simulations showed: a second accusation of a higher incarnation
- * starts a suspicion of its own, since as a confirmation it ended with the first one's clock and killed members that
- * lived; a suspect is probed once more before its clock runs out; an event that comes a second late excuses everybody else
- * for that time, so that a member that stood still accuses no other; a suspected member that sends a packet is notified;
- * a member that sees no other asks its seeds each second, which joins healed partitions; the first push-pull comes within
- * five seconds. A signed packet can be replayed: that brings back no older record, but an old answer may count for a probe
- * that is under way.
+ * <p>The protocol deviates from memberlist to fix faults that simulations revealed:
  *
- * <p>Thread rule: one machine belongs to one thread; the records are immutable and may go anywhere.
+ * <ul>
+ *   <li>An accusation with a higher incarnation starts a new suspicion. As a confirmation, it would inherit the old
+ *       timeout and declare live members dead.
+ *   <li>A suspect is probed once more before its timeout expires.
+ *   <li>An event that is a second late indicates a local pause, and the paused member accuses no peer for that period.
+ *   <li>A suspected member that sends a packet is notified of the suspicion.
+ *   <li>An isolated member contacts its seeds every second, which reunites the cluster after a network partition.
+ *   <li>The first push-pull happens within five seconds.
+ * </ul>
+ *
+ * <p>A signed packet can be replayed. A replay cannot restore an older entry, but an old ack may count for a probe in
+ * flight.
+ *
+ * <p>Each state machine is confined to one thread. The records are immutable and may be shared.
  */
 @NullMarked
 package io.gramme.gossip;

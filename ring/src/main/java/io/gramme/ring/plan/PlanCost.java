@@ -24,7 +24,7 @@ public record PlanCost(long moves, long bytes, double seconds, List<PairMoves> p
     /** The {@code from} of a transfer that replaces no owner, because the replica set grows. */
     public static final int NOBODY = -1;
 
-    /** Partitions that {@code to} takes over from {@code from} (or {@link #NOBODY}). Data comes from all live owners. */
+    /** The partitions that {@code to} takes over from {@code from} (or {@link #NOBODY}). All live owners send data. */
     public record PairMoves(int from, int to, int partitions, long bytes) {}
 
     /** A member's partition count before and after the plan, and its fractional fair share. */
