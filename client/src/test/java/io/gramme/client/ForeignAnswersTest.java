@@ -45,7 +45,8 @@ class ForeignAnswersTest {
                 failure(wire, bucket(wire, "http://127.0.0.1:80").get("a"));
         assertThat(failure).isInstanceOf(TransportException.class);
         assertThat(failure.getMessage())
-                .contains("no Gramme node", "status " + status, "nginx", "text/html", "http://127.0.0.1:80")
+                .contains("did not come from a Gramme node")
+                .contains("status " + status, "nginx", "text/html", "http://127.0.0.1:80")
                 .doesNotContain("\n");
     }
 

@@ -62,7 +62,7 @@ class JsonCodecTest {
     void whatIsNoSuchJsonSaysSo() {
         Codec<Line> codec = Codec.json(Line.class);
         assertThatThrownBy(() -> codec.decode("<html>".getBytes(StandardCharsets.UTF_8), ""))
-                .hasMessageContaining("is no JSON of io.gramme.client.JsonCodecTest$Line");
+                .hasMessageContaining("is not valid JSON for io.gramme.client.JsonCodecTest$Line");
     }
 
     @Test

@@ -122,8 +122,8 @@ class OptionsTest {
         Map<String, Supplier<?>> calls = Map.of(
                 "value is null: to remove", () -> async.put("a", null, Context.none()),
                 "key is null", () -> async.get(null),
-                "context is null: Context.none()", () -> async.put("a", "x", null),
-                "context is null: give", () -> async.delete("a", null),
+                "context is null: use Context.none()", () -> async.put("a", "x", null),
+                "context is null: pass", () -> async.delete("a", null),
                 "options are null", () -> async.put("a", "x", Context.none(), null),
                 "query is null", () -> async.keys(null));
         calls.forEach((message, call) -> assertThatThrownBy(call::get)
@@ -132,7 +132,7 @@ class OptionsTest {
                 .hasMessageContaining(message));
         assertThatThrownBy(() ->
                         wire.run(async.update("a", () -> "", value -> null)).join())
-                .hasMessageContaining("made null of the value");
+                .hasMessageContaining("the change function returned null");
         assertThat(wire.data()).allMatch(sent -> sent.request().method().equals("GET"));
     }
 

@@ -66,7 +66,7 @@ class SettingsTest {
     void whatIsNoEndpointIsToldWhatToWrite(String text) {
         assertThatThrownBy(() -> GrammeClient.builder().endpoint(text))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageMatching("(?s).*(write http://127.0.0.1:7070|as in \\[::1]:7070)");
+                .hasMessageMatching("(?s).*(use the form http://127.0.0.1:7070|as in \\[::1]:7070)");
     }
 
     @Test
@@ -94,12 +94,12 @@ class SettingsTest {
             delimiter = '|',
             value = {
                 "endpoint=a|unknown setting endpoint; did you mean endpoints?",
-                "colour=red|known are endpoints, token",
+                "colour=red|valid settings are endpoints, token",
                 "request-timeout=5|request-timeout in FILE is 5: the unit is missing",
-                "max-attempts=many|max-attempts in FILE is no whole number: many",
+                "max-attempts=many|max-attempts in FILE is not an integer: many",
                 "key=a.key|a key without a certificate",
                 "token-file=none|none does not exist",
-                "token=two words|token in FILE: a token is one word"
+                "token=two words|token in FILE: invalid access token: it must consist of visible ASCII"
             })
     void aWrongSettingIsNamed(String line, String message) throws IOException {
         Path file = file(line, StandardCharsets.UTF_8);

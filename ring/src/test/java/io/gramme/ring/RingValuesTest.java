@@ -94,7 +94,7 @@ class RingValuesTest {
                         ring.ownership(),
                         new DeciderGroup(List.of(9)),
                         ring.level()))
-                .hasMessageContaining("decider 9");
+                .hasMessageContaining("voter 9");
     }
 
     private static void assertBroken(Ring ring, Row row) {

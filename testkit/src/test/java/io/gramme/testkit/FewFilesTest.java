@@ -88,7 +88,7 @@ class FewFilesTest {
             }
             Await.until("it takes no write", PATIENCE, () -> status("PUT", data, "/v1/kv/b/k") == 204 ? "" : "no");
             assertThat(node.isAlive()).isTrue();
-            assertThat(log()).contains("limits.connections is 10000, but this process may have 256 files open");
+            assertThat(log()).contains("limits.connections is 10000, but the open file limit is 256:");
         } finally {
             node.destroyForcibly().waitFor();
         }
@@ -99,7 +99,9 @@ class FewFilesTest {
         Process node = start(110);
         try {
             assertThat(node.waitFor()).isOne();
-            assertThat(log()).contains("110 files").contains("ulimit -n");
+            assertThat(log())
+                    .contains("the open file limit of this process is 110,")
+                    .contains("ulimit -n");
         } finally {
             node.destroyForcibly().waitFor();
         }

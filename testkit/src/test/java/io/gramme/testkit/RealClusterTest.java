@@ -82,7 +82,7 @@ class RealClusterTest {
             cluster.startAll();
             assertThatThrownBy(cluster::awaitReady)
                     .isInstanceOf(AssertionError.class)
-                    .hasMessageContaining("n1 ended")
+                    .hasMessageContaining("n1 exited")
                     .hasMessageContaining("node.colour");
             assertThat(cluster.node(1).awaitExit(PATIENCE)).isOne();
             cluster.keep();

@@ -50,7 +50,7 @@ class WithGrammeTest {
         RealNode paused = cluster.node(3);
         paused.pause();
         assertThat(paused.isRunning()).isTrue();
-        assertThat(NodeStatus.of(cluster, paused).missing(List.of())).contains("does not answer");
+        assertThat(NodeStatus.of(cluster, paused).missing(List.of())).contains("does not respond");
         paused.resume();
         cluster.awaitReady();
     }

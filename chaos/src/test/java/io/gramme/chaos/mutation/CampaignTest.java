@@ -123,6 +123,6 @@ class CampaignTest {
                 " package io.gramme.node.coordinator;",
                 "+// the same"));
         assertThat(row.state()).isEqualTo(Row.State.BROKEN);
-        assertThat(row.said()).contains("red without the mutation");
+        assertThat(row.said()).contains("also fails without the mutation");
     }
 }

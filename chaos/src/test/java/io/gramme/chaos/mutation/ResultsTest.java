@@ -87,10 +87,10 @@ class ResultsTest {
                 .startsWith("above", "<!-- made by ./chaos/run mutations --table -->")
                 .endsWith("<!-- end of what is made -->", "below")
                 .contains(
-                        "3 rules, the removal of 1 noticed; last hunted in commit c1.",
+                        "3 rules; mutation testing detected the removal of 1. Last run on commit c1.",
                         "| the rule of one | one |",
-                        "| the rule of two | two: not noticed |",
-                        "| the rule of three | three: not hunted as it is now |")
+                        "| the rule of two | two: not detected |",
+                        "| the rule of three | three: not tested in its current form |")
                 .doesNotContain("old");
         assertThat(Table.renew(renewed, List.of(one, two, three), results)).isEqualTo(renewed);
     }

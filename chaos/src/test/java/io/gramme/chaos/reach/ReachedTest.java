@@ -19,7 +19,8 @@ class ReachedTest {
             happens(event, event == Event.ALIAS_MADE ? 9 : 10);
         }
         assertThat(reached.missing(1_000))
-                .containsExactly("two tries of one write became one version: 9 times in 1000 seeds, 10 are the least");
+                .containsExactly("two attempts of one write were merged into one version:"
+                        + " 9 times in 1000 seeds, at least 10 required");
         happens(Event.ALIAS_MADE, 1);
         assertThat(reached.missing(1_999)).isEmpty();
         assertThat(reached.missing(2_000)).hasSize(Event.values().length);

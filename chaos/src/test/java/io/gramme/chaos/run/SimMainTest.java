@@ -52,7 +52,7 @@ class SimMainTest {
         int exit = SimMain.run(
                 swarm("--seeds", "1..6", "--operations", "20", "--results", file, "--resume", "--jobs", "2"), out);
         assertThat(exit).isZero();
-        assertThat(text()).contains("seeds 1..3 are in");
+        assertThat(text()).contains("seeds 1..3 are already in");
         assertThat(Files.readAllLines(results).subList(0, 8)).isEqualTo(whole.subList(0, 8));
     }
 
@@ -83,7 +83,7 @@ class SimMainTest {
                 List.of("--seed", "1", "--scenario", "none"))) {
             assertThat(SimMain.run(wrong, out)).as(wrong.toString()).isEqualTo(2);
         }
-        assertThat(text()).contains("usage:", "no scenario none");
+        assertThat(text()).contains("usage:", "unknown scenario none");
     }
 
     @Test

@@ -68,11 +68,11 @@ class PemFileTest {
                     .hasMessageContaining("openssl pkey -in");
         }
         assertThatThrownBy(() -> PemFile.read(file("ec.crt")).key())
-                .hasMessageContaining("holds no private key, but CERTIFICATE");
+                .hasMessageContaining("contains no private key, only CERTIFICATE");
         assertThatThrownBy(() -> PemFile.read(file("ec-pkcs8.key")).certificates())
-                .hasMessageContaining("holds no certificate, but PRIVATE KEY");
+                .hasMessageContaining("contains no certificate, only PRIVATE KEY");
         Path letter = Files.writeString(folder.resolve("letter"), "dear");
-        assertThatThrownBy(() -> PemFile.read(letter).certificates()).hasMessageContaining("no PEM file");
+        assertThatThrownBy(() -> PemFile.read(letter).certificates()).hasMessageContaining("not a PEM file");
         String damaged = text("ec.crt").replaceFirst("(?m)^M[A-Za-z0-9+/]{8}", "M");
         assertThatThrownBy(() -> PemFile.of("cut.crt", damaged).certificates()).hasMessageContaining("cut.crt");
         assertThatThrownBy(() -> PemFile.read(folder.resolve("none"))).hasMessageContaining("does not exist");

@@ -211,7 +211,7 @@ class SocketWireTest {
         get(node, "/");
         node.streams.get(0).isDead = true;
         assertThat(failure(get(wire, node.address(), "/lost", PATIENCE)))
-                .hasMessageContaining("nothing comes over the connection")
+                .hasMessageContaining("did not respond to pings on the connection")
                 .matches(WireException::sent)
                 .matches(failure -> !failure.timeout());
         assertThat(get(node, "/next")).isEqualTo("GET/next");

@@ -31,13 +31,13 @@ class FileFaultsTest {
     void realFaultsAreToldInWords() throws IOException {
         Path file = Files.writeString(folder.resolve("file"), "x");
         Path none = folder.resolve("none/file");
-        assertThat(of(() -> Files.readString(none))).isEqualTo(none + " does not exist, or its folder does not");
+        assertThat(of(() -> Files.readString(none))).isEqualTo(none + " does not exist, or its directory does not");
         assertThat(of(() -> new FileInputStream(none.toFile()).close())).isEqualTo(none + " does not exist");
-        assertThat(of(() -> Files.readString(folder))).contains("is a folder, not a file");
-        assertThat(of(() -> Files.list(file).close())).isEqualTo(file + " is a file, not a folder");
-        assertThat(of(() -> Files.createDirectory(file))).isEqualTo(file + " is a file, and exists already");
+        assertThat(of(() -> Files.readString(folder))).contains("is a directory, not a file");
+        assertThat(of(() -> Files.list(file).close())).isEqualTo(file + " is a file, not a directory");
+        assertThat(of(() -> Files.createDirectory(file))).isEqualTo(file + " already exists and is a file");
         assertThat(of(() -> Files.delete(folder))).isEqualTo(folder + " is not empty");
-        assertThat(of(() -> Files.readString(file.resolve("below")))).contains("a part of its path is a file");
+        assertThat(of(() -> Files.readString(file.resolve("below")))).contains("one of its components is a file");
         assertThat(of(() -> Files.writeString(folder.resolve("n".repeat(300)), "")))
                 .endsWith("the name is too long");
         Files.write(file, "caf\u00e9".getBytes(StandardCharsets.ISO_8859_1));

@@ -89,13 +89,13 @@ class UnitsTest {
             delimiter = '|',
             value = {
                 "5|the unit is missing",
-                "5X|there is no unit \"X\"",
-                "5 weeks|there is no unit \"weeks\"",
-                "five|it is no number with a unit",
-                "''|it is no number with a unit",
-                "-5s|it is no number with a unit",
-                "1,5h|it is no number with a unit",
-                "1h30m|it is no number with a unit",
+                "5X|unknown unit \"X\"",
+                "5 weeks|unknown unit \"weeks\"",
+                "five|expected a number with a unit",
+                "''|expected a number with a unit",
+                "-5s|expected a number with a unit",
+                "1,5h|expected a number with a unit",
+                "1h30m|expected a number with a unit",
                 "0.1ms|it is less than the smallest unit",
                 "999999999999999999d|it is too large"
             })

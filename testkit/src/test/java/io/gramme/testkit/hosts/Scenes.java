@@ -42,13 +42,13 @@ final class Scenes {
                         "one node hears another no more, which hears it",
                         () -> network.wires.set(second.number, first.number, Link.CUT),
                         List.of(
-                                new Wanted(List.of(first), "n2 is heard by other nodes, but not by n1"),
-                                new Wanted(List.of(second), "n1 is heard, but does not hear n2"))),
+                                new Wanted(List.of(first), "n2 reaches other nodes, but its packets do not reach n1"),
+                                new Wanted(List.of(second), "n1 is alive, but receives no packets from n2"))),
                 fault(
                         "loss",
                         "20 % of all frames lost",
                         () -> network.everywhere(FIFTH_LOST),
-                        List.of(new Wanted(cluster.hosts(), "get lost"))),
+                        List.of(new Wanted(cluster.hosts(), "are being lost"))),
                 fault("delay", "each frame 50 ms later", () -> network.everywhere(FAR), List.of()),
                 new Scene(
                         "address",
@@ -65,7 +65,7 @@ final class Scenes {
     }
 
     private static List<Wanted> lostMajority(Host host) {
-        return List.of(new Wanted(List.of(host), host.name + " hears no majority"));
+        return List.of(new Wanted(List.of(host), host.name + " cannot reach a majority"));
     }
 
     private Scene fault(String name, String title, Runnable begin, List<Wanted> told) {

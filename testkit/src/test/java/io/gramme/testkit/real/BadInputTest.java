@@ -51,7 +51,7 @@ class BadInputTest {
         Kv kv = new Kv(cluster, "kept");
         for (RealNode node : cluster.nodes()) {
             kept.keySet().forEach(key -> assertThat(kv.values(node, key, "")).contains("v"));
-            assertThat(node.lastLines(200)).noneMatch(line -> line.contains("stopping at once"));
+            assertThat(node.lastLines(200)).noneMatch(line -> line.contains("stopping immediately"));
         }
     }
 

@@ -146,7 +146,9 @@ final class UpgradeRun implements AutoCloseable {
     private String refusal(RealNode stranger) {
         return Stream.concat(Stream.of(stranger), cluster.running().stream())
                 .flatMap(node -> node.lastLines(100).stream())
-                .filter(line -> line.contains("upgrade it") || line.contains("start release"))
+                .filter(line -> line.contains("upgrade it") // the wording of releases up to 0.3.0
+                        || line.contains("upgrade the older node")
+                        || line.contains("start release"))
                 .findFirst()
                 .orElse("");
     }

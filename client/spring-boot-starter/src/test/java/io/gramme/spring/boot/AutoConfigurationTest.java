@@ -143,12 +143,14 @@ class AutoConfigurationTest {
                         assertThat(context).getFailure().rootCause().hasMessageContaining("set gramme.cert too"));
         application
                 .withPropertyValues("gramme.token-file=nowhere.token")
-                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("no token: nowhere.token"));
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasStackTraceContaining("cannot read the access token: nowhere.token"));
         application
                 .withPropertyValues("gramme.max-attempts=11")
                 .run(context -> assertThat(context).hasFailed());
         application
                 .withPropertyValues("gramme.cache.enabled=true", "gramme.cache.time-to-live=-1s")
-                .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining("0 for ever"));
+                .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining("0 for no expiry"));
     }
 }

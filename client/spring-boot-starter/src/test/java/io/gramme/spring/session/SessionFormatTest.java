@@ -33,7 +33,7 @@ class SessionFormatTest {
     void saysWhatIsNoSession() {
         for (int length = 0; length < GOLDEN.length; length++) {
             byte[] cut = java.util.Arrays.copyOf(GOLDEN, length);
-            assertThatThrownBy(() -> new SessionFormat().decode(cut, "")).hasMessageContaining("no session");
+            assertThatThrownBy(() -> new SessionFormat().decode(cut, "")).hasMessageContaining("not a valid session");
         }
         assertThatThrownBy(() -> new SessionFormat().decode(new byte[] {2}, "")).hasMessageContaining("format 2");
     }
