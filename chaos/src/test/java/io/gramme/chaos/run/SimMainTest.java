@@ -30,7 +30,7 @@ class SimMainTest {
         List<String> lines = Files.readAllLines(results);
         assertThat(lines).hasSize(6);
         assertThat(lines.get(2)).startsWith("3 green ");
-        assertThat(lines.get(5)).contains("seeds 3..5", "0 red");
+        assertThat(lines.get(5)).contains("seeds 3..5", "0 failed");
         assertThat(text()).startsWith(lines.get(5));
     }
 
