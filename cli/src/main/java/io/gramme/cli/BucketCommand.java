@@ -118,7 +118,7 @@ final class BucketCommand {
     @Command(name = "delete", description = "Resets all settings of a bucket except siblings. Does not delete any keys.")
     int delete(@Parameters(paramLabel = "BUCKET", description = "The bucket.") String bucket) {
         Answer answer = answer(new Ask("DELETE", path(bucket), Map.of(), null));
-        tool.console().done("the settings of " + bucket + " are reset; its keys are untouched");
+        tool.console().done("reset the settings of " + bucket + "; its keys are unchanged");
         warnOfPending(answer);
         return ExitCodes.OK;
     }

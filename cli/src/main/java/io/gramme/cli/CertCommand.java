@@ -67,7 +67,7 @@ final class CertCommand {
         PrivateFiles.makeFolder(directory);
         Authority made = Authority.make(name == null ? "Gramme" : name, daysOr(Kind.AUTHORITY.days()), Instant.now());
         AuthorityFiles.write(directory, made.own());
-        tool.console().done(directory.resolve(AuthorityFiles.CERTIFICATE) + " and its key, ca.key, are made");
+        tool.console().done("created " + directory.resolve(AuthorityFiles.CERTIFICATE) + " and its key, ca.key");
         tool.console().next("gramme cert node HOST for each node; give ca.crt to clients (--ca)");
         return ExitCodes.OK;
     }
@@ -123,7 +123,7 @@ final class CertCommand {
         // Write the key first, so that a process that watches the certificate finds both files.
         PrivateFiles.write(key, Pem.text(issued.key()));
         PrivateFiles.publish(certificate, Pem.text(issued.certificate()));
-        tool.console().done(certificate + " and " + key + " are made, valid until " + end(issued.certificate()));
+        tool.console().done("created " + certificate + " and " + key + ", valid until " + end(issued.certificate()));
     }
 
     @Command(

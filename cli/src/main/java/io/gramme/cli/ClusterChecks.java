@@ -40,7 +40,7 @@ final class ClusterChecks {
                         ready.isGood()
                                 ? Finding.ok("node " + name, "ready, admin at " + address)
                                 : Finding.fail(
-                                        "node " + name, "not ready, waits for: " + ClusterPeek.waitingFor(ready), ""));
+                                        "node " + name, "not ready, waiting for: " + ClusterPeek.waitingFor(ready), ""));
                 String version = peek.http()
                         .send(admin, Ask.get("/version"))
                         .json()
@@ -69,8 +69,8 @@ final class ClusterChecks {
                         "node " + name,
                         alive
                                 ? "alive, but " + silent.getMessage()
-                                : member.path("state").asText() + ", and no answer at " + address,
-                        alive && next != null ? next : "start it again, or replace it"));
+                                : member.path("state").asText() + "; no response from " + address,
+                        alive && next != null ? next : "restart or replace the node"));
             }
         }
         all.addAll(health(reasons));
@@ -102,8 +102,8 @@ final class ClusterChecks {
             return Finding.fail("quorum", without + " partitions lack a quorum of owners", "gramme cluster status");
         }
         return degraded > 0
-                ? Finding.warn("quorum", degraded + " partitions miss an owner", "gramme cluster status")
-                : Finding.ok("quorum", "every partition has all its owners");
+                ? Finding.warn("quorum", degraded + " partitions have an unavailable owner", "gramme cluster status")
+                : Finding.ok("quorum", "all owners of every partition are available");
     }
 
     /** @param reasons each problem (with its remedy after a line break), mapped to the nodes that report it */
@@ -111,20 +111,20 @@ final class ClusterChecks {
         List<Finding> found = new ArrayList<>();
         reasons.forEach((reason, nodes) -> {
             String[] parts = reason.split("\n", 2);
-            String who = " (says " + String.join(", ", nodes) + ")";
+            String who = " (reported by " + String.join(", ", nodes) + ")";
             found.add(Finding.warn("health", parts[0] + who, parts.length > 1 ? parts[1] : ""));
         });
-        return found.isEmpty() ? List.of(Finding.ok("health", "no node finds anything wrong with another")) : found;
+        return found.isEmpty() ? List.of(Finding.ok("health", "no node reports a problem")) : found;
     }
 
     /** @param names each configured cluster name, mapped to the nodes that use it */
     static Finding names(Map<String, List<String>> names) {
         return names.size() <= 1
-                ? Finding.ok("cluster name", names.isEmpty() ? "not told" : String.join("", names.keySet()))
+                ? Finding.ok("cluster name", names.isEmpty() ? "not reported" : String.join("", names.keySet()))
                 : Finding.warn(
                         "cluster name",
-                        "the nodes' files differ: " + names,
-                        "set cluster.name alike: newcomers join only where the name is theirs");
+                        "the nodes' configurations differ: " + names,
+                        "set the same cluster.name on all nodes; a node can join only if its cluster name matches");
     }
 
     static Finding versions(Map<String, List<String>> versions) {
@@ -133,8 +133,8 @@ final class ClusterChecks {
                         "versions",
                         versions.isEmpty()
                                 ? "none"
-                                : "all run " + versions.keySet().iterator().next())
-                : Finding.warn("versions", "nodes differ: " + versions, "finish the upgrade");
+                                : "all nodes run " + versions.keySet().iterator().next())
+                : Finding.warn("versions", "nodes run different versions: " + versions, "finish the upgrade");
     }
 
     /** Empty if the node runs the first release, which has no feature levels. */
@@ -151,19 +151,19 @@ final class ClusterChecks {
         if (standing.path("possible").asInt() > level) {
             return Finding.warn(
                     "feature level",
-                    level + ", and every node speaks "
+                    level + ", but all nodes support "
                             + standing.path("possible").asText(),
-                    "gramme cluster upgrade, when no node is to go back to the older release");
+                    "gramme cluster upgrade, once you no longer need to roll back to the older release");
         }
         return holders.isEmpty()
-                ? Finding.ok("feature level", level + ", the newest")
+                ? Finding.ok("feature level", level + ", the highest supported")
                 : Finding.warn("feature level", level + ": " + String.join("; ", holders), "finish the upgrade");
     }
 
     static Finding clocks(double skewSeconds) {
-        String detail = String.format(Locale.ROOT, "greatest difference between nodes %.3f s", skewSeconds);
+        String detail = String.format(Locale.ROOT, "maximum skew between nodes %.3f s", skewSeconds);
         if (skewSeconds >= SKEW_FAIL_SECONDS) {
-            return Finding.fail("clocks", detail, "run NTP: ttl, siblings=lww and times shown go by these clocks");
+            return Finding.fail("clocks", detail, "run NTP on every node; TTLs, siblings=lww and displayed timestamps depend on the clocks");
         }
         return skewSeconds >= SKEW_WARN_SECONDS
                 ? Finding.warn("clocks", detail, "run NTP on every node")
@@ -172,7 +172,7 @@ final class ClusterChecks {
 
     static Finding hints(long pending) {
         return pending > 0
-                ? Finding.warn("hints", pending + " writes wait for nodes that are away", "gramme cluster status")
+                ? Finding.warn("hints", pending + " hints are pending for unavailable nodes", "gramme cluster status")
                 : Finding.ok("hints", "none pending");
     }
 }

@@ -68,7 +68,7 @@ final class ClusterSnapshot {
         parts.add(part);
         String state = member.path("state").asText();
         if (!state.equals("alive")) {
-            part.problem = "it is " + state;
+            part.problem = "the node is " + state;
             return;
         }
         attempt(part, () -> {
@@ -103,7 +103,7 @@ final class ClusterSnapshot {
                 }
             }
             if (part.epoch.isEmpty()) {
-                part.problem = "there is no ring in it: the node runs an older release";
+                part.problem = "the part contains no ring because the node runs an older release";
             }
         });
     }
@@ -112,8 +112,8 @@ final class ClusterSnapshot {
     private void compare() {
         List<Part> taken = parts.stream().filter(part -> part.problem.isEmpty()).toList();
         if (taken.stream().map(part -> part.epoch).distinct().count() > 1) {
-            taken.forEach(part -> part.problem = "it was taken under ring " + part.epoch
-                    + " and others under another: take a snapshot when no partition moves");
+            taken.forEach(part -> part.problem = "the part was taken at ring epoch " + part.epoch
+                    + ", but the parts' epochs differ; take a snapshot while no partitions are moving");
         }
     }
 

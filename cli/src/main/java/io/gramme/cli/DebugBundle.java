@@ -123,7 +123,7 @@ record DebugBundle(List<Part> parts) {
                 }
             }
         } catch (ToolFailure silent) {
-            missing.add((files.isEmpty() ? "" : "the rest: ") + silent.getMessage());
+            missing.add((files.isEmpty() ? "" : "remaining files: ") + silent.getMessage());
         }
         return new Part(name, files, String.join(", ", missing));
     }

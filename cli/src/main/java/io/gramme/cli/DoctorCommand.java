@@ -38,7 +38,7 @@ final class DoctorCommand implements Callable<Integer> {
         }
         ObjectNode document = Json.object();
         ArrayNode all = document.putArray("findings");
-        TextTable table = new TextTable("CHECK", "VERDICT", "FOUND");
+        TextTable table = new TextTable("CHECK", "VERDICT", "DETAIL");
         boolean broken = false;
         for (Finding finding : findings) {
             all.add(finding.document());
@@ -64,10 +64,10 @@ final class DoctorCommand implements Callable<Integer> {
             }
             int taken = LocalPorts.taken(LocalPorts.DEFAULT_BASE, 1);
             return List.of(
-                    Finding.ok("cluster", "none answers here"),
+                    Finding.ok("cluster", "no node responded"),
                     taken == 0
                             ? Finding.ok("ports", "7070 to 7072 are free")
-                            : Finding.warn("ports", "port " + taken + " is in use", "gramme local up --base-port"));
+                            : Finding.warn("ports", "port " + taken + " is in use", "choose other ports with gramme local up --base-port"));
         }
     }
 }

@@ -167,7 +167,7 @@ final class LocalCommand {
     int kill(@Parameters(paramLabel = "N", description = "The node: 2 or n2.") String node) throws IOException {
         LocalCluster cluster = existing();
         cluster.stop(cluster.node(node), true);
-        tool.console().done(cluster.node(node).name() + " is dead");
+        tool.console().done("killed " + cluster.node(node).name());
         tool.console().next("gramme cluster status; gramme local start " + node);
         return ExitCodes.OK;
     }
@@ -197,7 +197,7 @@ final class LocalCommand {
         if (purge) {
             cluster.purge();
         }
-        tool.console().done("all nodes have stopped" + (purge ? "; their data is gone" : ""));
+        tool.console().done("all nodes have stopped" + (purge ? "; their data was deleted" : ""));
         return ExitCodes.OK;
     }
 

@@ -62,8 +62,8 @@ final class MachineChecks {
                 ? Finding.ok("open files", detail)
                 : Finding.warn(
                         "open files",
-                        detail + ": a node holds a file for each segment and run and a socket for each client",
-                        "ulimit -n 65536 before the node starts");
+                        detail + ": a node needs a file descriptor for each segment, sorted run and client connection",
+                        "run ulimit -n 65536 before starting the node");
     }
 
     static Finding disk(Path place, long usable, long total) {
@@ -73,11 +73,11 @@ final class MachineChecks {
         if (used >= 0.9) {
             return Finding.fail(
                     "disk",
-                    detail + ": past storage.highWatermark (90%) a node refuses writes",
-                    "free space, or another node.dataDir");
+                    detail + ": a node rejects writes above storage.highWatermark (90%)",
+                    "free up disk space, or choose a different node.dataDir");
         }
         return usable < 2 * GIB
-                ? Finding.warn("disk", detail, "it may be full soon: a node takes new values until 90% of it are used")
+                ? Finding.warn("disk", detail, "the disk may fill up soon; a node accepts writes until it is 90% full")
                 : Finding.ok("disk", detail);
     }
 
@@ -108,13 +108,13 @@ final class MachineChecks {
                 Locale.ROOT, "4 KiB: median %.2f ms, worst %.2f ms of %d at %s", median, worst, micros.length, place);
         if (median > 20) {
             return Finding.warn(
-                    "fsync", detail + ": every acknowledged write waits for one", "a local disk that is not shared");
+                    "fsync", detail + ": every acknowledged write waits for an fsync", "use a dedicated local disk");
         }
         return median < 0.02
                 ? Finding.warn(
                         "fsync",
-                        detail + ": so quick that it may not reach the disk",
-                        "is this a tmpfs, or a lying disk?")
+                        detail + ": so fast that the data may not reach the disk",
+                        "check that this is not a tmpfs or a disk that ignores flushes")
                 : Finding.ok("fsync", detail);
     }
 }

@@ -145,7 +145,7 @@ final class NodeCommand {
                 "/v1/admin/loglevel",
                 Json.object().put("logger", logger).put("level", level));
         tool.console()
-                .done(logger + " logs at " + level + " on " + task.path("node").asText());
+                .done("set the log level of " + logger + " to " + level + " on " + task.path("node").asText());
         return ExitCodes.OK;
     }
 

@@ -64,14 +64,14 @@ final class OwnNodeSwitch implements Callable<Integer> {
             restart(node);
         } else if (turn == Turn.ON) {
             new OwnNodeStart(tool, node).start();
-            tool.console().done(node.name() + (runs ? " runs already" : " runs") + " at " + node.data());
+            tool.console().done(node.name() + (runs ? " is already running" : " is running") + " at " + node.data());
         } else {
             node.folder().stop(node.name(), false);
             tool.console()
                     .done(node.name()
                             + (runs
                                     ? " has stopped"
-                                    : " does not run, or was started by others: sudo systemctl stop gramme"));
+                                    : " is not running, or was not started by the CLI; try sudo systemctl stop gramme"));
         }
         return ExitCodes.OK;
     }

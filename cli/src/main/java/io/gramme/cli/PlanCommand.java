@@ -154,7 +154,7 @@ final class PlanCommand {
         ClusterPeek peek = peek();
         Ask ask = new Ask("DELETE", PLAN + (cancel ? "?cancel=true" : ""), Map.of(), null);
         peek.http().send(peek.admin(), ask).orFail();
-        tool.console().done(cancel ? "the moves are cancelled" : "what was staged is forgotten");
+        tool.console().done(cancel ? "cancelled the moves" : "discarded the staged changes");
         return ExitCodes.OK;
     }
 }

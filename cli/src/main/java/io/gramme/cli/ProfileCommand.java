@@ -54,7 +54,7 @@ final class ProfileCommand {
         Profiles profiles = Profiles.open();
         profiles.use(name.equals("-") ? null : profiles.chosen(name).orElse(null));
         profiles.save();
-        tool.console().done(name.equals("-") ? "no profile is in use" : "profile " + name + " is in use");
+        tool.console().done(name.equals("-") ? "no profile is active" : "profile " + name + " is now active");
         return ExitCodes.OK;
     }
 
@@ -86,7 +86,7 @@ final class ProfileCommand {
             profiles.set(name, key, value);
         }
         profiles.save();
-        tool.console().done("profile " + name + " is kept");
+        tool.console().done("saved profile " + name);
         tool.console().next("gramme profile use " + name);
         return ExitCodes.OK;
     }
@@ -97,7 +97,7 @@ final class ProfileCommand {
         profiles.chosen(name);
         profiles.delete(name);
         profiles.save();
-        tool.console().done("profile " + name + " is forgotten");
+        tool.console().done("deleted profile " + name);
         return ExitCodes.OK;
     }
 }

@@ -84,7 +84,7 @@ final class ResolveCommand implements Callable<Integer> {
                         Json.stored(answer).path("siblings").spliterator(), false)
                 .toList();
         if (siblings.size() < 2) {
-            tool.console().done(name + " has one value: nothing to resolve");
+            tool.console().done(name + " has only one value; nothing to resolve");
             return ExitCodes.OK;
         }
         Chosen chosen = chosen(name, siblings);

@@ -13,7 +13,7 @@ class DoctorFindingsTest {
         List<Finding> findings = ClusterChecks.health(Map.of("n2 flaps", List.of("n1", "n3")));
         assertThat(findings).singleElement().satisfies(finding -> {
             assertThat(finding.verdict()).isEqualTo(Finding.Verdict.WARN);
-            assertThat(finding.detail()).isEqualTo("n2 flaps (says n1, n3)");
+            assertThat(finding.detail()).isEqualTo("n2 flaps (reported by n1, n3)");
         });
         assertThat(ClusterChecks.health(Map.of()))
                 .singleElement()

@@ -102,12 +102,12 @@ final class GoldenDocument {
 
     private static String markdown(Map<String, Map<String, TreeSet<String>>> shapes) {
         StringBuilder out = new StringBuilder("""
-                # What the tool prints with -o json
+                # CLI output with -o json
 
-                This page is generated from the golden conversations of the tool's tests (`GoldenDocument`); do not edit it by hand.
-                The fields and types of a command stay from version to version; new ones may come. `-o yaml` is the same
-                document in YAML, `-o ndjson` the items of its array, one a line. `a.b` is field b of object a, `a.*` any field of
-                it, `a[]` an item of array a. Commands that are not here print nothing on stdout but what their page in [the tool](tool.md) says.
+                This page is generated from the golden files of the CLI's tests (`GoldenDocument`); do not edit it by hand.
+                A command's fields and types are stable across releases; new fields may be added. `-o yaml` prints the same
+                document in YAML, and `-o ndjson` prints the items of its array, one per line. `a.b` is field b of object a, `a.*` is any field of
+                object a, and `a[]` is an item of array a. The output of commands not listed here is described in the [CLI reference](tool.md).
                 """);
         shapes.forEach((command, fields) -> {
             if (!fields.isEmpty()) {

@@ -59,10 +59,10 @@ final class HttpReference {
     }
 
     private void write() {
-        out.append("# HTTP\n\nThis page is generated from `openapi.yaml` (`HttpReference`); do not edit it by hand. ");
+        out.append("# HTTP API\n\nThis page is generated from `openapi.yaml` (`HttpReference`); do not edit it by hand. ");
         out.append(
-                "A node serves the file itself at `/openapi.yaml` on its admin port, and a test replays every example of it");
-        out.append(" against a live cluster. Problem types have [pages of their own](problems/README.md).\n\n");
+                "Each node serves that file at `/openapi.yaml` on its admin port, and a test replays all its examples");
+        out.append(" against a live cluster. Errors are described under [problem types](problems/README.md).\n\n");
         out.append(map(api.get("info"))
                         .getOrDefault("description", "")
                         .toString()
@@ -78,7 +78,7 @@ final class HttpReference {
     }
 
     private void summary() {
-        out.append("\n| method and path | port | what |\n|---|---|---|\n");
+        out.append("\n| method and path | port | summary |\n|---|---|---|\n");
         map(api.get("paths"))
                 .forEach((path, item) -> METHODS.forEach(method -> {
                     Map<String, Object> operation = map(map(item).get(method));
@@ -130,7 +130,7 @@ final class HttpReference {
         if (parameters.isEmpty()) {
             return;
         }
-        out.append("\n| parameter | in | meaning |\n|---|---|---|\n");
+        out.append("\n| parameter | location | description |\n|---|---|---|\n");
         for (Object each : parameters) {
             Map<String, Object> parameter = resolved(each);
             Map<String, Object> schema = map(parameter.get("schema"));
@@ -150,11 +150,11 @@ final class HttpReference {
                     + (headers.isEmpty() ? "" : " Headers: `" + String.join("`, `", headers) + "`.");
             byMeaning.computeIfAbsent(meaning, any -> new LinkedHashSet<>()).add(status);
         });
-        out.append("\n| status | meaning |\n|---|---|\n");
+        out.append("\n| status | description |\n|---|---|\n");
         byMeaning.forEach((meaning, statuses) -> out.append("| ")
                 .append(String.join(", ", statuses))
                 .append(" | ")
-                .append(meaning.equals("Why not.") ? "a [problem](problems/README.md)" : meaning)
+                .append(meaning.equals("A problem document.") ? "A [problem document](problems/README.md)." : meaning)
                 .append(" |\n"));
     }
 

@@ -146,7 +146,7 @@ class InitTest {
         Ran again = on(1, "init", "127.0.0.1", "127.0.0.2");
         assertThat(again.code()).isZero();
         assertThat(again.err())
-                .contains("n1 of shop is here")
+                .contains("n1 of shop is installed here")
                 .contains("gramme node start")
                 .contains("--add HOST");
         assertThat(Files.readString(node(1).resolve("gramme.yaml"))).isEqualTo(file);
@@ -185,19 +185,19 @@ class InitTest {
         Ran moved = on(1, "init", "--add", "127.0.0.4=cellar", "-o", "json");
         assertThat(Json.read(moved.out()).path("machines").path(0).path("zone").asText())
                 .isEqualTo("cellar");
-        assertThat(on(2, "init", "--add", "127.0.0.5").err()).contains("no cluster was begun in");
+        assertThat(on(2, "init", "--add", "127.0.0.5").err()).contains("no cluster was initialized in");
     }
 
     @Test
     void hostsThatCannotBeAreSaidInWords() {
         assertRefused("is not this machine", "198.51.100.1", "198.51.100.2");
-        assertRefused("named twice", "127.0.0.1", "127.0.0.1");
-        assertRefused("leads each machine to itself", "127.0.0.1", "198.51.100.1");
-        assertRefused("more than a host", "127.0.0.1:7070");
-        assertRefused("more than a host", "https://127.0.0.1");
-        assertRefused("stands for all addresses", "0.0.0.0");
-        assertRefused("no host name and no address", "10.0.0.256");
-        assertRefused("is no zone", "127.0.0.1=two words");
+        assertRefused("listed twice", "127.0.0.1", "127.0.0.1");
+        assertRefused("is a loopback address", "127.0.0.1", "198.51.100.1");
+        assertRefused("is not a plain host", "127.0.0.1:7070");
+        assertRefused("is not a plain host", "https://127.0.0.1");
+        assertRefused("is the wildcard address", "0.0.0.0");
+        assertRefused("not a valid host name or address", "10.0.0.256");
+        assertRefused("is not a valid zone", "127.0.0.1=two words");
         assertThat(node(1)).doesNotExist();
     }
 

@@ -81,7 +81,7 @@ class JoinCodePropertyTest {
             assertThatThrownBy(() -> JoinCode.read(part))
                     .as("%d characters", length)
                     .isInstanceOf(ToolFailure.class)
-                    .hasMessageMatching(".*(cut off: " + length + " of " + code.length() + "|little of it).*");
+                    .hasMessageMatching(".*(truncated: " + length + " of " + code.length() + "|invalid or truncated join code).*");
         }
     }
 
@@ -90,7 +90,7 @@ class JoinCodePropertyTest {
         noticesInEveryPlace("Az7_");
         String code = JoinCode.of(real);
         assertThatThrownBy(() -> JoinCode.read(code + "A")).hasMessageContaining("damaged");
-        assertThatThrownBy(() -> JoinCode.read("\u201c" + code)).hasMessageContaining("no join code");
+        assertThatThrownBy(() -> JoinCode.read("\u201c" + code)).hasMessageContaining("invalid join code");
     }
 
     @Test
@@ -108,7 +108,7 @@ class JoinCodePropertyTest {
                     assertThatThrownBy(() -> JoinCode.read(changed))
                             .as("%s at %d", letter, at)
                             .isInstanceOf(ToolFailure.class)
-                            .hasMessageMatching(".*(damaged|cut off).*");
+                            .hasMessageMatching(".*(damaged|is truncated).*");
                 }
             }
         }

@@ -114,10 +114,10 @@ class MeantNodeTest {
         InProcess.Ran ran = run("node", "drain", "n2");
         assertThat(ran.code()).isEqualTo(ExitCodes.UNAVAILABLE);
         assertThat(ran.err())
-                .contains("n2 cannot be asked from here")
+                .contains("n2 is not reachable from here")
                 .contains("older release")
-                .contains("n1 answers at its admin address")
-                .contains("run the tool on the machine of n2");
+                .contains("n1 responds at its admin address")
+                .contains("run the CLI on the machine of n2");
         assertThat(changes(n1)).isEmpty();
     }
 
@@ -147,7 +147,7 @@ class MeantNodeTest {
         n2.on("GET /version", 404, Map.of(), "{\"type\":\"x/no-such-member\",\"detail\":\"there is no node c2\"}");
         InProcess.Ran ran = run("node", "drain", "n2");
         assertThat(ran.code()).isEqualTo(ExitCodes.UNAVAILABLE);
-        assertThat(ran.err()).contains("another cluster");
+        assertThat(ran.err()).contains("a different cluster");
         assertThat(changes(n2)).isEmpty();
     }
 
@@ -168,7 +168,7 @@ class MeantNodeTest {
         n2.on("GET /v1/ring", 503, Map.of(), "{\"type\":\"x/starting\",\"detail\":\"no ring yet\"}");
         InProcess.Ran ran = run("cluster", "wait", "--timeout", "100ms");
         assertThat(ran.code()).isEqualTo(ExitCodes.UNHEALTHY);
-        assertThat(ran.err()).contains("n2 does not serve yet: starting: no ring yet");
+        assertThat(ran.err()).contains("n2 is not serving yet: starting: no ring yet");
     }
 
     @Test

@@ -37,7 +37,7 @@ class MessagesTest {
                 InProcess.Ran ran = InProcess.run(all);
                 assertThat(ran.code()).as(ran.err()).isEqualTo(ExitCodes.AUTH);
                 assertThat(ran.err())
-                        .contains("this cluster takes requests with a token only")
+                        .contains(body.isEmpty() ? "the access token is missing or unknown" : "this cluster takes requests with a token only")
                         .contains("--token TOKEN");
             }
         }
@@ -60,13 +60,13 @@ class MessagesTest {
     void filesThatCannotBeReadAreToldWhy() throws IOException {
         Path none = folder.resolve("none");
         assertThat(said("put", "b/k", "-f", none.toString())).contains(none + " does not exist");
-        assertThat(said("put", "b/k", "-f", folder.toString())).contains(folder + " is a folder, not a file");
+        assertThat(said("put", "b/k", "-f", folder.toString())).contains(folder + " is a directory, not a file");
         assertThat(said(
                         "local",
                         "status",
                         "--dir",
                         Files.writeString(folder.resolve("f"), "x").toString()))
-                .contains("a part of its path is a file");
+                .contains("one of its components is a file");
     }
 
     private static String said(String... words) {

@@ -60,7 +60,7 @@ class NodeTaskTest {
         node.on(TASK, 200, Map.of(), RUNNING);
         InProcess.Ran ran = drain("--timeout", "300ms");
         assertThat(ran.code()).isEqualTo(ExitCodes.TIMEOUT);
-        assertThat(ran.err()).contains("drain t1 is not over after 300ms and goes on");
+        assertThat(ran.err()).contains("drain t1 has not finished after 300ms and is still running");
     }
 
     @Test
@@ -74,6 +74,6 @@ class NodeTaskTest {
         node.on(TASK, 404, Map.of(), "{\"type\":\"x/no-such-task\"}");
         InProcess.Ran ran = drain();
         assertThat(ran.code()).isEqualTo(ExitCodes.ERROR);
-        assertThat(ran.err()).contains("has been started again since");
+        assertThat(ran.err()).contains("did not finish because its node restarted");
     }
 }

@@ -215,14 +215,14 @@ class RealToolTest {
         assertThat(drawn).contains("import ").contains("bytes/s").contains("ETA");
         InProcess.Ran rest = run("import", file.toString(), "--timeout", "20s");
         assertThat(rest.code()).as(rest.toString()).isZero();
-        assertThat(rest.err()).contains("going on after");
+        assertThat(rest.err()).contains("resuming after");
         assertThat(keeps("import")).isFalse();
 
         Path out = folder.resolve("exported.ndjson");
         killedOnTheWay("export", "many", out.toString());
         InProcess.Ran end = run("export", "many", out.toString());
         assertThat(end.code()).as(end.toString()).isZero();
-        assertThat(end.err()).contains("going on after").contains(KEYS + " keys of many written");
+        assertThat(end.err()).contains("resuming after").contains(KEYS + " keys of many written");
         assertThat(keeps("export")).isFalse();
         TreeSet<String> keys = new TreeSet<>();
         for (String line : Files.readAllLines(out)) {

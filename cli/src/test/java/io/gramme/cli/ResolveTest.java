@@ -102,7 +102,7 @@ class ResolveTest {
         assertThat(run("--editor")).isEqualTo(ExitCodes.ERROR);
         assertThat(node.requests).noneMatch(request -> request.line().startsWith("PUT"));
         assertThat(err.toString(StandardCharsets.UTF_8))
-                .contains("ended with 3")
+                .contains("exited with code 3")
                 .contains("still has lines");
     }
 

@@ -49,8 +49,8 @@ class RestartTest {
         assertThat(RestartPlan.isTheSame(node("n1", 100), 20)).isTrue();
         assertThat(RestartPlan.isTheSame(node("n1", 10), 20)).isFalse();
         assertThat(RestartPlan.isTheSame(away("n1", "is dead"), 20)).isFalse();
-        assertThat(RestartPlan.missing(List.of(away("n1", "waits for: a ring"), away("n2", "is dead")), "n1"))
-                .isEqualTo("n1 waits for: a ring");
+        assertThat(RestartPlan.missing(List.of(away("n1", "is waiting for: a ring"), away("n2", "is dead")), "n1"))
+                .isEqualTo("n1 is waiting for: a ring");
         assertThat(RestartPlan.missing(List.of(node("n1", 9), away("n2", "is suspect")), "n1"))
                 .isEqualTo("n2 is suspect");
         assertThat(RestartPlan.missing(List.of(node("n1", 9), node("n2", 900)), "n1"))
@@ -108,7 +108,7 @@ class RestartTest {
             InProcess.Ran ran =
                     InProcess.run(List.of("cluster", "restart", "--yes", "-e", fake.address(), "--command", "exit 1"));
             assertThat(ran.code()).isEqualTo(ExitCodes.ERROR);
-            assertThat(ran.err()).contains("stopped at n1: its command ended with 1", "serves clients again");
+            assertThat(ran.err()).contains("stopped at n1: the command exited with code 1", "is serving clients again");
             assertThat(fake.requests).anyMatch(one -> one.line().equals("POST /v1/admin/undrain"));
         }
     }

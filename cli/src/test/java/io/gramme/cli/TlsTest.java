@@ -89,10 +89,10 @@ class TlsTest {
             Ran unknown = run("get", "b/k", "-e", server.url());
             assertThat(unknown.code()).isEqualTo(ExitCodes.UNAVAILABLE);
             assertThat(unknown.err())
-                    .contains("an authority that is not trusted here")
+                    .contains("an untrusted certificate authority")
                     .contains("--ca FILE");
             Ran name = run("get", "b/k", "-e", "https://localhost:" + server.port(), "--ca", ca.toString());
-            assertThat(name.err()).contains("other names");
+            assertThat(name.err()).contains("does not match this host name");
         }
         Authority before = new Authority(authority.own(), Instant.now().minus(30, ChronoUnit.DAYS));
         try (TlsNode server = start(before.issue(Kind.NODE, List.of("127.0.0.1"), 10), false)) {
@@ -104,7 +104,7 @@ class TlsTest {
             CompletableFuture<Void> answered = CompletableFuture.runAsync(() -> refuseOnce(old));
             assertThat(run("get", "b/k", "-e", "https://127.0.0.1:" + old.getLocalPort())
                             .err())
-                    .contains("speaks no TLS");
+                    .contains("does not use TLS");
             answered.join();
         }
         assertThat(run("get", "b/k", "-e", "https://127.0.0.1:9", "--ca", "/nonexistent/ca.crt")
@@ -163,11 +163,11 @@ class TlsTest {
                         .isInstanceOfSatisfying(
                                 GrammeException.class,
                                 failed -> assertThat(failed.outcome()).isEqualTo(Outcome.NONE))
-                        .hasMessageContaining("an authority that is not trusted here");
+                        .hasMessageContaining("an untrusted certificate authority");
             }
             String other = "https://localhost:" + server.port();
             try (GrammeClient client = builder(other).trust(ca).build()) {
-                assertThatThrownBy(() -> read(client)).hasMessageContaining("other names");
+                assertThatThrownBy(() -> read(client)).hasMessageContaining("does not match this host name");
             }
         }
         assertThatThrownBy(() -> GrammeClient.builder().trust(folder.resolve("none.crt")))

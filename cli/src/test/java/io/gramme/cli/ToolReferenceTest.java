@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The pages of the reference that are made from the tool. {@code -Dgramme.docs.write=true} renews them. */
+/** Checks the generated reference pages. {@code -Dgramme.docs.write=true} regenerates them. */
 class ToolReferenceTest {
     private static final Path REFERENCE = Path.of("../docs/reference");
 
@@ -19,7 +19,7 @@ class ToolReferenceTest {
             Files.writeString(file, text);
         }
         assertThat(Files.readString(file))
-                .as(file + " (-Dgramme.docs.write=true renews it)")
+                .as(file + " (-Dgramme.docs.write=true regenerates it)")
                 .isEqualTo(text);
     }
 

@@ -250,16 +250,16 @@ class ToolTest {
         String nowhere = "/nonexistent/gramme/cart.ndjson";
         assertThat(run("export", "cart", nowhere)).isEqualTo(ExitCodes.ERROR);
         assertThat(said())
-                .isEqualTo("gramme: " + nowhere + " does not exist, or its folder does not\n")
+                .isEqualTo("gramme: " + nowhere + " does not exist, or its directory does not\n")
                 .doesNotContain("\tat ");
     }
 
     @Test
     void whatShouldNotHappenHasItsTraceOnlyForWhoAsks() {
         ToolFailure quiet = Unforeseen.failure(new IllegalStateException("odd"));
-        assertThat(quiet).hasMessageContaining("this should not happen").hasMessageContaining("odd");
+        assertThat(quiet).hasMessageContaining("internal error").hasMessageContaining("odd");
         assertThat(run("get", "b/k", "--token", "two\nlines")).isEqualTo(ExitCodes.ERROR);
-        assertThat(said()).contains("this should not happen").doesNotContain("\tat ");
+        assertThat(said()).contains("internal error").doesNotContain("\tat ");
         run("get", "b/k", "--token", "two\nlines", "-v");
         assertThat(said()).contains("\tat ");
     }
@@ -303,15 +303,15 @@ class ToolTest {
         CommandLine line =
                 Gramme.commandLine(new Tool(Outlet.stream(full, StandardCharsets.UTF_8), new PrintStream(err, true)));
         assertThat(line.execute("get", "cart/alice", "-e", node.address())).isEqualTo(ExitCodes.ERROR);
-        assertThat(said()).isEqualTo("gramme: stdout cannot be written: No space left on device\n");
+        assertThat(said()).isEqualTo("gramme: cannot write to stdout: No space left on device\n");
     }
 
     @Test
     void anAddressOfAnotherKindOrPortSaysWhatIsMeant() {
         assertThat(run("get", "b/k", "-e", "ftp://127.0.0.1")).isEqualTo(ExitCodes.USAGE);
-        assertThat(said()).contains("'ftp://127.0.0.1' is no address");
+        assertThat(said()).contains("'ftp://127.0.0.1' is not a valid address");
         assertThat(run("get", "b/k")).isEqualTo(ExitCodes.NOT_FOUND);
-        assertThat(said()).contains("-e names a data port");
+        assertThat(said()).contains("check that -e is a data port");
     }
 
     @Test
@@ -336,7 +336,7 @@ class ToolTest {
         node.on("GET /v1/admin/cluster", 200, Map.of(), members);
         node.on("GET /v1/admin/hints", 403, Map.of(), "{\"type\":\"x/forbidden\",\"detail\":\"not you\"}");
         run("hints", "list");
-        assertThat(said()).contains("n1 does not say what it keeps: forbidden: not you (403)");
+        assertThat(said()).contains("n1 did not report its hints: forbidden: not you (403)");
     }
 
     @Test

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Export and import: what is sent, and going on after a break. */
+/** Export and import: what is sent, and resuming after a break. */
 class TransferTest {
     private static final String LINE =
             "{\"bucket\":\"b\",\"key\":\"k%d\",\"siblings\":[{\"contentType\":\"text/plain\",\"text\":\"v%d\"}]}\n";
@@ -100,7 +100,7 @@ class TransferTest {
         node.requests.clear();
         node.on("PUT /v1/kv/b/k20", 204, Map.of(), "");
         assertThat(run("import", file.toString(), "--outstanding", "4")).isZero();
-        assertThat(said()).contains("going on after line 20");
+        assertThat(said()).contains("resuming after line 20");
         Map<String, String> second = idsByKey();
         assertThat(second).containsKeys("PUT /v1/kv/b/k20", "PUT /v1/kv/b/k39").doesNotContainKey("PUT /v1/kv/b/k0");
         second.forEach(
@@ -165,7 +165,7 @@ class TransferTest {
         Path file = lines(1_200);
         assertThat(run("import", file.toString())).isZero();
         assertThat(puts()).hasSize(1_200);
-        assertThat(said()).contains("the next run begins again").contains("1200 values written");
+        assertThat(said()).contains("an interrupted run will start over").contains("1200 values written");
     }
 
     @Test
@@ -190,7 +190,7 @@ class TransferTest {
         node.on("PUT /v1/kv/b/k0", 428, Map.of(), "{\"type\":\"x/context-required\",\"detail\":\"no\"}");
         Path file = Files.writeString(folder.resolve("x"), LINE.formatted(0, 0));
         assertThat(run("import", file.toString())).isEqualTo(ExitCodes.CONFLICT);
-        assertThat(said()).contains("line 1: the key has another value").contains("requireContext=false");
+        assertThat(said()).contains("line 1: the key already has a different value").contains("requireContext=false");
     }
 
     @Test
@@ -272,6 +272,6 @@ class TransferTest {
     void anExportRemembersThatKeysMayBeMissing() throws IOException {
         Path file = brokenExport(Map.of("Gramme-Coverage", "partial"));
         assertThat(run("export", "b", file.toString())).isEqualTo(ExitCodes.UNAVAILABLE);
-        assertThat(said()).contains("going on after 1 keys").contains("keys may be missing");
+        assertThat(said()).contains("resuming after 1 keys").contains("keys may be missing");
     }
 }

@@ -84,7 +84,7 @@ class TypedTest {
     void aValueThatLooksLikeAnOptionIsToldHowToBeWritten() {
         InProcess.Ran ran = InProcess.run(List.of("put", "u/o", "-x"));
         assertThat(ran.code()).isEqualTo(ExitCodes.USAGE);
-        assertThat(ran.err()).contains("there is no option '-x'").contains("gramme put ... -- -x");
+        assertThat(ran.err()).contains("unknown option '-x'").contains("gramme put ... -- -x");
     }
 
     @Test
@@ -130,7 +130,7 @@ class TypedTest {
         assertThat(ran.code()).isEqualTo(ExitCodes.USAGE);
         assertThat(ran.err())
                 .contains("'--timeout'")
-                .contains("'5' is no time, such as 500ms, 2s or 1m: the unit is missing");
+                .contains("'5' is not a valid duration, such as 500ms, 2s or 1m: the unit is missing");
     }
 
     @Test
