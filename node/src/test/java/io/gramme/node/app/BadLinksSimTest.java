@@ -53,17 +53,17 @@ class BadLinksSimTest {
         assertThat(lostMajority(apart)).isEmpty();
         cluster.cut(List.of(apart.spec.at), List.of(nodes.get(0).spec.at, nodes.get(1).spec.at));
         cluster.run(Duration.ofSeconds(4));
-        assertThat(lostMajority(apart)).startsWith("n3 hears no majority of the nodes, not n1, n2");
+        assertThat(lostMajority(apart)).startsWith("n3 cannot reach a majority of the nodes: no contact with n1, n2");
         assertThat(apart.node.views(0).current().unheard()).containsExactly("n1", "n2");
         assertThat(lostMajority(nodes.get(0))).isEmpty();
         cluster.run(Duration.ofSeconds(5));
-        assertThat(apart.alarms()).anyMatch(text -> text.startsWith("n3 hears no majority"));
+        assertThat(apart.alarms()).anyMatch(text -> text.startsWith("n3 cannot reach a majority"));
 
         cluster.net.heal();
         cluster.run(Duration.ofSeconds(35));
         assertThat(lostMajority(apart)).isEmpty();
         assertThat(apart.node.events().since(0))
-                .anyMatch(event -> event.text().startsWith("over: n3 hears no majority"));
+                .anyMatch(event -> event.text().startsWith("resolved: n3 cannot reach a majority"));
         assertThat(nodes.get(0).alarms()).noneMatch(text -> text.contains("majority"));
     }
 
@@ -75,8 +75,8 @@ class BadLinksSimTest {
         cluster.run(Duration.ofSeconds(7));
         assertThat(troubles(other, mute)).contains(PeerTrouble.UNHEARD);
         assertThat(troubles(mute, other)).contains(PeerTrouble.DEAF);
-        assertThat(other.alarms()).anyMatch(text -> text.startsWith("n1 is heard by other nodes, but not by n2"));
-        assertThat(mute.alarms()).anyMatch(text -> text.startsWith("n2 is heard, but does not hear n1"));
+        assertThat(other.alarms()).anyMatch(text -> text.startsWith("n1 reaches other nodes, but its packets do not reach n2"));
+        assertThat(mute.alarms()).anyMatch(text -> text.startsWith("n2 is alive, but receives no packets from n1"));
         assertThat(troubles(nodes.get(2), mute)).isEmpty();
         cluster.net.heal();
         cluster.run(Duration.ofSeconds(10));
@@ -88,7 +88,7 @@ class BadLinksSimTest {
     void linksThatLoseAFifthAreNamed() {
         cluster.net.ordinary(Link.HEALTHY.with(new Link.Loss(0.2, 0, 0)));
         cluster.run(Duration.ofSeconds(6));
-        assertThat(nodes).anyMatch(node -> node.alarms().stream().anyMatch(text -> text.contains("get lost")));
+        assertThat(nodes).anyMatch(node -> node.alarms().stream().anyMatch(text -> text.contains("are being lost")));
     }
 
     @Test
@@ -102,7 +102,7 @@ class BadLinksSimTest {
         assertThat(nodes.get(0).alarms())
                 .hasSize(2)
                 .anyMatch(text -> text.matches("n2 \\(.*\\) is dead"))
-                .anyMatch(text -> text.startsWith("n1 hears no majority of the nodes, not n2, n3: they are down, or"));
+                .anyMatch(text -> text.startsWith("n1 cannot reach a majority of the nodes: no contact with n2, n3; either they are down or"));
     }
 
     @Test

@@ -177,8 +177,8 @@ class ClusterRestoreSimTest {
                 "n5 is named",
                 () -> back.stream()
                         .allMatch(node -> node.alarms().stream()
-                                .anyMatch(text -> text.contains("n5 did not come back from the snapshot")
-                                        && text.contains("short of copies"))));
+                                .anyMatch(text -> text.contains("n5 did not return after the restore")
+                                        && text.contains("are missing replicas"))));
         untilOneMoreHasJoined(back);
     }
 
@@ -410,6 +410,6 @@ class ClusterRestoreSimTest {
                 "all say who has keys and no seat",
                 () -> back.stream()
                         .allMatch(node -> node.node.membership().seatlessData().equals(List.of("n4", "n5", "n6"))));
-        assertThat(back.get(4).alarms()).anyMatch(text -> text.contains("holds keys and has no seat in the ring"));
+        assertThat(back.get(4).alarms()).anyMatch(text -> text.contains("holds keys but has not joined the ring"));
     }
 }

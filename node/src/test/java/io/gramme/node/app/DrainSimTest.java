@@ -90,7 +90,7 @@ class DrainSimTest {
         assertThat(task.state()).isEqualTo(Task.State.DONE);
         assertThat(task.detail())
                 .isEqualTo(
-                        "no client is served; " + hints + " hints stay here until they can be delivered: n3 is away");
+                        "not serving clients; " + hints + " hints stay here until they can be delivered: n3 is down");
         assertThat(work.isDrained()).isTrue();
         scene.nodes.set(2, scene.cluster.start(scene.nodes.get(2).spec));
         scene.run(Duration.ofSeconds(30));
@@ -106,7 +106,7 @@ class DrainSimTest {
         Task task = Objects.requireNonNull(work(scene, keeper).drain());
         scene.run(Duration.ofSeconds(30));
         assertThat(task.state()).isEqualTo(Task.State.DONE);
-        assertThat(task.detail()).isEqualTo("no client is served, no hint is left");
+        assertThat(task.detail()).isEqualTo("not serving clients; no hints remain");
         assertThat(List.of(kept(scene, keeper))).containsExactly(0L);
     }
 
@@ -125,9 +125,9 @@ class DrainSimTest {
         Task task = Objects.requireNonNull(work.drain());
         scene.run(Duration.ofSeconds(30));
         assertThat(task.state()).isEqualTo(Task.State.RUNNING);
-        assertThat(task.detail()).isEqualTo("no client is served; hints are being delivered to " + other);
+        assertThat(task.detail()).isEqualTo("not serving clients; delivering hints to " + other);
         scene.run(Duration.ofSeconds(60));
         assertThat(task.state()).isEqualTo(Task.State.DONE);
-        assertThat(task.detail()).endsWith("7 hints stay here until they can be delivered: " + other + " accepts none");
+        assertThat(task.detail()).endsWith("7 hints stay here until they can be delivered: " + other + " accepts no hints");
     }
 }

@@ -247,8 +247,8 @@ class FoundingSimTest {
         cluster.run(Duration.ofSeconds(20));
         assertThat(emptied.ring()).isNull();
         assertThat(third.ring()).isNull();
-        assertThat(third.alarms()).anyMatch(text -> text.contains("is another node than before"));
-        assertThat(emptied.alarms()).anyMatch(text -> text.contains("this directory was emptied"));
+        assertThat(third.alarms()).anyMatch(text -> text.contains("has a new identity"));
+        assertThat(emptied.alarms()).anyMatch(text -> text.contains("this data directory was emptied"));
         third.kill();
         third = cluster.start(third.spec);
         cluster.run(Duration.ofSeconds(20));

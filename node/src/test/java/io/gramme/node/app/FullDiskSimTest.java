@@ -109,7 +109,7 @@ class FullDiskSimTest {
                 .isInstanceOfSatisfying(RequestFailure.class, none -> {
                     assertThat(none.reason()).isEqualTo(Reason.DISK_FULL);
                     assertThat(none.detail())
-                            .contains("no node that may take this write has room for it")
+                            .contains("no node that can coordinate this write has enough disk space")
                             .containsPattern("4(09|10) MiB of 8192 MiB are free");
                     assertThat(none.failed()).hasSize(3);
                 });
@@ -148,7 +148,7 @@ class FullDiskSimTest {
         assertThatThrownBy(() -> cluster.start(nodes.get(0).spec))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(
-                        "the disk of node.dataDir is full (0 KiB free): free some MiB of it and start again");
+                        "the disk of node.dataDir is full (0 KiB free): free a few MiB and start again");
     }
 
     private WriteResult write(Process at, Key key, boolean delete) {

@@ -107,6 +107,6 @@ class HealthCommandTest {
 
         assertThat(HealthCommand.run(config("127.0.0.1:" + port), new PrintStream(out, true)))
                 .isEqualTo(1);
-        assertThat(said()).startsWith("no answer from http://127.0.0.1:" + port);
+        assertThat(said()).startsWith("no response from http://127.0.0.1:" + port);
     }
 }

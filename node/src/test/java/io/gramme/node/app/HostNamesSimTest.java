@@ -130,7 +130,7 @@ class HostNamesSimTest {
                 () -> !seen.current().peer(seat).troubles().isEmpty());
         cluster.run(Duration.ofSeconds(30));
         assertThat(seen.current().peer(seat).troubles()).contains(PeerTrouble.FLAPPING);
-        assertThat(nodes.get(0).alarms()).anyMatch(text -> text.startsWith("n2 is taken for dead again and again"));
+        assertThat(nodes.get(0).alarms()).anyMatch(text -> text.startsWith("n2 is repeatedly suspected"));
 
         cluster.names.put("n2.example", List.of("10.0.1.2"));
         cluster.run(Duration.ofSeconds(5));

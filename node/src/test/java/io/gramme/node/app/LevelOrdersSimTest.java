@@ -61,17 +61,17 @@ class LevelOrdersSimTest {
                 new Order("OOO", "1 new, 4 old", WORKS),
                 new Order("OOO", upgraded + "1 old", WORKS),
                 new Order("OOO", upgraded + "1 old, 2 old, 3 old", WORKS),
-                new Order("OOO", upgraded + "1 old, raise", "n1 (alive) runs a release that speaks no more than 1"),
-                new Order("OOO", "1 new, 2 new, raise", "n3 (alive) runs a release that speaks no more than 1"),
-                new Order("OOO", "1 new, 2 new, kill 3, raise", "n3 (dead) runs a release that speaks no more than 1"),
-                new Order("OOO", upgraded + "4 old, raise", "n4 (alive) runs a release that speaks no more than 1"),
+                new Order("OOO", upgraded + "1 old, raise", "n1 (alive) runs a release that supports only feature level 1"),
+                new Order("OOO", "1 new, 2 new, raise", "n3 (alive) runs a release that supports only feature level 1"),
+                new Order("OOO", "1 new, 2 new, kill 3, raise", "n3 (dead) runs a release that supports only feature level 1"),
+                new Order("OOO", upgraded + "4 old, raise", "n4 (alive) runs a release that supports only feature level 1"),
                 new Order("OOO", upgraded + "raise, raise", WORKS),
                 new Order("OOO", upgraded + "raise, 4 new", WORKS),
                 new Order("OOO", upgraded + "raise, 3 old", "start release 0.2 or a newer one"),
-                new Order("OOO", upgraded + "raise, 4 old", "as release 0.2 does: upgrade it"),
+                new Order("OOO", upgraded + "raise, 4 old", "upgrade the older node to release 0.2 or later"),
                 new Order("OOO", upgraded + "kill 3, raise, 3 new", WORKS),
                 new Order("NNN", "3 old", "start release 0.2 or a newer one"),
-                new Order("NNN", "4 old", "as release 0.2 does: upgrade it"));
+                new Order("NNN", "4 old", "upgrade the older node to release 0.2 or later"));
     }
 
     @ParameterizedTest

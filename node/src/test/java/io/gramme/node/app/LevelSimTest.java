@@ -103,7 +103,7 @@ class LevelSimTest {
         load.assertNothingLost();
         assertThat(nodes)
                 .allSatisfy(node -> assertThat(node.node.events().since(0))
-                        .anyMatch(event -> event.text().contains("feature level 2 from now on")));
+                        .anyMatch(event -> event.text().contains("is now at feature level 2")));
     }
 
     private static void assertRefusedFor(PlanAnswer answer, String holder) {

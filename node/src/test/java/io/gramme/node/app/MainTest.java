@@ -43,7 +43,7 @@ class MainTest {
                 .isInstanceOfSatisfying(
                         Rejected.class,
                         refused -> assertThat(refused.faults().toString())
-                                .contains("line 1 holds bytes that are no UTF-8; save the text as UTF-8"));
+                                .contains("line 1 is not valid UTF-8; save the text as UTF-8"));
     }
 
     @Test

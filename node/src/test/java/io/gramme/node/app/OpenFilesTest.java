@@ -45,8 +45,8 @@ class OpenFilesTest {
     @Test
     void aFaultForWantOfFilesIsNotBlamedOnTheDisk() {
         for (OpenFiles files : new OpenFiles[] {new OpenFiles(256, 255), new OpenFiles(256, -1)}) {
-            assertThat(files.explain("the free space cannot be asked for"))
-                    .startsWith("this process may have 256 files open")
+            assertThat(files.explain("the free disk space could not be determined"))
+                    .startsWith("this process has reached its limit of 256 open files")
                     .contains("ulimit -n");
         }
     }

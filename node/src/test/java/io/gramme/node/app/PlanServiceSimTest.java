@@ -68,11 +68,11 @@ class PlanServiceSimTest {
         SimCluster cluster = new SimCluster(75);
         Process at = RingMoves.three(cluster).get(0);
         assertThat(refusal(cluster, at, new PlanEdit.Leave("n9"))).isEqualTo("leave n9: the ring has no member n9");
-        assertThat(refusal(cluster, at, new PlanEdit.Join("n2"))).isEqualTo("join n2: n2 has a seat already");
+        assertThat(refusal(cluster, at, new PlanEdit.Join("n2"))).isEqualTo("join n2: n2 is already a ring member");
         assertThat(refusal(cluster, at, new PlanEdit.Join("n9")))
-                .startsWith("join n9: no node n9 without a seat is known here");
+                .startsWith("join n9: no node n9 is waiting to join the ring");
         assertThat(refusal(cluster, at, new PlanEdit.Replace("n2", "n9")))
-                .startsWith("replace n2 by n9: no node n9 without a seat");
+                .startsWith("replace n2 by n9: no node n9 is waiting to join the ring");
         assertThat(answer(cluster, at, PlanService::show)).isInstanceOf(PlanAnswer.NothingStaged.class);
     }
 
@@ -93,11 +93,11 @@ class PlanServiceSimTest {
         PlanView twice = staged(cluster, at, new PlanEdit.Leave("n3"));
         assertThat(twice.etag()).isEqualTo(once.etag());
         assertThat(twice.edits()).containsExactly("join n4", "leave n3");
-        assertThat(twice.warnings()).containsExactly("leave n3 was staged already");
+        assertThat(twice.warnings()).containsExactly("leave n3 was already staged");
         assertThat(staged(cluster, at, new PlanEdit.Join("n4")).etag()).isEqualTo(once.etag());
         assertThat(answer(cluster, at, (desk, then) -> desk.commit(twice.etag(), false, then)))
                 .isInstanceOf(PlanAnswer.Decided.class);
-        assertThat(refusal(cluster, at, new PlanEdit.Leave("n3"))).isEqualTo("n3 is leaving already");
+        assertThat(refusal(cluster, at, new PlanEdit.Leave("n3"))).isEqualTo("n3 is already leaving");
     }
 
     @Test

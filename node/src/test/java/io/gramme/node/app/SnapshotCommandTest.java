@@ -181,7 +181,7 @@ class SnapshotCommandTest {
     void onePartMayBeMissingAndIsNamed() throws Exception {
         assertThat(export(FOLDERS.subList(0, 2))).isZero();
         assertThat(lines()).hasSize(KEYS - 1);
-        assertThat(errors.toString()).contains("the parts of n3 are not among the folders");
+        assertThat(errors.toString()).contains("the parts of n3 are not among the directories");
     }
 
     @Test
@@ -201,7 +201,7 @@ class SnapshotCommandTest {
     @Test
     void whatIsNoSnapshotIsNamed(@TempDir Path directory) {
         assertThat(export(List.of(directory.toString()))).isEqualTo(1);
-        assertThat(errors.toString()).contains(directory + " is no part of a snapshot");
+        assertThat(errors.toString()).contains(directory + " is not a snapshot part");
         assertThat(run("export")).isEqualTo(2);
         assertThat(errors.toString()).contains("usage: gramme snapshot restore");
     }

@@ -118,7 +118,7 @@ class TokenSpreadSimTest {
                 .isEqualTo(Reason.CONFLICT);
         done(scene.cluster, create(first, "guest", 60_000, Permission.ADMIN));
         assertThat(((Refused) ended(scene.cluster, revoke(first, "root"))).text())
-                .contains("root is the last token that allows admin for all buckets and does not expire");
+                .contains("root is the last token that allows admin on all buckets and does not expire");
         done(scene.cluster, create(first, "other", Permission.ADMIN));
         done(scene.cluster, revoke(first, "root"));
     }

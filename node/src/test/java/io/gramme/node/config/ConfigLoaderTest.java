@@ -67,7 +67,7 @@ class ConfigLoaderTest {
             assertThat(problems("", Map.of("traces.endpoint", telling)))
                     .singleElement()
                     .asString()
-                    .contains("would be shown");
+                    .contains("would be exposed");
         }
         assertThat(problems("", Map.of("traces.exporter", "jaeger")))
                 .singleElement()
@@ -124,8 +124,8 @@ class ConfigLoaderTest {
                 loaded("storage: {groupWindow: 2ms}", Map.of("GRAMME_NODE_WARM_UP", "5m"), Map.of("node.warmUp", "0s"));
         assertThat(loaded.warnings())
                 .satisfiesExactly(
-                        first -> assertThat(first).startsWith("node.warmUp has no effect"),
-                        second -> assertThat(second).startsWith("storage.groupWindow has no effect"));
+                        first -> assertThat(first).startsWith("node.warmUp no longer has any effect"),
+                        second -> assertThat(second).startsWith("storage.groupWindow no longer has any effect"));
         assertThat(loaded.shown()).noneMatch(shown -> shown.key().equals("node.warmUp"));
     }
 
@@ -186,12 +186,12 @@ class ConfigLoaderTest {
         Rejected rejected = (Rejected) load(file, environment, flags);
         assertThat(Fault.message(rejected.faults())).isEqualTo("""
                 17 faults in the configuration:
-                  replication.w (gramme.yaml:10): stands there twice
+                  replication.w (gramme.yaml:10): is specified twice
                   replicaton (gramme.yaml:13): unknown key; did you mean replication?
                   node.weigth (gramme.yaml:14): unknown key; did you mean node.weight?
                   GRAMME_HINTS_MAX_AGES (environment): unknown key; did you mean GRAMME_HINTS_MAX_AGE?
                   replication.shards (flag --replication.shards): unknown key; did you mean node.shards?
-                  cluster.seeds = "127.0.0.1:7072,nowhere" (gramme.yaml:2): must be a list of at most 64 distinct entries, each host:port; "nowhere" is not one: the port is missing
+                  cluster.seeds = "127.0.0.1:7072,nowhere" (gramme.yaml:2): must be a list of at most 64 distinct entries, each host:port; "nowhere" is invalid: the port is missing
                   cluster.secret = *** (environment GRAMME_CLUSTER_SECRET): must be a secret of at least 16 characters, or empty; it has 5
                   node.shards = "3" (gramme.yaml:14): must be auto, or a power of two from 1 to 16; the nearest are 2 and 4
                   replication.sloppy = "maybe" (gramme.yaml:8): must be true or false
@@ -199,10 +199,10 @@ class ConfigLoaderTest {
                   timeouts.request = "2" (gramme.yaml:11): must be a duration from 10ms to 10m (ms, s, m, h, d); the unit is missing
                   timeouts.replica = "20m" (gramme.yaml:11): must be a duration from 5ms to 10m (ms, s, m, h, d)
                   storage.sync = "gruop" (gramme.yaml:12): must be one of group, interval; did you mean group?
-                  storage.segment = "64XB" (gramme.yaml:12): must be a size from 1MiB to 1GiB (B, KiB, MiB, GiB, TiB); there is no unit "XB"
+                  storage.segment = "64XB" (gramme.yaml:12): must be a size from 1MiB to 1GiB (B, KiB, MiB, GiB, TiB); unknown unit "XB"
                   storage.highWatermark = "99%" (gramme.yaml:12): must be a percentage from 50% to 98%
                   replication.r = "4" (gramme.yaml:6): must be at most replication.n, which is 3
-                  listen.data = "0.0.0.0:7070" (flag --listen.data): can be reached from other machines, which needs TLS (tls.cert, tls.key) and auth.tokens; gramme init makes certificates and a token. Behind a mesh or proxy that encrypts, say tls: off. On a network you trust, --insecure allows it without""");
+                  listen.data = "0.0.0.0:7070" (flag --listen.data): can be reached from other machines, which requires TLS (tls.cert, tls.key) and auth.tokens; gramme init creates certificates and a token. Behind a mesh or proxy that encrypts, set tls: off. On a trusted network, --insecure waives this requirement""");
     }
 
     @Test
@@ -214,7 +214,7 @@ class ConfigLoaderTest {
                 .contains("listen.data")
                 .contains("--insecure");
         Loaded insecure = loaded("", Map.of(), Map.of("listen.data", "10.1.2.3:7070", "listen.insecure", "true"));
-        assertThat(insecure.warnings()).singleElement().asString().contains("listen.data is open");
+        assertThat(insecure.warnings()).singleElement().asString().contains("listen.data can be reached from other machines");
         for (String local : List.of("127.0.0.1:1", "127.9.9.9:1", "localhost:1", "[::1]:1", "[0:0:0:0:0:0:0:1]:1")) {
             assertThat(load("", Map.of(), Map.of("listen.data", local))).isInstanceOf(Loaded.class);
         }
@@ -229,13 +229,13 @@ class ConfigLoaderTest {
     void bindsBeyondTheMachineWithWhatKeepsStrangersOut() {
         Map<String, String> open = Map.of("listen.data", "10.1.2.3:7070", "listen.admin", "10.1.2.3:7071");
         String tokens = "auth: {tokens: [{name: app, hash: \"" + HASH + "\", allow: [read]}]}\n";
-        assertThat(problems(tokens, open)).hasSize(2).allMatch(text -> text.contains("needs TLS (tls.cert, tls.key);"));
-        assertThat(problems("tls: off", open)).hasSize(2).allMatch(text -> text.contains("needs auth.tokens;"));
+        assertThat(problems(tokens, open)).hasSize(2).allMatch(text -> text.contains("requires TLS (tls.cert, tls.key);"));
+        assertThat(problems("tls: off", open)).hasSize(2).allMatch(text -> text.contains("requires auth.tokens;"));
         assertThat(loaded("tls: off\n" + tokens, Map.of(), open).warnings()).isEmpty();
         assertThat(problems("listen: {peer: 'kv1:7072'}", Map.of()))
                 .singleElement()
                 .asString()
-                .contains("needs cluster.secret");
+                .contains("requires cluster.secret");
         assertThat(loaded("cluster: {secret: 0123456789abcdef}\nlisten: {peer: 'kv1:7072'}", Map.of(), Map.of())
                         .warnings())
                 .isEmpty();
@@ -311,7 +311,7 @@ class ConfigLoaderTest {
         assertThat(missing.faults()).singleElement().asString().contains("cannot be read");
         Rejected both = (Rejected)
                 load("cluster: {secretFile: /run/secret, secret: \"a secret in the file\"}", Map.of(), Map.of(), files);
-        assertThat(both.faults()).singleElement().asString().contains("keep one");
+        assertThat(both.faults()).singleElement().asString().contains("set only one");
     }
 
     @Test
@@ -352,7 +352,7 @@ class ConfigLoaderTest {
                           auth.tokens[1].hahs (gramme.yaml:4): unknown key; did you mean hash?
                           auth.tokens[1].hash (gramme.yaml:4): is missing
                           auth.tokens[1].allow (gramme.yaml:4): must be a list of read, write, admin
-                          auth.tokens = app (gramme.yaml:4): two tokens of this name""");
+                          auth.tokens = app (gramme.yaml:4): is the name of two tokens""");
     }
 
     @Test

@@ -67,9 +67,9 @@ class SavedTextTest {
         byte[] windows = ("#\n" + SETTINGS.replace("demo", "é")).getBytes(Charset.forName("windows-1252"));
         assertThatThrownBy(() -> SavedText.of(windows))
                 .isInstanceOf(IOException.class)
-                .hasMessage("line 2 holds bytes that are no UTF-8; save the text as UTF-8");
+                .hasMessage("line 2 is not valid UTF-8; save the text as UTF-8");
         assertThatThrownBy(() -> SavedText.of(new byte[] {(byte) 0xff, (byte) 0xfe, 65, 0, 66}))
-                .hasMessageContaining("line 1 holds bytes that are no UTF-16LE");
+                .hasMessageContaining("line 1 is not valid UTF-16LE");
     }
 
     /** As copied from a page: behind a key, before its colon, as an indent, without a width. */
@@ -91,8 +91,8 @@ class SavedTextTest {
                                         refused.faults().get(refused.faults().size() - 1))
                                 .asString()
                                 .startsWith("gramme.yaml:2: character ")
-                                .contains("looks like a space and is none (U+")
-                                .endsWith("type a space there"));
+                                .contains("looks like a space but is not one (U+")
+                                .endsWith("replace it with a space"));
     }
 
     @Test

@@ -42,7 +42,7 @@ class TlsFilesTest {
                         throw new NoSuchFileException(path);
                     }
                     if (files.get(path).startsWith("\0")) {
-                        throw new IOException("line 1 holds bytes that are no UTF-8; save the text as UTF-8");
+                        throw new IOException("line 1 is not valid UTF-8; save the text as UTF-8");
                     }
                     return files.get(path);
                 },
@@ -99,7 +99,7 @@ class TlsFilesTest {
         files.put("node.pem", NODE.key() + NODE.chain());
         assertThat(load()).isInstanceOf(Loaded.class);
         files.put("node.pem", NODE.chain());
-        assertThat(fault()).contains("tls.cert").contains("holds no private key: name the key's file in tls.key");
+        assertThat(fault()).contains("tls.cert").contains("contains no private key; specify the key file in tls.key");
     }
 
     @Test
@@ -110,10 +110,10 @@ class TlsFilesTest {
         assertThat(fault(NODE.chain(), CA.server("127.0.0.1").key())).contains("does not belong to the private key");
         assertThat(fault("\0DER", NODE.key())).contains("tls.cert").contains("openssl x509 -inform der");
         assertThat(fault(NODE.chain(), "hello")).contains("tls.key").contains("openssl pkey -inform der");
-        assertThat(fault(NODE.chain(), NODE.chain())).contains("holds no private key, only CERTIFICATE");
-        assertThat(fault(NODE.key(), NODE.key())).contains("holds no certificate, only PRIVATE KEY");
+        assertThat(fault(NODE.chain(), NODE.chain())).contains("contains no private key, only CERTIFICATE");
+        assertThat(fault(NODE.key(), NODE.key())).contains("contains no certificate, only PRIVATE KEY");
         String half = NODE.chain().substring(0, 300);
-        assertThat(fault(half, NODE.key())).contains("tls.cert").contains("not yet written to its end");
+        assertThat(fault(half, NODE.key())).contains("tls.cert").contains("truncated or still being written");
         String encrypted = TestAuthority.pem(new JcaPKCS8Generator(
                 NODE.keys().getPrivate(),
                 new JceOpenSSLPKCS8EncryptorBuilder(PKCSObjectIdentifiers.pbeWithSHAAnd3_KeyTripleDES_CBC)
@@ -121,7 +121,7 @@ class TlsFilesTest {
                         .build()));
         assertThat(fault(NODE.chain(), encrypted)).contains("is encrypted").contains("openssl pkey");
         Issued client = CA.client("app", 30);
-        assertThat(fault(client.chain(), client.key())).contains("is the certificate of a client (CN=app)");
+        assertThat(fault(client.chain(), client.key())).contains("is a client certificate (CN=app)");
         files.putAll(Map.of("node.pem", NODE.chain(), "node.key", NODE.key(), "ca.pem", ""));
         flags.put("tls.clientCa", "ca.pem");
         assertThat(fault()).contains("tls.clientCa").contains("is empty");
@@ -148,7 +148,7 @@ class TlsFilesTest {
         assertThat(warnings(NODE.chain(), NODE.key()))
                 .singleElement()
                 .asString()
-                .contains("not for KV2.example.org")
+                .contains("not valid for KV2.example.org")
                 .contains("kv1.example.org, 127.0.0.1");
         Issued all = CA.server("*.example.org");
         assertThat(warnings(all.chain(), all.key())).isEmpty();
@@ -157,12 +157,12 @@ class TlsFilesTest {
         assertThat(warnings(ended.chain(), ended.key()))
                 .singleElement()
                 .asString()
-                .contains("tls.cert ended at");
+                .contains("tls.cert expired at");
         Issued ending = CA.server(3, "127.0.0.1");
         assertThat(warnings(ending.chain(), ending.key()))
                 .singleElement()
                 .asString()
-                .contains("tls.cert ends at");
+                .contains("tls.cert expires at");
     }
 
     /** Authorities that issue for days or hours renew when a third of the time is left. */

@@ -27,7 +27,7 @@ class ValueTypesTest {
             assertThat(ValueTypes.percent(1, 99).read().apply(text)).as(text).isEqualTo(90);
         }
         refuses(duration, "2", "the unit is missing");
-        refuses(duration, "2 weeks", "there is no unit \"weeks\"");
+        refuses(duration, "2 weeks", "unknown unit \"weeks\"");
         refuses(duration, "-2s", "");
         refuses(ValueTypes.percent(1, 99), "0.9", "");
     }
@@ -42,7 +42,7 @@ class ValueTypesTest {
                 .isEmpty();
         assertThat(ValueTypes.truth().read().apply("Yes")).isTrue();
         refuses(ValueTypes.truth(), "maybe", "");
-        refuses(ValueTypes.secret(16), "***", "shown in its place");
+        refuses(ValueTypes.secret(16), "***", "displayed in place of a secret");
     }
 
     @Test
@@ -74,7 +74,7 @@ class ValueTypesTest {
     void addressesAreReadStrictly() {
         assertThat(Address.parse("[fe80::1%eth0]:7070")).hasToString("[fe80::1%eth0]:7070");
         assertThat(Address.parse("_gramme_n1:7070")).hasToString("_gramme_n1:7070");
-        assertThatThrownBy(() -> Address.parse("http://a:1")).hasMessage("it is an address without http://");
+        assertThatThrownBy(() -> Address.parse("http://a:1")).hasMessage("write the address without http://");
         for (String wrong : List.of("", ":1", "a", "a:", "a:x", "a:70000", "::1:70", "[::1]", "a b:1", "http://a:1")) {
             assertThatThrownBy(() -> Address.parse(wrong)).as(wrong).isInstanceOf(IllegalArgumentException.class);
         }

@@ -114,7 +114,7 @@ class CertificateWatchTest {
         files.put("key", first.key());
         watch.look();
         assertThat(state).isEmpty();
-        assertThat(news(false)).singleElement().asString().startsWith("over: ");
+        assertThat(news(false)).singleElement().asString().startsWith("resolved: ");
     }
 
     @Test
@@ -125,7 +125,7 @@ class CertificateWatchTest {
         watch.look();
         watch.look();
         assertThat(daysLeft()).isEqualTo(30);
-        assertThat(news(true)).singleElement().asString().contains("tls.cert ended at");
+        assertThat(news(true)).singleElement().asString().contains("tls.cert expired at");
     }
 
     @Test
@@ -135,7 +135,7 @@ class CertificateWatchTest {
         watch.look();
         watch.look();
         assertThat(state).containsExactly(Condition.CERTIFICATE_ENDS);
-        assertThat(news(true)).singleElement().asString().contains("ends at");
+        assertThat(news(true)).singleElement().asString().contains("expires at");
         write(CA.server(15, "a"));
         watch.look();
         assertThat(state).isEmpty();

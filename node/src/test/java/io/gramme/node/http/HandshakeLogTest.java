@@ -16,13 +16,13 @@ class HandshakeLogTest {
                 "The client supported protocol versions [TLSv1.1] are not accepted by server preferences [TLSv1.3, TLSv1.2]"
             })
     void aClientThatIsTooOldIsToldFromOneThatRefuses(String fault) {
-        assertThat(HandshakeLog.reason(new SSLHandshakeException(fault))).contains("1.2 is the oldest");
+        assertThat(HandshakeLog.reason(new SSLHandshakeException(fault))).contains("the minimum is 1.2");
     }
 
     @Test
     void aRefusalNamesTheAlert() {
         assertThat(HandshakeLog.reason(new SSLHandshakeException("Received fatal alert: certificate_unknown")))
-                .startsWith("it refuses this node's certificate")
+                .startsWith("it rejected this node's certificate")
                 .endsWith("certificate_unknown");
     }
 }

@@ -354,7 +354,7 @@ class HttpTlsTest {
         listen(tls);
         HttpResponse<byte[]> refused = ask(CA.trusting(null), "", new byte[0]);
         assertThat(refused.statusCode()).isEqualTo(401);
-        assertThat(text(refused)).contains("takes clients with a certificate only");
+        assertThat(text(refused)).contains("requires a client certificate");
         assertThat(refused.headers().firstValue("WWW-Authenticate")).isPresent();
         SSLContext known = CA.trusting(clients.client("app", 3));
         for (String version : List.of("TLSv1.2", "TLSv1.3")) {

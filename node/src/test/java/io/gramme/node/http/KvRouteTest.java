@@ -189,7 +189,7 @@ class KvRouteTest {
             RawHttp.Answer empty = RawHttp.send(NODES.data(), method, "/v1/kv/values/", "");
             assertThat(empty.status()).as(method).isEqualTo(400);
             assertThat(empty.problem()).isEqualTo("invalid-parameter");
-            assertThat(empty.text()).contains("the key is empty; it takes 1 to 1024 bytes: /v1/kv/{bucket}/{key}");
+            assertThat(empty.text()).contains("the key is empty; it must have 1 to 1024 bytes: /v1/kv/{bucket}/{key}");
         }
         assertThat(RawHttp.get(NODES.data(), "/v1/kv/values/").status()).isEqualTo(200);
     }

@@ -100,7 +100,7 @@ class LiveTokensTest {
                     .getBytes(StandardCharsets.US_ASCII));
             RawHttp.Answer made = admin(0, "", "POST", TOKENS, "{\"name\": \"root\", \"allow\": \"Admin\"}");
             assertThat(made.status()).isEqualTo(201);
-            assertThat(made.json().path("notes").get(0).asText()).contains("every request needs one");
+            assertThat(made.json().path("notes").get(0).asText()).contains("every request now needs one");
             root = made.json().path("token").asText();
             assertThat(root).matches("gt_[A-Za-z0-9_-]{43}");
             assertThat(watch.get(5, TimeUnit.SECONDS).status()).isEqualTo(401);
@@ -216,11 +216,11 @@ class LiveTokensTest {
     void badWishesAreRefusedWithTheCause() throws Exception {
         Map<String, String> wrong = Map.of(
                 "{\"name\": \"x\"}", "allow is missing",
-                "{\"name\": \"x y\", \"allow\": \"read\"}", "name has to be",
-                "{\"name\": \"x\", \"allow\": \"reed\"}", "allow has \"reed\"",
-                "{\"name\": \"x\", \"allow\": \"read\", \"expires\": \"90\"}", "expires has to be",
-                "{\"name\": \"x\", \"allow\": \"read\", \"requests\": \"fast\"}", "requests has to be",
-                "{\"name\": \"x\", \"allow\": \"read\", \"bytes\": \"1/s\"}", "bytes has to be",
+                "{\"name\": \"x y\", \"allow\": \"read\"}", "name must be",
+                "{\"name\": \"x\", \"allow\": \"reed\"}", "allow contains the unknown permission \"reed\"",
+                "{\"name\": \"x\", \"allow\": \"read\", \"expires\": \"90\"}", "expires must be",
+                "{\"name\": \"x\", \"allow\": \"read\", \"requests\": \"fast\"}", "requests must be",
+                "{\"name\": \"x\", \"allow\": \"read\", \"bytes\": \"1/s\"}", "bytes must be",
                 "{\"name\": \"x\", \"allow\": \"read\", \"bucket\": \"b\"}", "no field bucket");
         for (Map.Entry<String, String> one : wrong.entrySet()) {
             RawHttp.Answer answer = admin(0, root, "POST", TOKENS, one.getKey());

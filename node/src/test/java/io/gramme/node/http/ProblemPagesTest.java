@@ -65,7 +65,7 @@ class ProblemPagesTest {
         for (String type : types()) {
             String page = Files.readString(PAGES.resolve(type + ".md"));
             assertThat(page).startsWith("# " + type + "\n");
-            for (String part : List.of("What happened.", "What it means for your data.", "What to do.")) {
+            for (String part : List.of("Cause.", "Effect on your data.", "Remedy.")) {
                 assertThat(page).as(type).contains("**" + part + "**");
             }
             assertThat(table).contains("[" + type + "](" + type + ".md)");

@@ -232,7 +232,7 @@ class StatusTableTest {
             RawHttp.Answer full = until(answer -> answer.status() == 507, () -> put(port, "/v1/kv/t/full", Map.of()));
             assertProblem(full, 507, "disk-full", "none");
             RawHttp.Answer health = until(
-                    answer -> answer.text().contains("its disk is full: free space on it"),
+                    answer -> answer.text().contains("its disk is full: free some space"),
                     () -> RawHttp.get(cluster.adminPort(0), "/health/cluster"));
             assertThat(health.text()).contains("degraded");
             assertThat(RawHttp.get(port, "/v1/kv/t/before").status())

@@ -118,7 +118,7 @@ class TlsNodeTest {
     @Test
     void theClusterSaysThatACertificateEndsUntilItIsRenewed() throws Exception {
         write(CA.server(5, "127.0.0.1"));
-        awaitHealth(health -> health.contains("ends soon"));
+        awaitHealth(health -> health.contains("expires soon"));
         write(CA.server("127.0.0.1"));
         awaitHealth(health -> health.contains("\"healthy\""));
     }

@@ -35,7 +35,7 @@ class MajorityWatchTest {
         assertThat(look(5)).isEmpty();
         others(Liveness.ALIVE, Liveness.LEFT);
         assertThat(look(2)).isEmpty();
-        assertThat(look(1)).startsWith("n1 hears no majority of the nodes, not n3, n4, n5: they are down, or");
+        assertThat(look(1)).startsWith("n1 cannot reach a majority of the nodes: no contact with n3, n4, n5; either they are down or");
         others(Liveness.ALIVE, Liveness.ALIVE);
         assertThat(look(1)).isEmpty();
     }
@@ -43,7 +43,7 @@ class MajorityWatchTest {
     @Test
     void halfOfAnEvenNumberIsNoMajority() {
         others(Liveness.DEAD);
-        assertThat(look(3)).contains("not n2:");
+        assertThat(look(3)).contains("no contact with n2;");
     }
 
     @Test
@@ -51,7 +51,7 @@ class MajorityWatchTest {
         others(Liveness.ALIVE, Liveness.ALIVE);
         assertThat(look(1)).isEmpty();
         silent = true;
-        assertThat(look(1)).contains("not n2, n3:");
+        assertThat(look(1)).contains("no contact with n2, n3;");
     }
 
     @Test
@@ -88,6 +88,6 @@ class MajorityWatchTest {
     @Test
     void ofManyAFewAreNamed() {
         others(Liveness.DEAD, Liveness.DEAD, Liveness.DEAD, Liveness.DEAD, Liveness.DEAD, Liveness.DEAD, Liveness.DEAD);
-        assertThat(look(3)).contains("not n2, n3, n4, n5, n6 and 2 more:");
+        assertThat(look(3)).contains("no contact with n2, n3, n4, n5, n6 and 2 more;");
     }
 }

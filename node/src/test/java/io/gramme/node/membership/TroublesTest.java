@@ -53,7 +53,7 @@ class TroublesTest {
     @Test
     void membersThatWereGivenUpAreNoLongerMissed() {
         Ring ring = founded();
-        assertThat(lostMajority(ring)).contains("not n1, n2:");
+        assertThat(lostMajority(ring)).contains("no contact with n1, n2;");
         assertThat(lostMajority(next(Recovery.recover(ring, Set.of(1, 2), Set.of(1, 2)))))
                 .isEmpty();
     }

@@ -181,7 +181,7 @@ class ExchangeSimTest {
         Ring after = with(before, PARTITION, Row.of(2, 1, 0));
         world.cluster.node(1).publish(after);
         Exchanged how = world.exchange(0, 1, PARTITION);
-        assertThat(how.failure()).contains("other owners");
+        assertThat(how.failure()).contains("different owners");
         assertThat(how.complete()).isFalse();
         assertThat(world.cluster.node(0).wanted()).contains(after.epoch());
         // Another partition's rows are the same in both rings.

@@ -39,7 +39,7 @@ class FilesContractTest {
             hide("a");
             assertThatThrownBy(() -> files.exists("a"))
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining("a: cannot tell whether it is there");
+                    .hasMessageContaining("a: cannot determine whether it exists");
             assertThatThrownBy(() -> files.list("a")).isInstanceOf(IOException.class);
             assertThatThrownBy(() -> files.size("a")).isInstanceOf(IOException.class);
         }
@@ -56,8 +56,8 @@ class FilesContractTest {
         void aLinkToWhatIsGoneIsNotAbsent() throws IOException {
             Files files = newFiles();
             java.nio.file.Files.createSymbolicLink(directory.resolve("data/a"), directory.resolve("unmounted"));
-            assertThatThrownBy(() -> files.exists("a")).hasMessageContaining("a: is a link");
-            assertThatThrownBy(() -> files.list("a")).hasMessageContaining("a: is a link");
+            assertThatThrownBy(() -> files.exists("a")).hasMessageContaining("a: is a symbolic link");
+            assertThatThrownBy(() -> files.list("a")).hasMessageContaining("a: is a symbolic link");
         }
     }
 

@@ -22,6 +22,6 @@ class TlsProviderTest {
         assertThatThrownBy(() -> TlsProvider.of("native", () -> false))
                 .hasMessageContaining("does not load on this machine");
         assertThatThrownBy(() -> TlsProvider.of("openssl", () -> true))
-                .hasMessage("gramme.tls.provider is openssl; it can be native or jdk");
+                .hasMessage("gramme.tls.provider is openssl; it must be native or jdk");
     }
 }

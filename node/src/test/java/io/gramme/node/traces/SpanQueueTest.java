@@ -47,7 +47,7 @@ class SpanQueueTest {
 
     private void send(List<Span> spans) throws IOException {
         if (away) {
-            throw new IOException("nobody listens there");
+            throw new IOException("could not connect");
         }
         batches.add(spans.size());
     }
@@ -104,13 +104,13 @@ class SpanQueueTest {
         assertThat(log.list)
                 .singleElement()
                 .satisfies(line -> assertThat(line.getFormattedMessage())
-                        .startsWith("http://collector takes no traces: nobody listens there."));
+                        .startsWith("trace export to http://collector failed: could not connect;"));
         away = false;
         add(1);
         loop.runFor(Duration.ofSeconds(2));
         assertThat(log.list).hasSize(2);
         assertThat(log.list.get(1).getFormattedMessage())
-                .isEqualTo("http://collector takes traces again; 10 spans were dropped");
+                .isEqualTo("trace export to http://collector has recovered; 10 spans were dropped");
     }
 
     @Test

@@ -45,18 +45,18 @@ class BucketDocumentTest {
     @Test
     void anObjectiveThatNoneCanKeepOrMissIsNone() throws IOException {
         assertThat(applied("{\"availability\":\"100%\"}").problem())
-                .isEqualTo("availability is \"100%\", allowed is a percentage from 95% to 99.999%");
+                .isEqualTo("availability is \"100%\", expected a percentage from 95% to 99.999%");
         assertThat(applied("{\"availability\":0.999}").problem()).contains("from 95%");
         assertThat(applied("{\"latency\":\"50\"}").problem()).contains("a duration from 1ms to 1m");
     }
 
     @Test
     void whatIsNoneIsNamed() throws IOException {
-        assertThat(applied("{\"r\":4}").problem()).isEqualTo("r is 4, allowed are whole numbers 1 to 3");
+        assertThat(applied("{\"r\":4}").problem()).isEqualTo("r is 4, expected a whole number from 1 to 3");
         assertThat(applied("{\"r\":\"two\"}").problem()).contains("r is \"two\"");
         assertThat(applied("{\"r\":1.5}").problem()).contains("r is 1.5");
-        assertThat(applied("{\"sloppy\":\"maybe\"}").problem()).contains("allowed are true and false");
-        assertThat(applied("{\"sloppy\":7}").problem()).contains("allowed are true and false");
-        assertThat(applied("{\"ttl\":\"5\"}").problem()).contains("a lifetime with its unit");
+        assertThat(applied("{\"sloppy\":\"maybe\"}").problem()).contains("expected true or false");
+        assertThat(applied("{\"sloppy\":7}").problem()).contains("expected true or false");
+        assertThat(applied("{\"ttl\":\"5\"}").problem()).contains("a duration with a unit");
     }
 }

@@ -310,7 +310,7 @@ class StreamSessionTest {
         Frame.Answer answer = (Frame.Answer) heard.get(0);
         assertThat(answer.id()).isZero();
         assertThat(answer.status()).isEqualTo(400);
-        assertThat(new String(answer.body(), StandardCharsets.UTF_8)).contains("a frame that only nodes send");
+        assertThat(new String(answer.body(), StandardCharsets.UTF_8)).contains("only nodes may send this type of frame");
         assertThat(client.ended).isTrue();
         assertThat(bench.reads).isEmpty();
     }

@@ -305,7 +305,9 @@ class EngineLimitsTest {
         disk.loops.settle();
         assertThat(acknowledged).isEmpty();
         assertThat(disk.fatal).hasSize(1);
-        assertThat(disk.fatal.get(0)).contains("could not be written or forced").contains("fsync");
+        assertThat(disk.fatal.get(0))
+                .contains("could not be written or fsynced")
+                .contains("injected fsync error");
         EngineOnDisk next = new EngineOnDisk(files.crash(Crash.syncedOnly()), 2);
         assertThat(next.get("before")).isEqualTo("v");
     }
@@ -385,7 +387,7 @@ class EngineLimitsTest {
                 1,
                 0);
         assertThatThrownBy(() -> new EngineOnDisk(files.image(Crash.everything()), 2, other))
-                .hasMessageContaining("32 partitions, the settings say 64");
+                .hasMessageContaining("32 partitions, but the configuration has 64");
         new DurableCell(files, "", "MANIFEST")
                 .write(ByteBuffer.allocate(4).putInt(2).array());
         assertThatThrownBy(() -> new EngineOnDisk(files.crash(Crash.everything()), 3))

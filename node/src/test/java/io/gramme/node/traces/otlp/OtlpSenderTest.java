@@ -52,13 +52,13 @@ class OtlpSenderTest {
                     List.of(new OtlpSender(nowhere, ORIGIN), new ZipkinSender(nowhere, "gramme", "n1"))) {
                 assertThatThrownBy(() -> sender.send(List.of(SPAN)))
                         .isInstanceOf(IOException.class)
-                        .hasMessage("it answered 400");
+                        .hasMessage("it responded with status 400");
             }
         }
         for (SpanSender sender : List.of(new OtlpSender(nowhere, ORIGIN), new ZipkinSender(nowhere, "gramme", "n1"))) {
             assertThatThrownBy(() -> sender.send(List.of(SPAN)))
                     .isInstanceOf(IOException.class)
-                    .hasMessage("nobody listens there");
+                    .hasMessage("could not connect");
         }
     }
 }

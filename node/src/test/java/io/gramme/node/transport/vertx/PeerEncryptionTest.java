@@ -129,7 +129,7 @@ class PeerEncryptionTest {
                 assertThat(send(one, two)).isEqualTo(Failure.Unreachable.UNREACHABLE);
                 assertThat(one.counts.refusals).contains("wrong_proof");
             });
-            awaitLogged("refused: wrong_proof, the secret is not proved for this very connection");
+            awaitLogged("refused: wrong_proof, the proof of the secret is not valid for this connection");
             assertThat(relay.seen()).contains("GRM1").doesNotContain(VALUE);
             assertThat(send(one, three)).isInstanceOf(Forwarded.class);
             assertThat(one.counts.opened.get())
@@ -146,13 +146,13 @@ class PeerEncryptionTest {
         old.knows(one);
         assertThat(send(one, old)).isInstanceOf(Forwarded.class);
         assertThat(send(old, one)).isInstanceOf(Forwarded.class);
-        awaitLogged("not encrypted: the node there runs a release that cannot");
+        awaitLogged("not encrypted: the peer's release does not support TLS");
 
         one.transport.encryptedOnly("9.9");
         await().until(() -> one.counts.open.get() == 0);
         await().untilAsserted(() -> assertThat(send(old, one)).isEqualTo(Failure.Unreachable.UNREACHABLE));
         await().untilAsserted(() -> assertThat(send(one, old)).isEqualTo(Failure.Unreachable.UNREACHABLE));
-        awaitLogged("has to speak TLS with its peers, as release 9.9 does: upgrade it");
+        awaitLogged("requires TLS between nodes; upgrade the older node to release 9.9 or later");
         assertThat(one.counts.refusals).contains("wrong_version");
     }
 }
