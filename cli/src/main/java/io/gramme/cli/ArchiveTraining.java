@@ -1,7 +1,7 @@
 package io.gramme.cli;
 
-import io.gramme.cli.certificates.Authority;
-import io.gramme.cli.certificates.Issued;
+import io.gramme.cli.certificates.CertificateAuthority;
+import io.gramme.cli.certificates.IssuedCertificate;
 import io.gramme.cli.certificates.Kind;
 import io.gramme.cli.certificates.Pem;
 import io.gramme.client.tls.ClientTls;
@@ -28,7 +28,10 @@ import picocli.CommandLine.Command;
  * Runs common commands so that the build can put the classes they load into a class data archive (docs/adr/0018).
  * Connects only to loopback addresses and prints nothing.
  */
-@Command(name = "archive-training", hidden = true, description = "Loads the classes of common commands; used by the build.")
+@Command(
+        name = "archive-training",
+        hidden = true,
+        description = "Loads the classes of common commands; used by the build.")
 final class ArchiveTraining implements Runnable {
     private static final String DOCUMENT = """
             {"bucket":"b","key":"k","context":"C","siblings":[{"tag":"T","size":1,"text":"v"}],"members":[],
@@ -48,14 +51,15 @@ final class ArchiveTraining implements Runnable {
             run("--help");
             overTls();
         } catch (IOException noSocket) {
-            throw new ToolFailure(ExitCodes.ERROR, "cannot open a socket for the training run: " + noSocket.getMessage());
+            throw new CommandFailure(
+                    ExitCodes.ERROR, "cannot open a socket for the training run: " + noSocket.getMessage());
         }
     }
 
     /** Runs a read over TLS, to load the TLS classes. */
     private static void overTls() throws IOException {
-        Authority authority = Authority.make("Training", 1, Instant.now());
-        Issued node = authority.issue(Kind.NODE, List.of("127.0.0.1"), 1);
+        CertificateAuthority authority = CertificateAuthority.make("Training", 1, Instant.now());
+        IssuedCertificate node = authority.issue(Kind.NODE, List.of("127.0.0.1"), 1);
         Path file = Files.createTempFile("gramme-training", ".pem");
         try {
             PrivateFiles.write(file, Pem.text(node.certificate()) + Pem.text(node.key()));
@@ -83,7 +87,7 @@ final class ArchiveTraining implements Runnable {
     private static void run(String... words) {
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         List<String> all = new ArrayList<>(Arrays.asList(words));
-        Tool tool = new Tool(nowhere, nowhere);
+        CliContext tool = new CliContext(nowhere, nowhere);
         CommandLine line = Gramme.ready(Commands.forArguments(tool, words), tool);
         line.setOut(new PrintWriter(nowhere, false, StandardCharsets.UTF_8));
         line.execute(all.toArray(String[]::new));

@@ -2,7 +2,7 @@ package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,13 +15,13 @@ import picocli.CommandLine.Option;
 /** Prints the merged audit log of all nodes. */
 @Command(name = "audit", description = "Shows the audit log of all nodes, oldest event first.")
 final class AuditCommand implements Callable<Integer> {
-    private final Tool tool;
+    private final CliContext tool;
 
     @Option(
             names = "--since",
             paramLabel = "TIME",
             defaultValue = "7d",
-            converter = Amounts.Time.class,
+            converter = AmountConverters.Time.class,
             description = "Period to show, such as 12h (default: ${DEFAULT-VALUE}).")
     String since = "7d";
 
@@ -29,7 +29,7 @@ final class AuditCommand implements Callable<Integer> {
     @Nullable
     String node;
 
-    AuditCommand(Tool tool) {
+    AuditCommand(CliContext tool) {
         this.tool = tool;
     }
 
@@ -37,7 +37,7 @@ final class AuditCommand implements Callable<Integer> {
     public Integer call() {
         List<JsonNode> events = new ArrayList<>();
         for (LiveMember member : LiveMember.all(tool, node)) {
-            Answer answer = tool.http().send(member.admin(), Ask.get("/v1/admin/audit?since=" + since));
+            CliResponse answer = tool.http().send(member.admin(), CliRequest.get("/v1/admin/audit?since=" + since));
             if (answer.problem().equals("no-such-route")) {
                 tool.console().warn(member.name() + " runs an older release that has no audit log");
             } else {

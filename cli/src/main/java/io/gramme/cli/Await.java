@@ -14,14 +14,14 @@ final class Await {
      *
      * @param what the start of the failure message
      * @param missing describes the unmet condition; returns an empty string once it is met
-     * @throws ToolFailure with the given exit code, on timeout
+     * @throws CommandFailure with the given exit code, on timeout
      */
     static void until(String what, int exitCode, Duration patience, Supplier<String> missing) {
         long end = System.nanoTime() + patience.toNanos();
         String last = missing.get();
         while (!last.isEmpty()) {
             if (System.nanoTime() > end) {
-                throw new ToolFailure(exitCode, what + " after " + Tool.text(patience) + ": " + last);
+                throw new CommandFailure(exitCode, what + " after " + CliContext.text(patience) + ": " + last);
             }
             pause();
             last = missing.get();
@@ -37,7 +37,7 @@ final class Await {
             Thread.sleep(time.toMillis());
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();
-            throw new ToolFailure(ExitCodes.ERROR, "interrupted");
+            throw new CommandFailure(ExitCodes.ERROR, "interrupted");
         }
     }
 }

@@ -2,7 +2,7 @@ package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import io.gramme.client.Codec;
 import io.gramme.client.GrammeClient;
 import java.io.IOException;
@@ -31,7 +31,7 @@ final class BenchCommand implements Callable<Integer> {
     private static final int MOST_VALUE = 1 << 20;
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-    private final Tool tool;
+    private final CliContext tool;
 
     @Option(names = "--rate", paramLabel = "N", description = "Operations per second (default: 500).")
     double rate = 500;
@@ -39,41 +39,50 @@ final class BenchCommand implements Callable<Integer> {
     @Option(
             names = "--seconds",
             paramLabel = "N",
-            converter = Amounts.Seconds.class,
+            converter = AmountConverters.Seconds.class,
             description = "Duration of the benchmark (default: 10).")
     double seconds = 10;
 
     @Option(
             names = "--reads",
             paramLabel = "PERCENT",
-            converter = Amounts.Percent.class,
+            converter = AmountConverters.Percent.class,
             description = "Percentage of reads (default: 50).")
     int reads = 50;
 
-    @Option(names = "--keys", paramLabel = "N", description = "Number of distinct keys, chosen uniformly (default: 1000).")
+    @Option(
+            names = "--keys",
+            paramLabel = "N",
+            description = "Number of distinct keys, chosen uniformly (default: 1000).")
     int keys = 1000;
 
     @Option(
             names = "--size",
             paramLabel = "BYTES",
-            converter = Amounts.Bytes.class,
+            converter = AmountConverters.Bytes.class,
             description = "Size of a value (default: 1000).")
     int size = 1000;
 
-    @Option(names = "--outstanding", paramLabel = "N", description = "Maximum number of operations in flight (default: 512).")
+    @Option(
+            names = "--outstanding",
+            paramLabel = "N",
+            description = "Maximum number of operations in flight (default: 512).")
     int outstanding = 512;
 
     @Option(names = "--bucket", paramLabel = "BUCKET", description = "Bucket to use (default: gramme-bench).")
     String bucket = "gramme-bench";
 
-    @Option(names = "--seed", paramLabel = "N", description = "Random seed for the sequence of operations (default: 1).")
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            description = "Random seed for the sequence of operations (default: 1).")
     long seed = 1;
 
     @Option(names = "--hdr", paramLabel = "FILE", description = "Writes both histograms to this file in .hgrm format.")
     @Nullable
     Path hdr;
 
-    BenchCommand(Tool tool) {
+    BenchCommand(CliContext tool) {
         this.tool = tool;
     }
 
@@ -81,8 +90,10 @@ final class BenchCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         boolean sane = rate > 0 && rate <= 1e6 && seconds > 0 && reads >= 0 && reads <= 100;
         if (!sane || keys < 1 || size < 0 || size > MOST_VALUE || outstanding < 1) {
-            throw new ToolFailure(ExitCodes.USAGE, "--rate must be above 0 and at most 1000000, --seconds, --keys and --outstanding above 0,"
- + " --reads 0 to 100, and --size at most 1MiB");
+            throw new CommandFailure(
+                    ExitCodes.USAGE,
+                    "--rate must be above 0 and at most 1000000, --seconds, --keys and --outstanding above 0,"
+                            + " --reads 0 to 100, and --size at most 1MiB");
         }
         prepare();
         GrammeClient.Builder builder = Sdk.builder(tool)
@@ -109,7 +120,7 @@ final class BenchCommand implements Callable<Integer> {
     private void prepare() {
         ObjectNode settings = Json.object().put("siblings", "lww").put("ttl", "1h");
         tool.http()
-                .send(tool.bases(), Ask.json("PUT", "/v1/buckets/" + KeyName.escaped(bucket), settings))
+                .send(tool.bases(), CliRequest.json("PUT", "/v1/buckets/" + KeyName.escaped(bucket), settings))
                 .orFail();
     }
 
@@ -120,7 +131,7 @@ final class BenchCommand implements Callable<Integer> {
             return run.run(seconds, running);
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();
-            throw new ToolFailure(ExitCodes.ERROR, "interrupted");
+            throw new CommandFailure(ExitCodes.ERROR, "interrupted");
         }
     }
 

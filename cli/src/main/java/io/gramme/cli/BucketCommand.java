@@ -3,7 +3,7 @@ package io.gramme.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import io.gramme.ring.text.Units;
 import java.util.List;
 import java.util.Locale;
@@ -28,9 +28,9 @@ final class BucketCommand {
                     + " availability (percentage of requests, such as 99.95), latency (99th percentile, such as 50ms)."
                     + " An empty VALUE resets a setting.";
 
-    private final Tool tool;
+    private final CliContext tool;
 
-    BucketCommand(Tool tool) {
+    BucketCommand(CliContext tool) {
         this.tool = tool;
     }
 
@@ -40,7 +40,7 @@ final class BucketCommand {
 
     @Command(name = "list", description = "Lists the buckets that have settings.")
     int list() {
-        JsonNode document = answer(Ask.get(ALL)).json();
+        JsonNode document = answer(CliRequest.get(ALL)).json();
         tool.console().document(document, () -> {
             TextTable table = new TextTable(
                     "BUCKET",
@@ -79,7 +79,7 @@ final class BucketCommand {
 
     @Command(name = "show", description = "Shows the settings of a bucket.")
     int show(@Parameters(paramLabel = "BUCKET", description = "The bucket.") String bucket) {
-        show(answer(Ask.get(path(bucket))).json());
+        show(answer(CliRequest.get(path(bucket))).json());
         return ExitCodes.OK;
     }
 
@@ -89,15 +89,15 @@ final class BucketCommand {
             @Parameters(index = "1..*", paramLabel = "NAME=VALUE", description = SETTINGS) @Nullable
                     List<String> settings) {
         ObjectNode document = document(settings);
-        for (JsonNode known : answer(Ask.get(ALL)).json().path("buckets")) {
+        for (JsonNode known : answer(CliRequest.get(ALL)).json().path("buckets")) {
             if (name(known).equals(bucket)) {
-                throw new ToolFailure(
+                throw new CommandFailure(
                         ExitCodes.CONFLICT,
                         "bucket " + bucket + " already has settings",
                         "gramme bucket set " + bucket + " NAME=VALUE changes them");
             }
         }
-        Answer answer = answer(Ask.json("PUT", path(bucket), document));
+        CliResponse answer = answer(CliRequest.json("PUT", path(bucket), document));
         tool.console().note((answer.status() == CREATED ? "created " : "changed ") + bucket);
         show(answer.json());
         warnOfPending(answer);
@@ -109,26 +109,28 @@ final class BucketCommand {
             @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
             @Parameters(index = "1..*", arity = "1..*", paramLabel = "NAME=VALUE", description = SETTINGS)
                     List<String> settings) {
-        Answer answer = answer(Ask.json("PATCH", path(bucket), document(settings)));
+        CliResponse answer = answer(CliRequest.json("PATCH", path(bucket), document(settings)));
         show(answer.json());
         warnOfPending(answer);
         return ExitCodes.OK;
     }
 
-    @Command(name = "delete", description = "Resets all settings of a bucket except siblings. Does not delete any keys.")
+    @Command(
+            name = "delete",
+            description = "Resets all settings of a bucket except siblings. Does not delete any keys.")
     int delete(@Parameters(paramLabel = "BUCKET", description = "The bucket.") String bucket) {
-        Answer answer = answer(new Ask("DELETE", path(bucket), Map.of(), null));
+        CliResponse answer = answer(new CliRequest("DELETE", path(bucket), Map.of(), null));
         tool.console().done("reset the settings of " + bucket + "; its keys are unchanged");
         warnOfPending(answer);
         return ExitCodes.OK;
     }
 
-    private Answer answer(Ask ask) {
+    private CliResponse answer(CliRequest ask) {
         return tool.http().send(tool.bases(), ask).orFail();
     }
 
     /** Warns about the nodes that still use the old settings. */
-    private void warnOfPending(Answer answer) {
+    private void warnOfPending(CliResponse answer) {
         String pending = answer.header(PENDING_NODES);
         if (pending != null) {
             tool.console()
@@ -176,7 +178,8 @@ final class BucketCommand {
         for (String setting : settings == null ? List.<String>of() : settings) {
             int sign = setting.indexOf('=');
             if (sign <= 0) {
-                throw new ToolFailure(ExitCodes.USAGE, "'" + setting + "' is not a setting; use NAME=VALUE, such as r=1");
+                throw new CommandFailure(
+                        ExitCodes.USAGE, "'" + setting + "' is not a setting; use NAME=VALUE, such as r=1");
             }
             String name = setting.substring(0, sign);
             String value = setting.substring(sign + 1);

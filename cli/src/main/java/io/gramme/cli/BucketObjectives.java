@@ -82,7 +82,7 @@ final class BucketObjectives {
             double requests = Math.max(1, row.path("requests").asDouble());
             double missed = row.path("missed").asDouble();
             table.row(
-                    row.path("others").asBoolean() ? "(all others)" : ShownName.of(row),
+                    row.path("others").asBoolean() ? "(all others)" : PrintableName.of(row),
                     objective(row),
                     String.format(Locale.ROOT, "%.3f%%", 100 * (1 - missed / requests)),
                     String.format(

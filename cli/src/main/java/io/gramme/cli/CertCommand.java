@@ -2,9 +2,9 @@ package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.cli.certificates.Authority;
+import io.gramme.cli.certificates.CertificateAuthority;
 import io.gramme.cli.certificates.CertificateText;
-import io.gramme.cli.certificates.Issued;
+import io.gramme.cli.certificates.IssuedCertificate;
 import io.gramme.cli.certificates.Kind;
 import io.gramme.cli.certificates.Pem;
 import io.gramme.client.tls.PemFile;
@@ -30,14 +30,14 @@ final class CertCommand {
     private static final String TO = "Output directory (default: the current directory).";
     private static final String LOCALHOST = "localhost";
 
-    private final Tool tool;
+    private final CliContext tool;
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
             scope = ScopeType.INHERIT,
             description = "Directory of the CA's ca.crt and ca.key (default: ~/.gramme/node, as used by gramme init).")
-    Path directory = OwnNode.usualFolder();
+    Path directory = InstalledNode.usualFolder();
 
     @Option(
             names = "--days",
@@ -47,7 +47,7 @@ final class CertCommand {
     @Nullable
     Integer days;
 
-    CertCommand(Tool tool) {
+    CertCommand(CliContext tool) {
         this.tool = tool;
     }
 
@@ -55,19 +55,21 @@ final class CertCommand {
         return new CommandLine(this);
     }
 
-    @Command(name = "authority", description = "Creates a certificate authority. Distribute ca.crt; keep ca.key secret.")
+    @Command(
+            name = "authority",
+            description = "Creates a certificate authority. Distribute ca.crt; keep ca.key secret.")
     int authority(
-            @Option(names = "--name", paramLabel = "NAME", description = "Name of the CA (default: Gramme).")
-                    @Nullable
+            @Option(names = "--name", paramLabel = "NAME", description = "Name of the CA (default: Gramme).") @Nullable
                     String name,
             @Option(names = "--force", description = FORCE) boolean force)
             throws IOException {
-        free(directory.resolve(AuthorityFiles.KEY), force);
-        free(directory.resolve(AuthorityFiles.CERTIFICATE), force);
+        free(directory.resolve(CaFiles.KEY), force);
+        free(directory.resolve(CaFiles.CERTIFICATE), force);
         PrivateFiles.makeFolder(directory);
-        Authority made = Authority.make(name == null ? "Gramme" : name, daysOr(Kind.AUTHORITY.days()), Instant.now());
-        AuthorityFiles.write(directory, made.own());
-        tool.console().done("created " + directory.resolve(AuthorityFiles.CERTIFICATE) + " and its key, ca.key");
+        CertificateAuthority made =
+                CertificateAuthority.make(name == null ? "Gramme" : name, daysOr(Kind.AUTHORITY.days()), Instant.now());
+        CaFiles.write(directory, made.own());
+        tool.console().done("created " + directory.resolve(CaFiles.CERTIFICATE) + " and its key, ca.key");
         tool.console().next("gramme cert node HOST for each node; give ca.crt to clients (--ca)");
         return ExitCodes.OK;
     }
@@ -88,14 +90,17 @@ final class CertCommand {
         return ExitCodes.OK;
     }
 
-    @Command(name = "client", description = "Creates NAME.crt and NAME.key for a client of nodes that require mutual TLS.")
+    @Command(
+            name = "client",
+            description = "Creates NAME.crt and NAME.key for a client of nodes that require mutual TLS.")
     int client(
             @Parameters(paramLabel = "NAME", description = "Name of the person or program.") String name,
             @Option(names = "--to", paramLabel = "DIR", description = TO) @Nullable Path folder,
             @Option(names = "--force", description = FORCE) boolean force)
             throws IOException {
         if (!name.matches("[\\p{L}\\p{N}_][\\p{L}\\p{N} ._@-]{0,63}")) {
-            throw new ToolFailure(ExitCodes.USAGE, "invalid client name; use up to 64 letters, digits, spaces and . _ - @");
+            throw new CommandFailure(
+                    ExitCodes.USAGE, "invalid client name; use up to 64 letters, digits, spaces and . _ - @");
         }
         Path files = issue(Kind.CLIENT, List.of(name), folder, force);
         tool.console().next("gramme cluster status --cert " + files + ".crt --key " + files + ".key");
@@ -119,26 +124,22 @@ final class CertCommand {
         return files;
     }
 
-    private void write(Issued issued, Path certificate, Path key) throws IOException {
+    private void write(IssuedCertificate issued, Path certificate, Path key) throws IOException {
         // Write the key first, so that a process that watches the certificate finds both files.
         PrivateFiles.write(key, Pem.text(issued.key()));
         PrivateFiles.publish(certificate, Pem.text(issued.certificate()));
         tool.console().done("created " + certificate + " and " + key + ", valid until " + end(issued.certificate()));
     }
 
-    @Command(
-            name = "renew",
-            description = "Renews a certificate with a new validity period and the same key.")
+    @Command(name = "renew", description = "Renews a certificate with a new validity period and the same key.")
     int renew(
             @Parameters(paramLabel = "FILE", description = "The certificate to renew; ca.crt renews the CA's own.")
                     Path file,
-            @Option(
-                            names = "--new-key",
-                            description = "Also generates a new key, in the .key file of the same name.")
+            @Option(names = "--new-key", description = "Also generates a new key, in the .key file of the same name.")
                     boolean newKey)
             throws IOException {
         X509Certificate old = PemFile.read(file).certificates().get(0);
-        Authority authority = opened();
+        CertificateAuthority authority = opened();
         Instant from = old.getNotBefore().toInstant();
         int before = (int) Duration.between(from, old.getNotAfter().toInstant()).toDays();
         if (!newKey) {
@@ -146,7 +147,7 @@ final class CertCommand {
             PrivateFiles.publish(file, Pem.text(renewed));
             tool.console().done(file + " is valid until " + end(renewed));
         } else if (Kind.of(old) == Kind.AUTHORITY) {
-            throw new ToolFailure(
+            throw new CommandFailure(
                     ExitCodes.USAGE,
                     "cannot renew a CA with a new key: the certificates that it has signed would no longer be trusted",
                     "create a second CA with gramme cert authority --dir DIR, and trust both while the nodes migrate");
@@ -171,20 +172,20 @@ final class CertCommand {
         return ExitCodes.OK;
     }
 
-    private Authority opened() throws IOException {
-        if (!Files.exists(directory.resolve(AuthorityFiles.KEY))) {
-            throw new ToolFailure(
+    private CertificateAuthority opened() throws IOException {
+        if (!Files.exists(directory.resolve(CaFiles.KEY))) {
+            throw new CommandFailure(
                     ExitCodes.NOT_FOUND,
                     "no certificate authority found in " + directory,
                     "run this on the machine where gramme init was run, or create a CA with gramme cert authority");
         }
-        return new Authority(AuthorityFiles.read(directory), Instant.now());
+        return new CertificateAuthority(CaFiles.read(directory), Instant.now());
     }
 
     private int daysOr(int usual) {
         int wanted = days == null ? usual : days;
         if (wanted < 1 || wanted > 36_500) {
-            throw new ToolFailure(ExitCodes.USAGE, "--days must be between 1 and 36500");
+            throw new CommandFailure(ExitCodes.USAGE, "--days must be between 1 and 36500");
         }
         return wanted;
     }
@@ -199,7 +200,7 @@ final class CertCommand {
 
     private static void free(Path file, boolean force) {
         if (Files.exists(file) && !force) {
-            throw new ToolFailure(ExitCodes.CONFLICT, file + " already exists", "use --force to overwrite it");
+            throw new CommandFailure(ExitCodes.CONFLICT, file + " already exists", "use --force to overwrite it");
         }
     }
 

@@ -1,7 +1,7 @@
 package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -15,9 +15,9 @@ final class ClusterChecks {
     private static final double SKEW_WARN_SECONDS = 0.5;
     private static final double SKEW_FAIL_SECONDS = 10;
 
-    private final ClusterPeek peek;
+    private final AdminClient peek;
 
-    ClusterChecks(ClusterPeek peek) {
+    ClusterChecks(AdminClient peek) {
         this.peek = peek;
     }
 
@@ -35,20 +35,22 @@ final class ClusterChecks {
             String address = member.path("admin").asText();
             try {
                 URI admin = peek.to(member).admin();
-                Answer ready = peek.http().send(admin, Ask.get("/health/ready"));
+                CliResponse ready = peek.http().send(admin, CliRequest.get("/health/ready"));
                 all.add(
                         ready.isGood()
                                 ? Finding.ok("node " + name, "ready, admin at " + address)
                                 : Finding.fail(
-                                        "node " + name, "not ready, waiting for: " + ClusterPeek.waitingFor(ready), ""));
+                                        "node " + name,
+                                        "not ready, waiting for: " + AdminClient.waitingFor(ready),
+                                        ""));
                 String version = peek.http()
-                        .send(admin, Ask.get("/version"))
+                        .send(admin, CliRequest.get("/version"))
                         .json()
                         .path("version")
                         .asText();
                 versions.computeIfAbsent(version, any -> new ArrayList<>()).add(name);
                 JsonNode view = peek.http()
-                        .send(admin, Ask.get("/v1/admin/cluster"))
+                        .send(admin, CliRequest.get("/v1/admin/cluster"))
                         .orFail()
                         .json();
                 String called = view.path("clusterName").asText();
@@ -58,11 +60,12 @@ final class ClusterChecks {
                 for (String reason : reasons(view)) {
                     reasons.computeIfAbsent(reason, any -> new ArrayList<>()).add(name);
                 }
-                Answer answer = peek.http().send(admin, Ask.get("/metrics")).orFail();
+                CliResponse answer =
+                        peek.http().send(admin, CliRequest.get("/metrics")).orFail();
                 Metrics metrics = Metrics.parse(new String(answer.body(), StandardCharsets.UTF_8));
                 skew = Math.max(skew, Math.abs(metrics.sum("gramme_clock_skew_seconds")));
                 hints += Math.round(metrics.sum("gramme_hints_pending"));
-            } catch (ToolFailure silent) {
+            } catch (CommandFailure silent) {
                 boolean alive = member.path("state").asText().equals("alive");
                 String next = silent.next();
                 all.add(Finding.fail(
@@ -133,13 +136,14 @@ final class ClusterChecks {
                         "versions",
                         versions.isEmpty()
                                 ? "none"
-                                : "all nodes run " + versions.keySet().iterator().next())
+                                : "all nodes run "
+                                        + versions.keySet().iterator().next())
                 : Finding.warn("versions", "nodes run different versions: " + versions, "finish the upgrade");
     }
 
     /** Empty if the node runs the first release, which has no feature levels. */
     private List<Finding> level() {
-        Answer answer = peek.http().send(peek.admin(), Ask.get(UpgradeCommand.UPGRADE));
+        CliResponse answer = peek.http().send(peek.admin(), CliRequest.get(UpgradeCommand.UPGRADE));
         return answer.isGood() ? List.of(level(answer.json())) : List.of();
     }
 
@@ -163,7 +167,10 @@ final class ClusterChecks {
     static Finding clocks(double skewSeconds) {
         String detail = String.format(Locale.ROOT, "maximum skew between nodes %.3f s", skewSeconds);
         if (skewSeconds >= SKEW_FAIL_SECONDS) {
-            return Finding.fail("clocks", detail, "run NTP on every node; TTLs, siblings=lww and displayed timestamps depend on the clocks");
+            return Finding.fail(
+                    "clocks",
+                    detail,
+                    "run NTP on every node; TTLs, siblings=lww and displayed timestamps depend on the clocks");
         }
         return skewSeconds >= SKEW_WARN_SECONDS
                 ? Finding.warn("clocks", detail, "run NTP on every node")

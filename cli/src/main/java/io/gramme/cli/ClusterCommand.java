@@ -2,7 +2,7 @@ package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -12,11 +12,13 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** Shows the state of the cluster and groups the cluster-wide operations. */
-@Command(name = "cluster", description = "Shows the status, members and ring of a cluster; runs cluster-wide operations.")
+@Command(
+        name = "cluster",
+        description = "Shows the status, members and ring of a cluster; runs cluster-wide operations.")
 final class ClusterCommand {
-    private final Tool tool;
+    private final CliContext tool;
 
-    ClusterCommand(Tool tool) {
+    ClusterCommand(CliContext tool) {
         this.tool = tool;
     }
 
@@ -29,9 +31,11 @@ final class ClusterCommand {
                 .addSubcommand(new RecoverCommand(tool));
     }
 
-    @Command(name = "status", description = "Shows health, quorum and nodes. Exits with 10 if a partition lacks a quorum.")
+    @Command(
+            name = "status",
+            description = "Shows health, quorum and nodes. Exits with 10 if a partition lacks a quorum.")
     int status() {
-        ClusterPeek peek = ClusterPeek.of(tool);
+        AdminClient peek = AdminClient.of(tool);
         ObjectNode cluster = (ObjectNode) peek.cluster();
         boolean complete = peek.addHints(cluster.path("members"));
         tool.console().document(cluster, () -> summary(cluster) + membersTable(cluster));
@@ -65,13 +69,14 @@ final class ClusterCommand {
         return cluster.has("level") ? "  level " + cluster.path("level").asText() : "";
     }
 
-    private void adviseLevel(ClusterPeek peek, JsonNode cluster) {
+    private void adviseLevel(AdminClient peek, JsonNode cluster) {
         if (cluster.has("level")) {
-            Answer answer = peek.http().send(peek.admin(), Ask.get(UpgradeCommand.UPGRADE));
+            CliResponse answer = peek.http().send(peek.admin(), CliRequest.get(UpgradeCommand.UPGRADE));
             if (answer.isGood()
                     && answer.json().path("possible").asInt()
                             > cluster.path("level").asInt()) {
-                tool.console().next("gramme cluster upgrade, once you no longer need to roll back to the older release");
+                tool.console()
+                        .next("gramme cluster upgrade, once you no longer need to roll back to the older release");
             }
         }
     }
@@ -98,7 +103,7 @@ final class ClusterCommand {
                 tool.console().next("gramme node undrain " + name + ", if " + name + " should serve clients again");
             }
         }
-        adviseSeats(cluster);
+        adviseUnjoinedNodes(cluster);
     }
 
     /** The remedy that the node suggests or, for a node of the local cluster, the command that starts it. */
@@ -106,7 +111,9 @@ final class ClusterCommand {
         String name = trouble.path("member").asText();
         List<LocalNode> own = List.of("dead", "stopped", "unknown")
                         .contains(trouble.path("reason").asText())
-                ? LocalCluster.open(Home.local()).map(LocalCluster::nodes).orElse(List.of())
+                ? LocalCluster.open(CliDirectory.local())
+                        .map(LocalCluster::nodes)
+                        .orElse(List.of())
                 : List.of();
         for (JsonNode member : cluster.path("members")) {
             String data = member.path("data").asText();
@@ -119,7 +126,7 @@ final class ClusterCommand {
     }
 
     /** Suggests a plan for each node that has not joined. A node named NAME~suffix may be a replacement for NAME. */
-    private void adviseSeats(JsonNode cluster) {
+    private void adviseUnjoinedNodes(JsonNode cluster) {
         for (JsonNode waiting : cluster.path("withoutSeat")) {
             String name = waiting.path("name").asText();
             int mark = name.indexOf('~');
@@ -191,10 +198,12 @@ final class ClusterCommand {
         return sorted;
     }
 
-    @Command(name = "health", description = "Prints the cluster's health as one word. Exits with 10 if a partition lacks a quorum.")
+    @Command(
+            name = "health",
+            description = "Prints the cluster's health as one word. Exits with 10 if a partition lacks a quorum.")
     int health() {
-        ClusterPeek peek = ClusterPeek.of(tool);
-        Answer answer = peek.http().send(peek.admin(), Ask.get("/health/cluster"));
+        AdminClient peek = AdminClient.of(tool);
+        CliResponse answer = peek.http().send(peek.admin(), CliRequest.get("/health/cluster"));
         JsonNode document = answer.json();
         if (!document.has("partitions")) {
             answer.orFail();
@@ -205,20 +214,24 @@ final class ClusterCommand {
 
     @Command(name = "members", description = "Lists the nodes with their addresses and states.")
     int members() {
-        ClusterPeek peek = ClusterPeek.of(tool);
+        AdminClient peek = AdminClient.of(tool);
         JsonNode document = peek.http()
-                .send(peek.admin(), Ask.get("/v1/admin/members"))
+                .send(peek.admin(), CliRequest.get("/v1/admin/members"))
                 .orFail()
                 .json();
         tool.console().document(document, () -> membersTable(document));
-        adviseSeats(document);
+        adviseUnjoinedNodes(document);
         return ExitCodes.OK;
     }
 
-    @Command(name = "ring", description = "Shows how many partitions each node owns; -o json includes every replica set.")
+    @Command(
+            name = "ring",
+            description = "Shows how many partitions each node owns; -o json includes every replica set.")
     int ring() {
-        JsonNode ring =
-                tool.http().send(tool.bases(), Ask.get("/v1/ring")).orFail().json();
+        JsonNode ring = tool.http()
+                .send(tool.bases(), CliRequest.get("/v1/ring"))
+                .orFail()
+                .json();
         tool.console().document(ring, () -> ringText(ring));
         return ExitCodes.OK;
     }

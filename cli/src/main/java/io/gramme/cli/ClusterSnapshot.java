@@ -3,7 +3,7 @@ package io.gramme.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class ClusterSnapshot {
     static final String ROUTE = "/v1/admin/snapshot";
 
-    private final Tool tool;
+    private final CliContext tool;
     private final String name;
     private final List<Part> parts = new ArrayList<>();
 
@@ -30,7 +30,7 @@ final class ClusterSnapshot {
         URI admin;
 
         @Nullable
-        Answer accepted;
+        CliResponse accepted;
 
         ObjectNode task = Json.object();
         String epoch = "";
@@ -41,7 +41,7 @@ final class ClusterSnapshot {
         }
     }
 
-    private ClusterSnapshot(Tool tool, String name) {
+    private ClusterSnapshot(CliContext tool, String name) {
         this.tool = tool;
         this.name = name;
     }
@@ -49,11 +49,11 @@ final class ClusterSnapshot {
     /**
      * Takes the snapshot.
      *
-     * @throws ToolFailure if no member took a part
+     * @throws CommandFailure if no member took a part
      */
-    static ClusterSnapshot take(Tool tool, String name) {
+    static ClusterSnapshot take(CliContext tool, String name) {
         ClusterSnapshot snapshot = new ClusterSnapshot(tool, name);
-        ClusterPeek peek = ClusterPeek.of(tool);
+        AdminClient peek = AdminClient.of(tool);
         for (JsonNode member : ClusterCommand.byName(peek.cluster().path("members"))) {
             snapshot.begin(peek, member);
         }
@@ -63,7 +63,7 @@ final class ClusterSnapshot {
         return snapshot;
     }
 
-    private void begin(ClusterPeek peek, JsonNode member) {
+    private void begin(AdminClient peek, JsonNode member) {
         Part part = new Part(member.path("name").asText());
         parts.add(part);
         String state = member.path("state").asText();
@@ -75,7 +75,7 @@ final class ClusterSnapshot {
             URI admin = peek.to(member).admin();
             part.admin = admin;
             part.accepted = tool.http()
-                    .send(admin, Ask.json("POST", ROUTE, Json.object().put("name", name)))
+                    .send(admin, CliRequest.json("POST", ROUTE, Json.object().put("name", name)))
                     .orFail();
         });
     }
@@ -83,21 +83,24 @@ final class ClusterSnapshot {
     private static void attempt(Part part, Runnable step) {
         try {
             step.run();
-        } catch (ToolFailure failure) {
+        } catch (CommandFailure failure) {
             part.problem = String.valueOf(failure.getMessage());
         }
     }
 
     private void follow(Part part) {
         URI admin = part.admin;
-        Answer accepted = part.accepted;
+        CliResponse accepted = part.accepted;
         if (admin == null || accepted == null) {
             return;
         }
         attempt(part, () -> {
             part.task = (ObjectNode) NodeTask.follow(tool, tool.http(), admin, accepted);
-            for (JsonNode one :
-                    tool.http().send(admin, Ask.get(ROUTE)).orFail().json().path("snapshots")) {
+            for (JsonNode one : tool.http()
+                    .send(admin, CliRequest.get(ROUTE))
+                    .orFail()
+                    .json()
+                    .path("snapshots")) {
                 if (one.path("name").asText().equals(name)) {
                     part.epoch = one.path("epoch").asText();
                 }
@@ -120,7 +123,7 @@ final class ClusterSnapshot {
     private void describe() {
         List<Part> there = parts.stream().filter(part -> !part.task.isEmpty()).toList();
         if (there.isEmpty()) {
-            throw new ToolFailure(ExitCodes.ERROR, parts.get(0).problem);
+            throw new CommandFailure(ExitCodes.ERROR, parts.get(0).problem);
         }
         // A task id identifies one task of one process.
         JsonNode first = there.get(0).task;
@@ -137,7 +140,7 @@ final class ClusterSnapshot {
                 attempt(
                         part,
                         () -> tool.http()
-                                .send(admin, Ask.json("PUT", ROUTE + "/" + name, manifest))
+                                .send(admin, CliRequest.json("PUT", ROUTE + "/" + name, manifest))
                                 .orFail());
             }
         }

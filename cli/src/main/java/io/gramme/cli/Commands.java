@@ -64,7 +64,7 @@ final class Commands {
     private Commands() {}
 
     /** Builds one command with its subcommands. */
-    private static CommandLine make(String name, Tool tool) {
+    private static CommandLine make(String name, CliContext tool) {
         return switch (name) {
             case "demo" -> new CommandLine(new DemoCommand(tool));
             case "local" -> new LocalCommand(tool).commandLine();
@@ -105,17 +105,17 @@ final class Commands {
     }
 
     /** Builds the whole command tree. */
-    static CommandLine all(Tool tool) {
+    static CommandLine all(CliContext tool) {
         return tree(tool, NAMES);
     }
 
     /** Builds the command that the arguments name, or the whole tree if they name none. */
-    static CommandLine forArguments(Tool tool, String... arguments) {
+    static CommandLine forArguments(CliContext tool, String... arguments) {
         String wanted = firstWord(arguments);
         return tree(tool, NAMES.contains(wanted) ? List.of(wanted) : NAMES);
     }
 
-    private static CommandLine tree(Tool tool, List<String> names) {
+    private static CommandLine tree(CliContext tool, List<String> names) {
         CommandLine line = new CommandLine(tool);
         names.forEach(name -> line.addSubcommand(name, make(name, tool)));
         return line;

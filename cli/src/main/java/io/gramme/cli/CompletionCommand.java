@@ -21,12 +21,12 @@ final class CompletionCommand implements Runnable {
     private static final String ZSH =
             "autoload -U +X compinit && compinit\nautoload -U +X bashcompinit && bashcompinit\n";
 
-    private final Tool tool;
+    private final CliContext tool;
 
     @Parameters(arity = "0..1", paramLabel = "SHELL", description = "bash or zsh (default: bash).")
     Shell shell = Shell.bash;
 
-    CompletionCommand(Tool tool) {
+    CompletionCommand(CliContext tool) {
         this.tool = tool;
     }
 

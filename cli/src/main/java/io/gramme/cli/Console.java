@@ -22,9 +22,9 @@ final class Console {
 
     private final PrintStream out;
     private final PrintStream err;
-    private final Tool options;
+    private final CliContext options;
 
-    Console(PrintStream out, PrintStream err, Tool options) {
+    Console(PrintStream out, PrintStream err, CliContext options) {
         this.out = out;
         this.err = err;
         this.options = options;
@@ -87,7 +87,7 @@ final class Console {
     void raw(byte[] bytes) {
         out.write(bytes, 0, bytes.length);
         boolean ended = bytes.length > 0 && bytes[bytes.length - 1] == '\n';
-        if (Tool.isTerminal() && !ended) {
+        if (CliContext.isTerminal() && !ended) {
             out.println();
         }
         out.flush();
@@ -137,7 +137,7 @@ final class Console {
     }
 
     /** Reports a failure. Prints nothing if the reader of stdout closed the pipe. */
-    void fail(ToolFailure failure) {
+    void fail(CommandFailure failure) {
         if (failure.exitCode() == ExitCodes.NO_READER) {
             return;
         }

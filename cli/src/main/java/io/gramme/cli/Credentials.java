@@ -35,7 +35,7 @@ record Credentials(
             ClientTls tls = ca == null ? ClientTls.USUAL : ClientTls.USUAL.trusting(ca);
             return cert == null ? tls : tls.showing(cert, key == null ? cert : key);
         } catch (IOException unusable) {
-            throw new ToolFailure(
+            throw new CommandFailure(
                     ExitCodes.ERROR, String.valueOf(unusable.getMessage()), "check --ca, --cert and --key");
         }
     }

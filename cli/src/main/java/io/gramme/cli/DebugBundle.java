@@ -2,7 +2,7 @@ package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
@@ -86,11 +86,11 @@ record DebugBundle(List<Part> parts) {
      */
     record Part(String node, Map<String, byte[]> files, String missing) {}
 
-    /** @throws ToolFailure if no node responds, or the access token lacks admin permission */
-    static DebugBundle gather(Tool tool) {
+    /** @throws CommandFailure if no node responds, or the access token lacks admin permission */
+    static DebugBundle gather(CliContext tool) {
         NodeHttp http = tool.http(PATIENCE);
-        ClusterPeek peek = ClusterPeek.of(tool, http, null);
-        Answer allowed = http.send(peek.admin(), Ask.get(THREADS));
+        AdminClient peek = AdminClient.of(tool, http, null);
+        CliResponse allowed = http.send(peek.admin(), CliRequest.get(THREADS));
         if (allowed.status() == 401 || allowed.status() == 403) {
             throw allowed.failure();
         }
@@ -98,21 +98,21 @@ record DebugBundle(List<Part> parts) {
         List<JsonNode> members = new ArrayList<>(ClusterCommand.byName(cluster.path("members")));
         members.addAll(ClusterCommand.byName(cluster.path("withoutSeat")));
         Map<String, Integer> keys = new HashMap<>();
-        return new DebugBundle(AtOnce.ask(
+        return new DebugBundle(ConcurrentQueries.ask(
                 members,
                 ALL_PATIENCE,
                 member -> part(peek, member, keys),
                 member -> new Part(member.path("name").asText(), Map.of(), "it took too long")));
     }
 
-    private static Part part(ClusterPeek peek, JsonNode member, Map<String, Integer> keys) {
+    private static Part part(AdminClient peek, JsonNode member, Map<String, Integer> keys) {
         String name = member.path("name").asText();
         Map<String, byte[]> files = new LinkedHashMap<>();
         List<String> missing = new ArrayList<>();
         try {
             URI admin = peek.to(member).admin();
             for (Map.Entry<String, String> file : FILES.entrySet()) {
-                Answer answer = peek.http().send(admin, Ask.get(file.getKey()));
+                CliResponse answer = peek.http().send(admin, CliRequest.get(file.getKey()));
                 // Health routes return an error status if the node is not ready or lacks a quorum; keep the body.
                 if (answer.isGood() || file.getKey().startsWith("/health/")) {
                     files.put(file.getValue(), content(file.getKey(), answer, keys));
@@ -122,13 +122,13 @@ record DebugBundle(List<Part> parts) {
                     missing.add(file.getValue() + " (" + answer.status() + ")");
                 }
             }
-        } catch (ToolFailure silent) {
+        } catch (CommandFailure silent) {
             missing.add((files.isEmpty() ? "" : "remaining files: ") + silent.getMessage());
         }
         return new Part(name, files, String.join(", ", missing));
     }
 
-    private static byte[] content(String path, Answer answer, Map<String, Integer> keys) {
+    private static byte[] content(String path, CliResponse answer, Map<String, Integer> keys) {
         String text = switch (path) {
             case LOG -> lines(answer.json().path("lines"), "");
             case THREADS -> threads(answer.json().path("threads"));
@@ -146,7 +146,7 @@ record DebugBundle(List<Part> parts) {
     static JsonNode withoutKeys(JsonNode slow, Map<String, Integer> keys) {
         for (JsonNode request : slow.path("requests")) {
             ObjectNode one = (ObjectNode) request;
-            String name = ShownName.of(one);
+            String name = PrintableName.of(one);
             JsonNode text = one.remove("key");
             JsonNode bytes = one.remove("keyBase64");
             if (text != null || bytes != null) {

@@ -19,9 +19,9 @@ final class DebugCommand {
     private static final DateTimeFormatter NAME =
             DateTimeFormatter.ofPattern("'gramme-debug-'uuuuMMdd-HHmmss'.zip'", Locale.ROOT);
 
-    private final Tool tool;
+    private final CliContext tool;
 
-    DebugCommand(Tool tool) {
+    DebugCommand(CliContext tool) {
         this.tool = tool;
     }
 
@@ -34,19 +34,20 @@ final class DebugCommand {
             description = {
                 "Writes the diagnostics of all nodes to one archive, without keys, values, tokens or secrets.",
                 "Includes settings, recent logs, metrics, ring, health, slow requests, events, audit log"
- + " and threads."
+                        + " and threads."
             })
     int bundle(
             @Parameters(
                             arity = "0..1",
                             paramLabel = "FILE",
-                            description = "The zip file to create (default: gramme-debug-TIME.zip in the current directory).")
+                            description =
+                                    "The zip file to create (default: gramme-debug-TIME.zip in the current directory).")
                     @Nullable
                     Path given)
             throws IOException {
         Path file = given == null ? Path.of(NAME.format(LocalDateTime.now(ZoneOffset.UTC))) : given;
         if (Files.exists(file)) {
-            throw new ToolFailure(ExitCodes.USAGE, file + " already exists", "choose a different file name");
+            throw new CommandFailure(ExitCodes.USAGE, file + " already exists", "choose a different file name");
         }
         DebugBundle bundle = DebugBundle.gather(tool);
         bundle.write(file);
@@ -67,8 +68,7 @@ final class DebugCommand {
         tool.console()
                 .note(file + " written, " + (Files.size(file) + 1023) / 1024
                         + " KiB; its README.txt describes the contents");
-        tool.console()
-                .next("review it before you send it: it names nodes, addresses, buckets and token owners");
+        tool.console().next("review it before you send it: it names nodes, addresses, buckets and token owners");
         return bundle.parts().stream().allMatch(part -> part.files().isEmpty()) ? ExitCodes.UNAVAILABLE : ExitCodes.OK;
     }
 }

@@ -1,38 +1,42 @@
 package io.gramme.cli;
 
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Deletes the versions of a key that a context covers, or that a read returns. */
-@Command(name = "delete", description = "Deletes the versions of a key that --context covers or, with --force, that a read returns.")
+@Command(
+        name = "delete",
+        description = "Deletes the versions of a key that --context covers or, with --force, that a read returns.")
 final class DeleteCommand implements Runnable {
-    private final Tool tool;
+    private final CliContext tool;
 
     @Parameters(paramLabel = "B/K", description = "Bucket and key.")
     String key = "";
 
-    @Option(names = "--force", description = "Makes the node read the key first and delete exactly the versions that it finds.")
+    @Option(
+            names = "--force",
+            description = "Makes the node read the key first and delete exactly the versions that it finds.")
     boolean force;
 
     @Mixin
     WriteOptions write = new WriteOptions();
 
-    DeleteCommand(Tool tool) {
+    DeleteCommand(CliContext tool) {
         this.tool = tool;
     }
 
     @Override
     public void run() {
         KeyName name = KeyName.of(key);
-        QueryText query = new QueryText()
+        QueryStringBuilder query = new QueryStringBuilder()
                 .add("w", write.w)
                 .add("pw", write.pw)
                 .add("timeout", tool.timeout)
                 .add("force", force ? "true" : null);
-        Ask ask = new Ask("DELETE", "/v1/kv/" + name.path() + query, write.headers(tool), null);
+        CliRequest ask = new CliRequest("DELETE", "/v1/kv/" + name.path() + query, write.headers(tool), null);
         WriteOptions.report(
                 tool, "deleted " + name, tool.http().send(tool.bases(), ask).orFail());
     }

@@ -20,12 +20,12 @@ final class DemoCommand implements Callable<Integer> {
     private static final int NODES = 3;
     private static final int LOG_LINES = 15;
 
-    private final Tool tool;
+    private final CliContext tool;
 
     @Option(names = "--no-shell", description = "Exits after the tour.")
     boolean noShell;
 
-    DemoCommand(Tool tool) {
+    DemoCommand(CliContext tool) {
         this.tool = tool;
     }
 
@@ -40,7 +40,7 @@ final class DemoCommand implements Callable<Integer> {
             if (!noShell) {
                 shell(cluster);
             }
-        } catch (ToolFailure | IOException failed) {
+        } catch (CommandFailure | IOException failed) {
             cluster.killAll();
             explain(cluster, failed);
             return ExitCodes.ERROR;
@@ -64,7 +64,8 @@ final class DemoCommand implements Callable<Integer> {
 
     /** Opens an interactive shell against the demo's nodes. */
     private void shell(LocalCluster cluster) throws IOException {
-        tool.console().line("\nTry the cluster yourself: put, get, delete, locate, cluster status, local kill 2 ... exit");
+        tool.console()
+                .line("\nTry the cluster yourself: put, get, delete, locate, cluster status, local kill 2 ... exit");
         String endpoints = String.join(
                 ",",
                 cluster.nodes().stream().map(node -> node.data().toString()).toList());
@@ -79,7 +80,7 @@ final class DemoCommand implements Callable<Integer> {
                             }
                             return Shell.with(all, endpoints, "-e", "--endpoints");
                         },
-                        () -> new Target(bases, null, Credentials.NONE))
+                        () -> new TargetCluster(bases, null, Credentials.NONE))
                 .run();
     }
 }

@@ -18,15 +18,15 @@ import picocli.CommandLine.Option;
             "The cluster checks cover quorum, versions, clocks and hints. Exits with 10 if a check fails."
         })
 final class DoctorCommand implements Callable<Integer> {
-    private final Tool tool;
+    private final CliContext tool;
 
     @Option(names = "--dir", paramLabel = "DIR", description = "Directory whose disk is checked (default: ~/.gramme).")
-    Path directory = Home.directory();
+    Path directory = CliDirectory.directory();
 
     @Option(names = "--machine-only", description = "Skips the cluster checks.")
     boolean machineOnly;
 
-    DoctorCommand(Tool tool) {
+    DoctorCommand(CliContext tool) {
         this.tool = tool;
     }
 
@@ -56,8 +56,8 @@ final class DoctorCommand implements Callable<Integer> {
 
     private List<Finding> cluster() {
         try {
-            return new ClusterChecks(ClusterPeek.of(tool)).all();
-        } catch (ToolFailure silent) {
+            return new ClusterChecks(AdminClient.of(tool)).all();
+        } catch (CommandFailure silent) {
             boolean asked = !tool.endpoints.isEmpty() || tool.profile != null;
             if (asked) {
                 return List.of(Finding.fail("cluster", String.valueOf(silent.getMessage()), "check -e and --admin"));
@@ -67,7 +67,10 @@ final class DoctorCommand implements Callable<Integer> {
                     Finding.ok("cluster", "no node responded"),
                     taken == 0
                             ? Finding.ok("ports", "7070 to 7072 are free")
-                            : Finding.warn("ports", "port " + taken + " is in use", "choose other ports with gramme local up --base-port"));
+                            : Finding.warn(
+                                    "ports",
+                                    "port " + taken + " is in use",
+                                    "choose other ports with gramme local up --base-port"));
         }
     }
 }

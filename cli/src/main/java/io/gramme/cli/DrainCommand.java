@@ -1,7 +1,7 @@
 package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -11,33 +11,33 @@ import picocli.CommandLine.Parameters;
 /** Stops or resumes the coordination of client requests on one node. */
 @Command(name = "drain")
 final class DrainCommand implements Callable<Integer> {
-    private final Tool tool;
+    private final CliContext tool;
     private final String what;
 
     @Parameters(arity = "0..1", paramLabel = "NODE", description = "The node's name (default: the node that responds).")
     @Nullable
     String node;
 
-    private DrainCommand(Tool tool, String what) {
+    private DrainCommand(CliContext tool, String what) {
         this.tool = tool;
         this.what = what;
     }
 
     /** {@code node drain}, which also waits until the node has handed off the data that it holds for others. */
-    static CommandLine drain(Tool tool) {
+    static CommandLine drain(CliContext tool) {
         return line(
                 tool,
                 "drain",
                 "Stops a node from serving clients and hands off the data it holds for others. It remains"
- + " a replica.");
+                        + " a replica.");
     }
 
     /** {@code node undrain}. */
-    static CommandLine undrain(Tool tool) {
+    static CommandLine undrain(CliContext tool) {
         return line(tool, "undrain", "Lets a drained node serve clients again.");
     }
 
-    private static CommandLine line(Tool tool, String what, String description) {
+    private static CommandLine line(CliContext tool, String what, String description) {
         CommandLine line = new CommandLine(new DrainCommand(tool, what));
         line.getCommandSpec().name(what).usageMessage().description(description);
         return line;
@@ -45,11 +45,11 @@ final class DrainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        ClusterPeek peek = ClusterPeek.of(tool, node);
-        Answer accepted = peek.http()
-                .send(peek.admin(), Ask.json("POST", "/v1/admin/" + what, Json.object()))
+        AdminClient peek = AdminClient.of(tool, node);
+        CliResponse accepted = peek.http()
+                .send(peek.admin(), CliRequest.json("POST", "/v1/admin/" + what, Json.object()))
                 .orFail();
-        ObjectNode document = ClusterPeek.signed(accepted);
+        ObjectNode document = AdminClient.signed(accepted);
         document.setAll((ObjectNode) NodeTask.follow(tool, peek.http(), peek.admin(), accepted));
         tool.console()
                 .document(

@@ -1,7 +1,7 @@
 package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 /** Prints the cluster events that one node has observed. */
 @Command(name = "events", description = "Shows the cluster events that a node has observed, oldest first.")
 final class EventsCommand implements Callable<Integer> {
-    private final Tool tool;
+    private final CliContext tool;
 
     @Option(names = "--node", paramLabel = "NODE", description = "The node to query (default: the node that responds).")
     @Nullable
@@ -24,17 +24,17 @@ final class EventsCommand implements Callable<Integer> {
     @Option(names = "--alarms", description = "Shows only the events that need an operator's attention.")
     boolean alarms;
 
-    EventsCommand(Tool tool) {
+    EventsCommand(CliContext tool) {
         this.tool = tool;
     }
 
     @Override
     public Integer call() {
-        ClusterPeek peek = ClusterPeek.of(tool, node);
+        AdminClient peek = AdminClient.of(tool, node);
         long after = 0;
         while (true) {
             JsonNode document = peek.http()
-                    .send(peek.admin(), Ask.get("/v1/admin/events" + (after == 0 ? "" : "?after=" + after)))
+                    .send(peek.admin(), CliRequest.get("/v1/admin/events" + (after == 0 ? "" : "?after=" + after)))
                     .orFail()
                     .json();
             for (JsonNode event : document.path("events")) {

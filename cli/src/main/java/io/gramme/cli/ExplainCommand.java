@@ -1,7 +1,7 @@
 package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -13,21 +13,21 @@ import picocli.CommandLine.Parameters;
             "-o json prints the full report, including version vectors."
         })
 final class ExplainCommand implements Runnable {
-    private final Tool tool;
+    private final CliContext tool;
 
     @Parameters(paramLabel = "B/K", description = "Bucket and key.")
     String key = "";
 
-    ExplainCommand(Tool tool) {
+    ExplainCommand(CliContext tool) {
         this.tool = tool;
     }
 
     @Override
     public void run() {
         KeyName name = KeyName.of(key);
-        ClusterPeek peek = ClusterPeek.of(tool);
-        QueryText query = new QueryText().add("timeout", tool.timeout);
-        Ask ask = Ask.get("/v1/admin/explain/" + name.path() + query);
+        AdminClient peek = AdminClient.of(tool);
+        QueryStringBuilder query = new QueryStringBuilder().add("timeout", tool.timeout);
+        CliRequest ask = CliRequest.get("/v1/admin/explain/" + name.path() + query);
         JsonNode account = peek.http().send(peek.admin(), ask).orFail().json();
         tool.console().document(account, () -> text(account));
         if (account.path("agreement").asText().equals("different")) {

@@ -2,7 +2,7 @@ package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
@@ -27,15 +27,19 @@ import picocli.CommandLine.Parameters;
         description = {
             "Exports a bucket as NDJSON, with one line per key that holds all its siblings.",
             "To resume an export to a FILE, run the same command again. Concurrent writes may or may"
- + " not be included."
+                    + " not be included."
         })
 final class ExportCommand implements Callable<Integer> {
-    private final Tool tool;
+    private final CliContext tool;
 
     @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.")
     String bucket = "";
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "FILE", description = "Output file; - means stdout (default: stdout).")
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "FILE",
+            description = "Output file; - means stdout (default: stdout).")
     @Nullable
     Path file;
 
@@ -43,7 +47,7 @@ final class ExportCommand implements Callable<Integer> {
     @Nullable
     String prefix;
 
-    ExportCommand(Tool tool) {
+    ExportCommand(CliContext tool) {
         this.tool = tool;
     }
 
@@ -57,10 +61,10 @@ final class ExportCommand implements Callable<Integer> {
         if (folder != null && !Files.isDirectory(folder)) {
             throw new NoSuchFileException(file.toString());
         }
-        Progress progress = progress(file);
+        ResumeCheckpoint progress = progress(file);
         Properties kept = kept(progress, file);
         if (kept == null && Files.exists(file) && !tool.yes) {
-            throw new ToolFailure(ExitCodes.ERROR, file + " already exists", "use -y to overwrite it");
+            throw new CommandFailure(ExitCodes.ERROR, file + " already exists", "use -y to overwrite it");
         }
         Begun begun = new Begun(progress, kept);
         begun.cut(file);
@@ -72,20 +76,22 @@ final class ExportCommand implements Callable<Integer> {
     }
 
     /** The checkpoint of an earlier run, or {@code null} if there is none or the file no longer matches it. */
-    private static @Nullable Properties kept(Progress progress, Path file) throws IOException {
+    private static @Nullable Properties kept(ResumeCheckpoint progress, Path file) throws IOException {
         Properties kept = Files.exists(file) ? progress.kept() : null;
         if (kept == null) {
             return null;
         }
         long length = Long.parseLong(kept.getProperty("bytes", "0"));
-        return Progress.end(file, length).equals(kept.getProperty("end")) ? kept : null;
+        return ResumeCheckpoint.end(file, length).equals(kept.getProperty("end")) ? kept : null;
     }
 
     /** An export resumes only for the same file, cluster, bucket and prefix. */
-    private Progress progress(Path to) {
-        JsonNode ring =
-                tool.http().send(tool.bases(), Ask.get("/v1/ring")).orFail().json();
-        return new Progress(
+    private ResumeCheckpoint progress(Path to) {
+        JsonNode ring = tool.http()
+                .send(tool.bases(), CliRequest.get("/v1/ring"))
+                .orFail()
+                .json();
+        return new ResumeCheckpoint(
                 tool.console(),
                 "export",
                 to.toAbsolutePath().normalize().toString(),
@@ -97,7 +103,8 @@ final class ExportCommand implements Callable<Integer> {
     private record Done(long keys, boolean full) {}
 
     /** The resume state of an export: the valid length of the file and the cursor to continue from. */
-    private record Begun(Progress progress, @Nullable Properties kept) {
+    private record Begun(
+            ResumeCheckpoint progress, @Nullable Properties kept) {
         long keys() {
             return kept == null ? 0 : Long.parseLong(kept.getProperty("keys", "0"));
         }
@@ -120,7 +127,7 @@ final class ExportCommand implements Callable<Integer> {
             now.setProperty("keys", Long.toString(done.keys()));
             now.setProperty("full", Boolean.toString(done.full()));
             now.setProperty("bytes", Long.toString(length));
-            now.setProperty("end", Progress.end(file, length));
+            now.setProperty("end", ResumeCheckpoint.end(file, length));
             progress.keep(now);
         }
     }
@@ -177,8 +184,8 @@ final class ExportCommand implements Callable<Integer> {
 
     private @Nullable ObjectNode fetched(JsonNode listed) {
         String path = "/v1/kv/" + KeyName.escaped(bucket) + "/" + KeyName.escaped(bytes(listed));
-        Answer answer =
-                tool.http().send(tool.bases(), new Ask("GET", path, Map.of("Accept", GetCommand.SIBLINGS), null));
+        CliResponse answer = tool.http()
+                .send(tool.bases(), new CliRequest("GET", path, Map.of("Accept", GetCommand.SIBLINGS), null));
         return answer.status() == ExitCodes.HTTP_NOT_FOUND ? null : (ObjectNode) Json.stored(answer.orFail());
     }
 

@@ -1,7 +1,7 @@
 package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -21,7 +21,7 @@ final class GetCommand implements Callable<Integer> {
     static final String SIBLINGS = "application/vnd.gramme.siblings+json";
     private static final int SEVERAL = 300;
 
-    private final Tool tool;
+    private final CliContext tool;
 
     @Parameters(paramLabel = "B/K", description = "Bucket and key.")
     String key = "";
@@ -34,14 +34,15 @@ final class GetCommand implements Callable<Integer> {
     @Nullable
     Integer pr;
 
-    GetCommand(Tool tool) {
+    GetCommand(CliContext tool) {
         this.tool = tool;
     }
 
     @Override
     public Integer call() {
         KeyName name = KeyName.of(key);
-        QueryText query = new QueryText().add("r", r).add("pr", pr).add("timeout", tool.timeout);
+        QueryStringBuilder query =
+                new QueryStringBuilder().add("r", r).add("pr", pr).add("timeout", tool.timeout);
         Map<String, String> headers = new LinkedHashMap<>();
         if (!tool.console().isTable()) {
             headers.put("Accept", SIBLINGS);
@@ -49,15 +50,15 @@ final class GetCommand implements Callable<Integer> {
         if (tool.verbose) {
             headers.put(Timing.ASKS, "1");
         }
-        Ask ask = new Ask("GET", "/v1/kv/" + name.path() + query, headers, null);
-        Answer answer = tool.http().send(tool.bases(), ask);
+        CliRequest ask = new CliRequest("GET", "/v1/kv/" + name.path() + query, headers, null);
+        CliResponse answer = tool.http().send(tool.bases(), ask);
         tool.console().detail("context " + answer.header("Gramme-Context"));
         tool.console().detail("replies " + answer.header("Gramme-Replies"));
         Timing.tell(tool.console(), answer);
         return show(name, answer.orFail());
     }
 
-    private int show(KeyName name, Answer answer) {
+    private int show(KeyName name, CliResponse answer) {
         if (tool.console().isTable() && answer.status() != SEVERAL) {
             tool.console().raw(answer.body());
             return ExitCodes.OK;
@@ -67,7 +68,8 @@ final class GetCommand implements Callable<Integer> {
         if (document.path("siblings").size() < 2) {
             return ExitCodes.OK;
         }
-        tool.console().warn(document.path("siblings").size() + " siblings: these writes were concurrent, and all were kept");
+        tool.console()
+                .warn(document.path("siblings").size() + " siblings: these writes were concurrent, and all were kept");
         tool.console().next("gramme resolve " + name + " --pick TAG, or --union, --newest, --editor");
         return ExitCodes.CONFLICT;
     }

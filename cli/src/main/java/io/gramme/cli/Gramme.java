@@ -9,15 +9,15 @@ public final class Gramme {
 
     /** Runs one command and ends the process with its exit code. */
     public static void main(String[] arguments) {
-        Tool tool = new Tool(Outlet.stdout(), Outlet.stderr());
+        CliContext tool = new CliContext(PipeAwareOutput.stdout(), PipeAwareOutput.stderr());
         System.exit(run(tool, arguments));
     }
 
-    private static int run(Tool tool, String... arguments) {
+    private static int run(CliContext tool, String... arguments) {
         try {
-            String[] words = meant(Typed.words(arguments));
+            String[] words = meant(ArgumentBytes.words(arguments));
             return ready(Commands.forArguments(tool, words), tool).execute(words);
-        } catch (ToolFailure unreadable) {
+        } catch (CommandFailure unreadable) {
             tool.console().fail(unreadable);
             return unreadable.exitCode();
         }
@@ -34,19 +34,21 @@ public final class Gramme {
     }
 
     /** Builds and configures the whole command tree. */
-    static CommandLine commandLine(Tool tool) {
+    static CommandLine commandLine(CliContext tool) {
         return ready(Commands.all(tool), tool);
     }
 
     /** Adds the help footer, parser settings and error handlers to a command tree. */
-    static CommandLine ready(CommandLine line, Tool tool) {
+    static CommandLine ready(CommandLine line, CliContext tool) {
         line.getCommandSpec()
                 .usageMessage()
-                .footer("", "See also: gramme server runs one node; gramme config check|print shows its configuration.");
+                .footer(
+                        "",
+                        "See also: gramme server runs one node; gramme config check|print shows its configuration.");
         line.setCaseInsensitiveEnumValuesAllowed(true);
         // Keys, values and names may begin with @, so do not expand argument files.
         line.setExpandAtFiles(false);
-        Faults faults = new Faults(tool);
+        CliErrorHandler faults = new CliErrorHandler(tool);
         line.setParameterExceptionHandler(faults);
         line.setExecutionExceptionHandler(faults);
         return line;

@@ -3,7 +3,7 @@ package io.gramme.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import java.util.HashMap;
 import java.util.Map;
 import picocli.CommandLine;
@@ -12,9 +12,9 @@ import picocli.CommandLine.Command;
 /** Shows the hints that nodes store for unreachable owners. */
 @Command(name = "hints", description = "Inspects hints: writes that nodes store for unreachable owners.")
 final class HintsCommand {
-    private final Tool tool;
+    private final CliContext tool;
 
-    HintsCommand(Tool tool) {
+    HintsCommand(CliContext tool) {
         this.tool = tool;
     }
 
@@ -27,7 +27,7 @@ final class HintsCommand {
             description = "Lists the hints on every live node: target, count, age and estimated delivery time,"
                     + " based on a short sample.")
     int list() {
-        ClusterPeek peek = ClusterPeek.of(tool);
+        AdminClient peek = AdminClient.of(tool);
         JsonNode members = peek.cluster().path("members");
         ArrayNode hints = gather(peek, members);
         if (!hints.isEmpty()) {
@@ -45,7 +45,7 @@ final class HintsCommand {
         return ExitCodes.OK;
     }
 
-    private ArrayNode gather(ClusterPeek peek, JsonNode members) {
+    private ArrayNode gather(AdminClient peek, JsonNode members) {
         ArrayNode all = Json.object().putArray("hints");
         for (JsonNode member : members) {
             if (!member.path("state").asText().equals("alive")) {
@@ -65,14 +65,14 @@ final class HintsCommand {
     }
 
     /** Fetches a node's hints. Warns on failure, so that it is not mistaken for an empty list. */
-    private JsonNode kept(ClusterPeek peek, JsonNode member) {
+    private JsonNode kept(AdminClient peek, JsonNode member) {
         try {
             return peek.http()
-                    .send(peek.to(member).admin(), Ask.get("/v1/admin/hints"))
+                    .send(peek.to(member).admin(), CliRequest.get("/v1/admin/hints"))
                     .orFail()
                     .json()
                     .path("targets");
-        } catch (ToolFailure silent) {
+        } catch (CommandFailure silent) {
             tool.console().warn(member.path("name").asText() + " did not report its hints: " + silent.getMessage());
             return Json.object();
         }

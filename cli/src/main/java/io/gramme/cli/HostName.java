@@ -1,6 +1,6 @@
 package io.gramme.cli;
 
-import io.gramme.ring.names.NameBook;
+import io.gramme.ring.names.DnsCache;
 import java.net.IDN;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -20,22 +20,22 @@ final class HostName {
             host = host.substring(1, host.length() - 1);
         }
         if (host.contains("://") || host.matches("[^:]+:[0-9]+")) {
-            throw new ToolFailure(
+            throw new CommandFailure(
                     ExitCodes.USAGE,
                     "'" + text + "' is not a plain host; give the name or address without scheme and port",
                     "use --base-port PORT to choose the ports, which are the same on all machines");
         }
         host = host.equals("localhost") ? "127.0.0.1" : ascii(host);
         if (host.equals("0.0.0.0") || host.matches("[0:]+")) {
-            throw new ToolFailure(
+            throw new CommandFailure(
                     ExitCodes.USAGE,
                     host + " is the wildcard address; give an address that the other machines can reach");
         }
         boolean fits = host.indexOf(':') >= 0
                 ? IPV6.matcher(host).matches()
-                : (NameBook.isAddress(host) ? IPV4 : NAME).matcher(host).matches();
+                : (DnsCache.isAddress(host) ? IPV4 : NAME).matcher(host).matches();
         if (!fits) {
-            throw new ToolFailure(ExitCodes.USAGE, "'" + text + "' is not a valid host name or address");
+            throw new CommandFailure(ExitCodes.USAGE, "'" + text + "' is not a valid host name or address");
         }
         return host;
     }

@@ -2,7 +2,7 @@ package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import io.gramme.client.GrammeClient;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,31 +22,36 @@ import picocli.CommandLine.Parameters;
         name = "import",
         description = {
             "Imports keys from an NDJSON file in the format of gramme export, preserving siblings.",
-            "Existing values are kept as siblings, unless --skip-existing is given. Duplicate values"
- + " are skipped.",
+            "Existing values are kept as siblings, unless --skip-existing is given. Duplicate values" + " are skipped.",
             "To resume an import, run the same command again."
         })
 final class ImportCommand implements Callable<Integer> {
-    private final Tool tool;
+    private final CliContext tool;
 
     @Parameters(index = "0", paramLabel = "FILE", description = "The file; - reads stdin.")
     Path file = Path.of("");
 
-    @Option(names = "--bucket", paramLabel = "BUCKET", description = "Target bucket (default: the bucket named in each line).")
+    @Option(
+            names = "--bucket",
+            paramLabel = "BUCKET",
+            description = "Target bucket (default: the bucket named in each line).")
     @Nullable
     String bucket;
 
     @Option(names = "--skip-existing", description = "Skips keys that already have a value (best effort).")
     boolean skipExisting;
 
-    @Option(names = "--outstanding", paramLabel = "N", description = "Maximum number of writes in flight (default: 64).")
+    @Option(
+            names = "--outstanding",
+            paramLabel = "N",
+            description = "Maximum number of writes in flight (default: 64).")
     int outstanding = 64;
 
     @Option(names = "--w", paramLabel = "N", description = "Number of durable replicas to wait for.")
     @Nullable
     Integer w;
 
-    ImportCommand(Tool tool) {
+    ImportCommand(CliContext tool) {
         this.tool = tool;
     }
 
@@ -57,32 +62,35 @@ final class ImportCommand implements Callable<Integer> {
             throw new NoSuchFileException(file.toString());
         }
         if (!piped && Files.isDirectory(file)) {
-            throw new ToolFailure(ExitCodes.ERROR, file + " is a directory");
+            throw new CommandFailure(ExitCodes.ERROR, file + " is a directory");
         }
-        JsonNode ring =
-                tool.http().send(tool.bases(), Ask.get("/v1/ring")).orFail().json();
+        JsonNode ring = tool.http()
+                .send(tool.bases(), CliRequest.get("/v1/ring"))
+                .orFail()
+                .json();
         if (piped) {
             return imported(System.in, 0, null, ring);
         }
         // A named pipe can be read only once, so it cannot be resumed.
-        Progress progress = Files.isRegularFile(file) ? progress(ring) : null;
+        ResumeCheckpoint progress = Files.isRegularFile(file) ? progress(ring) : null;
         try (InputStream in = Files.newInputStream(file)) {
             return imported(in, progress == null ? 0 : Files.size(file), progress, ring);
         }
     }
 
     /** An import resumes only for the same file content, cluster and options. */
-    private Progress progress(JsonNode ring) throws IOException {
-        return new Progress(
+    private ResumeCheckpoint progress(JsonNode ring) throws IOException {
+        return new ResumeCheckpoint(
                 tool.console(),
                 "import",
-                Progress.content(file),
+                ResumeCheckpoint.content(file),
                 ring.path("cluster").asText(),
                 String.valueOf(bucket),
                 Boolean.toString(skipExisting));
     }
 
-    private int imported(InputStream in, long total, @Nullable Progress progress, JsonNode ring) throws IOException {
+    private int imported(InputStream in, long total, @Nullable ResumeCheckpoint progress, JsonNode ring)
+            throws IOException {
         Properties kept = progress == null ? null : progress.kept();
         Properties begun = kept == null ? new Properties() : kept;
         String name = begun.getProperty("run", UUID.randomUUID().toString());
@@ -107,7 +115,7 @@ final class ImportCommand implements Callable<Integer> {
         }
     }
 
-    private static void keep(@Nullable Progress progress, String run, long bytes, long lines) {
+    private static void keep(@Nullable ResumeCheckpoint progress, String run, long bytes, long lines) {
         if (progress != null && lines > 0) {
             Properties now = new Properties();
             now.setProperty("run", run);

@@ -94,9 +94,10 @@ record ImportLine(String path, List<ImportValue> values) {
             String typed = field.toLowerCase(Locale.ROOT).replaceAll("[-_ ]", "");
             List<String> near = typed.endsWith("type") || typed.equals("mime")
                     ? List.of("contenttype")
-                    : Meant.by(typed, lower.keySet());
+                    : SpellingSuggestions.by(typed, lower.keySet());
             if (!near.isEmpty() && !ImportValue.OTHER_NAMES.contains(typed)) {
-                throw new IllegalArgumentException(field + " is not a known field; did you mean: " + lower.get(near.get(0)));
+                throw new IllegalArgumentException(
+                        field + " is not a known field; did you mean: " + lower.get(near.get(0)));
             }
             unknown.accept(field);
         });
@@ -108,8 +109,8 @@ record ImportLine(String path, List<ImportValue> values) {
         if (document.has(field + "Base64")) {
             bytes = base64(document, field + "Base64");
         } else if (plain.isMissingNode()) {
-            throw new IllegalArgumentException(
-                    "missing field " + field + (field.equals("bucket") ? "; use --bucket to set it for all lines" : ""));
+            throw new IllegalArgumentException("missing field " + field
+                    + (field.equals("bucket") ? "; use --bucket to set it for all lines" : ""));
         } else {
             // Table exporters often write a numeric key as a JSON number; use its digits.
             String text = plain.isIntegralNumber() ? plain.asText() : string(document, field);
@@ -149,7 +150,8 @@ record ImportLine(String path, List<ImportValue> values) {
             boolean carried = name.matches("[!#$%&'*+.^_`|~0-9A-Za-z-]+")
                     && value.chars().allMatch(c -> c == '\t' || (c >= ' ' && c != 0x7f && c <= 0xff));
             if (!carried) {
-                throw new IllegalArgumentException("metadata " + name + " has characters that are not allowed in an HTTP header");
+                throw new IllegalArgumentException(
+                        "metadata " + name + " has characters that are not allowed in an HTTP header");
             }
             all.put(name.toLowerCase(Locale.ROOT), value);
         }

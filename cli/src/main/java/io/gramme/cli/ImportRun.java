@@ -33,7 +33,7 @@ final class ImportRun {
             @Nullable Integer w) {}
 
     /** Receives periodic checkpoints. */
-    interface Keeper {
+    interface CheckpointListener {
         /**
          * Saves a checkpoint.
          *
@@ -48,7 +48,7 @@ final class ImportRun {
     private final Console console;
     private final Semaphore room;
     private final Set<String> unknown = new ConcurrentSkipListSet<>();
-    private final AtomicReference<@Nullable ToolFailure> failed = new AtomicReference<>();
+    private final AtomicReference<@Nullable CommandFailure> failed = new AtomicReference<>();
 
     ImportRun(ImportWrites writes, Settings settings, Console console) {
         this.writes = writes;
@@ -64,8 +64,8 @@ final class ImportRun {
      * @param total the size of the input in bytes, or 0 if unknown
      * @return the number of non-blank lines
      */
-    long run(LineInput in, long total, ProgressBar bar, Keeper keeper) throws IOException {
-        Acknowledged acknowledged = new Acknowledged(in.offset(), in.number());
+    long run(LineInput in, long total, ProgressBar bar, CheckpointListener keeper) throws IOException {
+        CompletedPrefix acknowledged = new CompletedPrefix(in.offset(), in.number());
         long lines = 0;
         try {
             String line = next(in);
@@ -86,15 +86,15 @@ final class ImportRun {
                 line = next(in);
             }
             if (!room.tryAcquire(settings.outstanding(), ImportWrites.WHOLE.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new ToolFailure(ExitCodes.TIMEOUT, "timed out waiting for the responses to the last writes");
+                throw new CommandFailure(ExitCodes.TIMEOUT, "timed out waiting for the responses to the last writes");
             }
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();
-            throw new ToolFailure(ExitCodes.ERROR, "interrupted", "run the same command again to resume");
+            throw new CommandFailure(ExitCodes.ERROR, "interrupted", "run the same command again to resume");
         } finally {
             keeper.keep(acknowledged.offset(), acknowledged.number());
         }
-        ToolFailure first = failed.get();
+        CommandFailure first = failed.get();
         if (first != null) {
             throw first;
         }
@@ -105,18 +105,18 @@ final class ImportRun {
     private @Nullable String next(LineInput in) throws IOException {
         try {
             return in.next();
-        } catch (ToolFailure noText) {
+        } catch (CommandFailure noText) {
             failed.compareAndSet(null, noText);
             return null;
         }
     }
 
-    private void send(String text, long number, Acknowledged acknowledged) {
+    private void send(String text, long number, CompletedPrefix acknowledged) {
         CompletableFuture<Void> all;
         try {
             all = writes.write(ImportLine.read(text, settings.bucket(), this::leftOut), text);
         } catch (IllegalArgumentException fault) {
-            all = CompletableFuture.failedFuture(new ToolFailure(
+            all = CompletableFuture.failedFuture(new CommandFailure(
                     ExitCodes.ERROR, String.valueOf(fault.getMessage()), "correct it and run the same command again"));
         }
         all.whenComplete((done, failure) -> {
@@ -129,12 +129,12 @@ final class ImportRun {
         });
     }
 
-    private static ToolFailure of(long number, Throwable failure) {
+    private static CommandFailure of(long number, Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        return cause instanceof ToolFailure known
-                ? new ToolFailure(known.exitCode(), "line " + number + ": " + known.getMessage(), known.next())
-                : new ToolFailure(ExitCodes.ERROR, "line " + number + ": " + cause);
+        return cause instanceof CommandFailure known
+                ? new CommandFailure(known.exitCode(), "line " + number + ": " + known.getMessage(), known.next())
+                : new CommandFailure(ExitCodes.ERROR, "line " + number + ": " + cause);
     }
 
     private void leftOut(String field) {

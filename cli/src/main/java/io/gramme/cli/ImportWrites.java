@@ -49,7 +49,7 @@ final class ImportWrites {
     final AtomicLong skipped = new AtomicLong();
     final AtomicLong expired = new AtomicLong();
 
-    ImportWrites(GrammeClient client, Tool tool, ImportRun.Settings settings, JsonNode ring) {
+    ImportWrites(GrammeClient client, CliContext tool, ImportRun.Settings settings, JsonNode ring) {
         this.client = client;
         this.settings = settings;
         this.nodes = alive(tool, ring);
@@ -59,12 +59,12 @@ final class ImportWrites {
         }
     }
 
-    private static List<URI> alive(Tool tool, JsonNode ring) {
+    private static List<URI> alive(CliContext tool, JsonNode ring) {
         List<URI> alive = new ArrayList<>();
         for (JsonNode member : ring.path("members")) {
             if (member.path("state").asText().equals("alive")) {
-                alive.add(
-                        Target.learnt(member.path("data").asText(), tool.bases().get(0)));
+                alive.add(TargetCluster.learnt(
+                        member.path("data").asText(), tool.bases().get(0)));
             }
         }
         return alive.isEmpty() ? tool.bases() : alive;
@@ -73,7 +73,7 @@ final class ImportWrites {
     /** A value with its request id. */
     private record Sent(ImportValue value, String id) {}
 
-    /** Imports one line. The future fails with a {@link ToolFailure}. */
+    /** Imports one line. The future fails with a {@link CommandFailure}. */
     CompletableFuture<Void> write(ImportLine line, String text) {
         Instant now = Instant.now();
         List<Sent> live = new ArrayList<>();
@@ -144,7 +144,7 @@ final class ImportWrites {
             return StoredJson.read(answer.body()).path("siblings");
         } catch (IOException notJson) {
             throw new CompletionException(
-                    new ToolFailure(ExitCodes.ERROR, "a node returned a response that is not JSON"));
+                    new CommandFailure(ExitCodes.ERROR, "a node returned a response that is not JSON"));
         }
     }
 
@@ -171,7 +171,8 @@ final class ImportWrites {
         String ttl = value.expires() == null
                 ? value.ttl()
                 : Math.max(1, Duration.between(Instant.now(), value.expires()).toMillis()) + "ms";
-        QueryText query = new QueryText().add("w", settings.w()).add("ttl", ttl);
+        QueryStringBuilder query =
+                new QueryStringBuilder().add("w", settings.w()).add("ttl", ttl);
         return attempt(new RawRequest("PUT", "/v1/kv/" + line.path() + query, headers, value.bytes()), 1)
                 .thenApply(answer -> {
                     if (answer.status() < SEVERAL) {
@@ -200,10 +201,10 @@ final class ImportWrites {
     private static CompletableFuture<RawAnswer> given(
             URI node, RawRequest request, @Nullable RawAnswer answer, @Nullable Throwable failure) {
         if (answer == null) {
-            return CompletableFuture.failedFuture(new ToolFailure(ExitCodes.UNAVAILABLE, String.valueOf(failure)));
+            return CompletableFuture.failedFuture(new CommandFailure(ExitCodes.UNAVAILABLE, String.valueOf(failure)));
         }
         if (answer.status() == NEEDS_CONTEXT) {
-            return CompletableFuture.failedFuture(new ToolFailure(
+            return CompletableFuture.failedFuture(new CommandFailure(
                     ExitCodes.CONFLICT,
                     "the key already has a different value, and its bucket requires a context to add another",
                     "run gramme bucket set BUCKET requireContext=false for the import, or use --skip-existing"));
@@ -215,6 +216,6 @@ final class ImportWrites {
         return expected
                 ? CompletableFuture.completedFuture(answer)
                 : CompletableFuture.failedFuture(
-                        new Answer(node, answer.status(), answer.headers(), answer.body()).failure());
+                        new CliResponse(node, answer.status(), answer.headers(), answer.body()).failure());
     }
 }

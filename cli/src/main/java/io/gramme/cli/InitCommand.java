@@ -2,7 +2,7 @@ package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.cli.ClusterBook.Machine;
+import io.gramme.cli.ClusterInventory.Machine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
             "other machine. TLS is enabled, and every request requires the generated access token."
         })
 final class InitCommand implements Callable<Integer> {
-    private final Tool tool;
+    private final CliContext tool;
 
     @Parameters(
             arity = "0..*",
@@ -50,33 +50,34 @@ final class InitCommand implements Callable<Integer> {
     String added;
 
     @Mixin
-    OwnNodeOptions place = new OwnNodeOptions();
+    InstallOptions place = new InstallOptions();
 
-    InitCommand(Tool tool) {
+    InitCommand(CliContext tool) {
         this.tool = tool;
     }
 
     @Override
     public Integer call() throws IOException {
-        OwnNodeSetup here = new OwnNodeSetup(tool, place.directory, place.noStart);
+        NodeInstaller here = new NodeInstaller(tool, place.directory, place.noStart);
         if (added != null) {
             return add(added);
         }
-        OwnNode known = OwnNode.in(place.directory).orElse(null);
+        InstalledNode known = InstalledNode.in(place.directory).orElse(null);
         if (known != null && !place.force) {
             here.tell(known);
-            tool.console().document(OwnNodeSetup.document(known), () -> "");
-            tool.console()
-                    .next("gramme init --add HOST prints a join command; gramme init --force starts over");
+            tool.console().document(NodeInstaller.document(known), () -> "");
+            tool.console().next("gramme init --add HOST prints a join command; gramme init --force starts over");
             return ExitCodes.OK;
         }
         if (!name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
-            throw new ToolFailure(ExitCodes.USAGE, "invalid cluster name; use up to 64 letters, digits, '.', '_' and '-'");
+            throw new CommandFailure(
+                    ExitCodes.USAGE, "invalid cluster name; use up to 64 letters, digits, '.', '_' and '-'");
         }
         List<Machine> machines = machines();
         check(machines);
         here.makeRoom(machines.get(0).host(), basePort, known);
-        ClusterBook book = ClusterBook.begin(name, basePort, machines, AuthorityFiles.readOrMake(here.folder(), name));
+        ClusterInventory book =
+                ClusterInventory.begin(name, basePort, machines, CaFiles.readOrMake(here.folder(), name));
         NodeSetup own = book.setup(0);
         here.write(own);
         book.save(here.folder());
@@ -88,10 +89,9 @@ final class InitCommand implements Callable<Integer> {
         invite(book, others);
         if (machines.size() == 1) {
             tool.console()
-                    .next(
-                            "gramme put demo/hello world; gramme init --add HOST adds a second machine; until then,"
- + " there is only"
-                                    + " one copy of the data");
+                    .next("gramme put demo/hello world; gramme init --add HOST adds a second machine; until then,"
+                            + " there is only"
+                            + " one copy of the data");
         }
         return ExitCodes.OK;
     }
@@ -100,7 +100,7 @@ final class InitCommand implements Callable<Integer> {
         List<Machine> machines = new ArrayList<>();
         for (String word : hosts.isEmpty() ? List.of(onlyAddress()) : hosts) {
             int sign = word.indexOf('=');
-            String zone = sign < 0 ? ClusterBook.zone(machines.size()) : zone(word.substring(sign + 1));
+            String zone = sign < 0 ? ClusterInventory.zone(machines.size()) : zone(word.substring(sign + 1));
             machines.add(new Machine(HostName.read(sign < 0 ? word : word.substring(0, sign)), zone));
         }
         return machines;
@@ -108,7 +108,8 @@ final class InitCommand implements Callable<Integer> {
 
     private static String zone(String text) {
         if (!text.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
-            throw new ToolFailure(ExitCodes.USAGE, "'" + text + "' is not a valid zone; use letters, digits, '.', '_' and '-'");
+            throw new CommandFailure(
+                    ExitCodes.USAGE, "'" + text + "' is not a valid zone; use letters, digits, '.', '_' and '-'");
         }
         return text;
     }
@@ -116,7 +117,7 @@ final class InitCommand implements Callable<Integer> {
     private static String onlyAddress() {
         List<String> addresses = ThisMachine.addresses();
         if (addresses.size() > 1) {
-            throw new ToolFailure(
+            throw new CommandFailure(
                     ExitCodes.USAGE,
                     "this machine has several addresses: " + String.join(", ", addresses),
                     "pass the address that other machines use to reach it: gramme init " + addresses.get(0));
@@ -128,7 +129,7 @@ final class InitCommand implements Callable<Integer> {
         Set<String> distinct = new LinkedHashSet<>();
         for (Machine machine : machines) {
             if (!distinct.add(machine.host())) {
-                throw new ToolFailure(
+                throw new CommandFailure(
                         ExitCodes.USAGE,
                         machine.host() + " is listed twice; each machine runs one node",
                         "to test several nodes on one machine, use gramme local up");
@@ -137,7 +138,7 @@ final class InitCommand implements Callable<Integer> {
         boolean alone = distinct.stream().allMatch(ThisMachine::isLoopback);
         for (String host : distinct) {
             if (ThisMachine.isLoopback(host) && !alone) {
-                throw new ToolFailure(
+                throw new CommandFailure(
                         ExitCodes.USAGE,
                         host + " is a loopback address; use an address that the other machines can reach",
                         "this machine has " + String.join(", ", ThisMachine.addresses()));
@@ -146,7 +147,7 @@ final class InitCommand implements Callable<Integer> {
         String first = machines.get(0).host();
         if (!ThisMachine.is(first)) {
             String own = distinct.stream().filter(ThisMachine::is).findFirst().orElse(null);
-            throw new ToolFailure(
+            throw new CommandFailure(
                     ExitCodes.USAGE,
                     first + " is not this machine, which has " + String.join(", ", ThisMachine.addresses()),
                     own == null ? "list this machine first" : "run it on " + first + ", or list " + own + " first");
@@ -154,9 +155,9 @@ final class InitCommand implements Callable<Integer> {
     }
 
     private int add(String host) throws IOException {
-        ClusterBook book = ClusterBook.in(place.directory)
+        ClusterInventory book = ClusterInventory.in(place.directory)
                 .orElseThrow(
-                        () -> new ToolFailure(
+                        () -> new CommandFailure(
                                 ExitCodes.NOT_FOUND,
                                 "no cluster was initialized in " + place.directory,
                                 "run this on the machine where gramme init was run, or create a cluster: gramme init HOST HOST HOST"));
@@ -169,8 +170,9 @@ final class InitCommand implements Callable<Integer> {
     }
 
     /** Prints the join commands for the other machines. */
-    private void invite(ClusterBook book, List<Integer> numbers) {
-        ObjectNode document = OwnNodeSetup.document(OwnNode.in(place.directory).orElseThrow());
+    private void invite(ClusterInventory book, List<Integer> numbers) {
+        ObjectNode document =
+                NodeInstaller.document(InstalledNode.in(place.directory).orElseThrow());
         ArrayNode joins = document.putArray("machines");
         StringBuilder text = new StringBuilder();
         for (int number : numbers) {
@@ -190,8 +192,9 @@ final class InitCommand implements Callable<Integer> {
         }
         if (!numbers.isEmpty()) {
             tool.console()
-                    .note("\nRun this on each of the other machines. Keep the codes secret: they grant access to the cluster."
-                            + " gramme join - reads a code from stdin.\n");
+                    .note(
+                            "\nRun this on each of the other machines. Keep the codes secret: they grant access to the cluster."
+                                    + " gramme join - reads a code from stdin.\n");
         }
         tool.console().document(document, text::toString);
     }

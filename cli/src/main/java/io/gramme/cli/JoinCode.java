@@ -29,7 +29,7 @@ final class JoinCode {
     private static final int CHECKSUM = 4;
     private static final int MOST_BYTES = 64 << 10;
     private static final int SECRET_BYTES = 32;
-    private static final int MOST_FOUNDERS = 64;
+    private static final int MAX_INITIAL_MEMBERS = 64;
 
     /** Matches a complete join command, in case the user pasted more than the code. */
     private static final Pattern COMMAND = Pattern.compile("(?:\\S*gramme\\s+)?join\\s+(.*)", Pattern.DOTALL);
@@ -47,7 +47,7 @@ final class JoinCode {
     /**
      * Decodes a pasted code.
      *
-     * @throws ToolFailure if the code is truncated or altered
+     * @throws CommandFailure if the code is truncated or altered
      */
     static NodeSetup read(String pasted) {
         Matcher command = COMMAND.matcher(pasted.strip());
@@ -65,7 +65,8 @@ final class JoinCode {
         }
         int whole = HEAD + (ByteBuffer.wrap(code).getShort(1) & 0xffff) + CHECKSUM;
         if (code.length < whole) {
-            throw wrong("the join code is truncated: " + text.length() + " of " + length(whole) + " characters are present");
+            throw wrong("the join code is truncated: " + text.length() + " of " + length(whole)
+                    + " characters are present");
         }
         int sum = ByteBuffer.wrap(code).getInt(code.length - CHECKSUM);
         boolean same =
@@ -74,7 +75,7 @@ final class JoinCode {
             throw wrong("the join code is damaged: a character was changed or appended");
         }
         if (code[0] != VERSION) {
-            throw new ToolFailure(
+            throw new CommandFailure(
                     ExitCodes.USAGE,
                     "the join code was created by a different release",
                     "install the same release on all machines");
@@ -86,8 +87,9 @@ final class JoinCode {
         }
     }
 
-    private static ToolFailure wrong(String what) {
-        return new ToolFailure(ExitCodes.USAGE, what, "copy the whole line that gramme init printed for this machine");
+    private static CommandFailure wrong(String what) {
+        return new CommandFailure(
+                ExitCodes.USAGE, what, "copy the whole line that gramme init printed for this machine");
     }
 
     /** The number of base64 characters for the given number of bytes. */
@@ -107,9 +109,9 @@ final class JoinCode {
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeUTF(cluster.name());
             out.writeShort(cluster.basePort());
-            out.writeByte(cluster.founders().size());
-            for (String founder : cluster.founders()) {
-                out.writeUTF(founder);
+            out.writeByte(cluster.initialMembers().size());
+            for (String initialMember : cluster.initialMembers()) {
+                out.writeUTF(initialMember);
             }
             out.writeUTF(setup.name());
             out.writeUTF(setup.zone());
@@ -131,9 +133,9 @@ final class JoinCode {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(fields));
         String cluster = in.readUTF();
         int port = in.readUnsignedShort();
-        String[] founders = new String[Math.min(MOST_FOUNDERS, in.readUnsignedByte())];
-        for (int i = 0; i < founders.length; i++) {
-            founders[i] = in.readUTF();
+        String[] initialMembers = new String[Math.min(MAX_INITIAL_MEMBERS, in.readUnsignedByte())];
+        for (int i = 0; i < initialMembers.length; i++) {
+            initialMembers[i] = in.readUTF();
         }
         String name = in.readUTF();
         String zone = in.readUTF();
@@ -144,7 +146,7 @@ final class JoinCode {
         byte[] secret = in.readNBytes(SECRET_BYTES);
         byte[] token = in.readNBytes(SECRET_BYTES);
         return new NodeSetup(
-                new NodeSetup.Cluster(cluster, port, List.of(founders), secret, token, authority),
+                new NodeSetup.Cluster(cluster, port, List.of(initialMembers), secret, token, authority),
                 name,
                 zone,
                 host,

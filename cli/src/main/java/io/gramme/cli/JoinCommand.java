@@ -1,6 +1,6 @@
 package io.gramme.cli;
 
-import io.gramme.ring.text.SavedText;
+import io.gramme.ring.text.TextDecoding;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -16,33 +16,33 @@ import picocli.CommandLine.Parameters;
             "Writes the node's files to one directory, starts the node, and waits until it is ready."
         })
 final class JoinCommand implements Callable<Integer> {
-    private final Tool tool;
+    private final CliContext tool;
 
     @Parameters(
             arity = "1..*",
             paramLabel = "CODE",
             description = "The secret join code for this machine; - reads it from stdin, which keeps it out of the"
- + " shell history.")
+                    + " shell history.")
     List<String> code = List.of();
 
     @Mixin
-    OwnNodeOptions place = new OwnNodeOptions();
+    InstallOptions place = new InstallOptions();
 
-    JoinCommand(Tool tool) {
+    JoinCommand(CliContext tool) {
         this.tool = tool;
     }
 
     @Override
     public Integer call() throws IOException {
         String text = String.join(" ", code);
-        NodeSetup setup = JoinCode.read(text.equals("-") ? SavedText.of(System.in.readAllBytes()) : text);
-        OwnNodeSetup here = new OwnNodeSetup(tool, place.directory, place.noStart);
-        OwnNode known = OwnNode.in(place.directory).orElse(null);
+        NodeSetup setup = JoinCode.read(text.equals("-") ? TextDecoding.of(System.in.readAllBytes()) : text);
+        NodeInstaller here = new NodeInstaller(tool, place.directory, place.noStart);
+        InstalledNode known = InstalledNode.in(place.directory).orElse(null);
         if (known != null && !place.force) {
             return stays(here, known, setup);
         }
         if (!ThisMachine.is(setup.host())) {
-            throw new ToolFailure(
+            throw new CommandFailure(
                     ExitCodes.USAGE,
                     "this code is for " + setup.host() + ", but this machine has "
                             + String.join(", ", ThisMachine.addresses()),
@@ -52,11 +52,12 @@ final class JoinCommand implements Callable<Integer> {
         here.write(setup);
         boolean serves = here.start(true);
         tool.console()
-                .document(OwnNodeSetup.document(OwnNode.in(place.directory).orElseThrow()), () -> "");
+                .document(
+                        NodeInstaller.document(InstalledNode.in(place.directory).orElseThrow()), () -> "");
         if (serves) {
             tool.console()
                     .next(
-                            setup.isFounder()
+                            setup.isInitialMember()
                                     ? "gramme cluster status"
                                     : "gramme plan join " + setup.name() + " assigns partitions to it");
         }
@@ -64,13 +65,13 @@ final class JoinCommand implements Callable<Integer> {
     }
 
     /** Handles an existing node: repeating its join succeeds, and a code for another node is a conflict. */
-    private int stays(OwnNodeSetup here, OwnNode known, NodeSetup setup) {
+    private int stays(NodeInstaller here, InstalledNode known, NodeSetup setup) {
         here.tell(known);
         if (known.cluster().equals(setup.cluster().name()) && known.name().equals(setup.name())) {
-            tool.console().document(OwnNodeSetup.document(known), () -> "");
+            tool.console().document(NodeInstaller.document(known), () -> "");
             return ExitCodes.OK;
         }
-        throw new ToolFailure(
+        throw new CommandFailure(
                 ExitCodes.CONFLICT,
                 "nothing was changed: the code is for " + setup.name() + " of "
                         + setup.cluster().name(),

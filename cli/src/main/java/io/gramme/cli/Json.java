@@ -42,7 +42,7 @@ public final class Json {
     }
 
     /** Parses a response that contains stored values, which {@link StoredJson} preserves exactly. */
-    static JsonNode stored(Answer answer) {
+    static JsonNode stored(CliResponse answer) {
         try {
             return StoredJson.read(answer.body());
         } catch (IOException notJson) {

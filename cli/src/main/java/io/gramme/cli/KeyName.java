@@ -5,11 +5,12 @@ package io.gramme.cli;
  * including further slashes.
  */
 record KeyName(String bucket, String key) {
-    /** @throws ToolFailure ({@code USAGE}) if the bucket or the key is missing */
+    /** @throws CommandFailure ({@code USAGE}) if the bucket or the key is missing */
     static KeyName of(String text) {
         int slash = text.indexOf('/');
         if (slash <= 0 || slash == text.length() - 1) {
-            throw new ToolFailure(ExitCodes.USAGE, "'" + text + "' is not a valid key; use BUCKET/KEY, such as cart/alice");
+            throw new CommandFailure(
+                    ExitCodes.USAGE, "'" + text + "' is not a valid key; use BUCKET/KEY, such as cart/alice");
         }
         return new KeyName(text.substring(0, slash), text.substring(slash + 1));
     }
@@ -26,7 +27,7 @@ record KeyName(String bucket, String key) {
 
     /** Percent-encodes every byte except letters, digits, {@code -}, {@code _} and {@code ~}. */
     static String escaped(String text) {
-        return escaped(Typed.bytes(text));
+        return escaped(ArgumentBytes.bytes(text));
     }
 
     /** Percent-encodes arbitrary bytes. */

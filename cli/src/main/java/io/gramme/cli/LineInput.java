@@ -1,6 +1,6 @@
 package io.gramme.cli;
 
-import io.gramme.ring.text.SavedText;
+import io.gramme.ring.text.TextDecoding;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads lines in any encoding that {@link SavedText} supports, with any line ending. Unlike a {@code Reader}, it tracks
+ * Reads lines in any encoding that {@link TextDecoding} supports, with any line ending. Unlike a {@code Reader}, it tracks
  * the byte offset after each line.
  */
 final class LineInput implements Closeable {
@@ -33,7 +33,7 @@ final class LineInput implements Closeable {
     LineInput(InputStream in, long from, long before) throws IOException {
         this.in = new BufferedInputStream(in, BUFFER);
         this.in.mark(2);
-        this.charset = SavedText.charset(this.in.readNBytes(2));
+        this.charset = TextDecoding.charset(this.in.readNBytes(2));
         this.in.reset();
         this.in.skipNBytes(from);
         this.offset = from;
@@ -43,7 +43,7 @@ final class LineInput implements Closeable {
     /**
      * Returns the next line without its terminator, or {@code null} at the end of the input.
      *
-     * @throws ToolFailure if the line is not valid in the detected encoding
+     * @throws CommandFailure if the line is not valid in the detected encoding
      */
     @Nullable
     String next() throws IOException {
@@ -61,9 +61,9 @@ final class LineInput implements Closeable {
             keep(line, unit);
         }
         try {
-            return SavedText.of(line.toByteArray(), charset, number);
+            return TextDecoding.of(line.toByteArray(), charset, number);
         } catch (IOException noText) {
-            throw new ToolFailure(
+            throw new CommandFailure(
                     ExitCodes.ERROR,
                     String.valueOf(noText.getMessage()),
                     "for many Windows files, this converts them: iconv -f WINDOWS-1252 -t UTF-8 FILE");
@@ -80,7 +80,7 @@ final class LineInput implements Closeable {
         int second = in.read();
         offset += second < 0 ? 1 : 2;
         if (second < 0) {
-            throw new ToolFailure(ExitCodes.ERROR, "the file ends in the middle of a character, at line " + number);
+            throw new CommandFailure(ExitCodes.ERROR, "the file ends in the middle of a character, at line " + number);
         }
         return charset.equals(StandardCharsets.UTF_16LE) ? second << 8 | first : first << 8 | second;
     }

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
         })
 final class ListCommand implements Callable<Integer> {
     private static final int USUAL = 100;
-    private final Tool tool;
+    private final CliContext tool;
 
     @Parameters(paramLabel = "BUCKET", description = "The bucket.")
     String bucket = "";
@@ -40,14 +40,14 @@ final class ListCommand implements Callable<Integer> {
     @Option(names = "--values", description = "Includes the values.")
     boolean values;
 
-    ListCommand(Tool tool) {
+    ListCommand(CliContext tool) {
         this.tool = tool;
     }
 
     @Override
     public Integer call() {
         if (limit < 1) {
-            throw new ToolFailure(ExitCodes.USAGE, "--limit must be at least 1; use --all for no limit");
+            throw new CommandFailure(ExitCodes.USAGE, "--limit must be at least 1; use --all for no limit");
         }
         Listing listing = new Listing(tool, bucket, prefix, values);
         ObjectNode whole = Json.object().put("bucket", bucket);

@@ -2,7 +2,7 @@ package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import org.jspecify.annotations.Nullable;
 
 /** Fetches a bucket's keys page by page, in ring order. */
@@ -13,12 +13,12 @@ final class Listing {
     /** The page size with values, which may be large and are held in memory. */
     private static final int PAGE_OF_VALUES = 100;
 
-    private final Tool tool;
+    private final CliContext tool;
     private final String bucket;
     private final @Nullable String prefix;
     private final boolean values;
 
-    Listing(Tool tool, String bucket, @Nullable String prefix, boolean values) {
+    Listing(CliContext tool, String bucket, @Nullable String prefix, boolean values) {
         this.tool = tool;
         this.bucket = bucket;
         this.prefix = prefix;
@@ -45,14 +45,14 @@ final class Listing {
      * @param cursor the previous page's cursor, or {@code null} for the first page
      */
     Page page(int limit, @Nullable String cursor) {
-        QueryText query = new QueryText()
+        QueryStringBuilder query = new QueryStringBuilder()
                 .add("prefix", prefix)
                 .add("limit", Math.min(limit, values ? PAGE_OF_VALUES : PAGE))
                 .add("cursor", cursor)
                 .add("values", values ? "true" : null)
                 .add("timeout", tool.timeout);
-        Ask ask = Ask.get("/v1/kv/" + KeyName.escaped(bucket) + query);
-        Answer answer = tool.http(java.time.Duration.ofSeconds(30))
+        CliRequest ask = CliRequest.get("/v1/kv/" + KeyName.escaped(bucket) + query);
+        CliResponse answer = tool.http(java.time.Duration.ofSeconds(30))
                 .send(tool.bases(), ask)
                 .orFail();
         ObjectNode document = (ObjectNode) Json.stored(answer);

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /** The name and admin address of a live member that a command contacts individually. */
 record LiveMember(String name, URI admin) {
     /** Returns the wanted member, or else all live members sorted by name, with a warning for each other member. */
-    static List<LiveMember> all(Tool tool, @Nullable String wanted) {
-        ClusterPeek peek = ClusterPeek.of(tool, wanted);
+    static List<LiveMember> all(CliContext tool, @Nullable String wanted) {
+        AdminClient peek = AdminClient.of(tool, wanted);
         return documents(tool, peek, wanted).stream()
                 .map(member -> new LiveMember(
                         member.path("name").asText(), peek.to(member).admin()))
@@ -18,7 +18,7 @@ record LiveMember(String name, URI admin) {
     }
 
     /** Returns the same members' entries in the cluster document, without contacting them. */
-    static List<JsonNode> documents(Tool tool, ClusterPeek peek, @Nullable String wanted) {
+    static List<JsonNode> documents(CliContext tool, AdminClient peek, @Nullable String wanted) {
         List<JsonNode> members = new ArrayList<>();
         for (JsonNode member : ClusterCommand.byName(peek.cluster().path("members"))) {
             String name = member.path("name").asText();

@@ -7,15 +7,17 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
 /** Starts an additional node in a local cluster. The node joins the ring only through a plan. */
-@Command(name = "add", description = "Starts an additional node with the next number. Use a plan to assign partitions to it.")
+@Command(
+        name = "add",
+        description = "Starts an additional node with the next number. Use a plan to assign partitions to it.")
 final class LocalAddCommand implements Callable<Integer> {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    private final Tool tool;
+    private final CliContext tool;
 
     private final LocalCommand local;
 
-    LocalAddCommand(Tool tool, LocalCommand local) {
+    LocalAddCommand(CliContext tool, LocalCommand local) {
         this.tool = tool;
         this.local = local;
     }
@@ -24,7 +26,7 @@ final class LocalAddCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         Path directory = local.directory;
         LocalCluster known = LocalCluster.open(directory)
-                .orElseThrow(() -> new ToolFailure(
+                .orElseThrow(() -> new CommandFailure(
                         ExitCodes.NOT_FOUND, "there is no local cluster in " + directory, "gramme local up"));
         LocalCluster grown = LocalCluster.grow(directory, known);
         LocalNode added = grown.nodes().get(grown.nodes().size() - 1);
@@ -43,8 +45,8 @@ final class LocalAddCommand implements Callable<Integer> {
     /** A node that has not joined the ring is ready once it has fetched the ring. */
     private static String waitingFor(NodeHttp http, LocalNode node) {
         try {
-            return http.send(node.data(), NodeHttp.Ask.get("/v1/ring")).isGood() ? "" : "no ring yet";
-        } catch (ToolFailure notYet) {
+            return http.send(node.data(), NodeHttp.CliRequest.get("/v1/ring")).isGood() ? "" : "no ring yet";
+        } catch (CommandFailure notYet) {
             return String.valueOf(notYet.getMessage());
         }
     }

@@ -1,7 +1,7 @@
 package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
@@ -34,13 +34,13 @@ final class LocalCluster {
             "-Xms64m -Xmx512m -XX:MetaspaceSize=64m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError";
 
     private final Path directory;
-    private final int founders;
+    private final int initialMembers;
     private final List<LocalNode> nodes;
 
-    /** @param founders the number of initial members; the remaining nodes were added later */
-    private LocalCluster(Path directory, int count, int founders, int basePort) {
+    /** @param initialMembers the number of initial members; the remaining nodes were added later */
+    private LocalCluster(Path directory, int count, int initialMembers, int basePort) {
         this.directory = directory.toAbsolutePath().normalize();
-        this.founders = founders;
+        this.initialMembers = initialMembers;
         List<LocalNode> made = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
             made.add(new LocalNode(i, this.directory.resolve("n" + i), LocalPorts.ofNode(basePort, i)));
@@ -50,7 +50,7 @@ final class LocalCluster {
 
     /** Reads the cluster's properties file, if the directory has one. */
     static Optional<Properties> kept(Path directory) {
-        return Home.read(directory.resolve(FILE));
+        return CliDirectory.read(directory.resolve(FILE));
     }
 
     /** Opens the cluster in a directory, if there is one. */
@@ -64,7 +64,8 @@ final class LocalCluster {
                         Integer.parseInt(kept.getProperty("founders", nodes)),
                         Integer.parseInt(kept.getProperty("basePort")));
             } catch (NumberFormatException broken) {
-                throw new ToolFailure(ExitCodes.ERROR, directory.resolve(FILE) + " has a missing or invalid number", null);
+                throw new CommandFailure(
+                        ExitCodes.ERROR, directory.resolve(FILE) + " has a missing or invalid number", null);
             }
         });
     }
@@ -78,7 +79,7 @@ final class LocalCluster {
         Properties kept = new Properties();
         kept.setProperty("nodes", Integer.toString(count));
         kept.setProperty("basePort", Integer.toString(basePort));
-        Home.write(
+        CliDirectory.write(
                 directory.resolve(FILE), kept, "A local Gramme cluster: gramme local status|stop|start|down --dir .");
         return cluster;
     }
@@ -88,18 +89,18 @@ final class LocalCluster {
         Properties kept = kept(directory).orElseGet(Properties::new);
         int count = known.nodes.size() + 1;
         int basePort = Integer.parseInt(kept.getProperty("basePort"));
-        String replicas = kept.getProperty("replicas", Integer.toString(Math.min(3, known.founders)));
+        String replicas = kept.getProperty("replicas", Integer.toString(Math.min(3, known.initialMembers)));
         int taken = LocalPorts.taken(LocalPorts.ofNode(basePort, count), 1);
         if (taken != 0) {
-            throw new ToolFailure(ExitCodes.ERROR, "port " + taken + ", which the new node needs, is in use");
+            throw new CommandFailure(ExitCodes.ERROR, "port " + taken + ", which the new node needs, is in use");
         }
-        LocalCluster grown = new LocalCluster(known.directory, count, known.founders, basePort);
+        LocalCluster grown = new LocalCluster(known.directory, count, known.initialMembers, basePort);
         LocalNode added = grown.nodes.get(count - 1);
         LocalNodeFile.create(added, known.nodes, Integer.parseInt(replicas));
         kept.setProperty("nodes", Integer.toString(count));
-        kept.setProperty("founders", Integer.toString(known.founders));
+        kept.setProperty("founders", Integer.toString(known.initialMembers));
         kept.setProperty("replicas", replicas);
-        Home.write(
+        CliDirectory.write(
                 directory.resolve(FILE), kept, "A local Gramme cluster: gramme local status|stop|start|down --dir .");
         return grown;
     }
@@ -122,7 +123,7 @@ final class LocalCluster {
         return nodes.stream()
                 .filter(node -> node.name().equals(wanted))
                 .findFirst()
-                .orElseThrow(() -> new ToolFailure(
+                .orElseThrow(() -> new CommandFailure(
                         ExitCodes.USAGE, "there is no node " + name + "; the nodes are n1 to n" + nodes.size()));
     }
 
@@ -130,10 +131,11 @@ final class LocalCluster {
     void start(LocalNode node) throws IOException {
         int taken = LocalPorts.taken(node.dataPort(), 1);
         if (taken != 0) {
-            throw new ToolFailure(
+            throw new CommandFailure(
                     ExitCodes.ERROR,
                     "port " + taken + ", which " + node.name() + " needs, is in use",
-                    "stop the process that listens there; it may be the cluster that " + directory + " was copied from");
+                    "stop the process that listens there; it may be the cluster that " + directory
+                            + " was copied from");
         }
         LocalNodeFile.nameDataHere(node);
         node.folder().start(Map.of("GRAMME_NODE_OPTS", JVM));
@@ -148,7 +150,7 @@ final class LocalCluster {
      * Waits until all running nodes are ready and consider each other alive.
      *
      * @param credentials for nodes that require authentication
-     * @throws ToolFailure on timeout, or if a process exits, in which case the message includes the end of its log
+     * @throws CommandFailure on timeout, or if a process exits, in which case the message includes the end of its log
      */
     void awaitReady(Duration patience, Credentials credentials) {
         NodeHttp http = new NodeHttp(Duration.ofSeconds(1), credentials);
@@ -176,13 +178,13 @@ final class LocalCluster {
 
     private static String missing(NodeHttp http, LocalNode node, List<LocalNode> started) {
         try {
-            Answer ready = http.send(node.admin(), Ask.get("/health/ready"));
-            String waitingFor = ready.isGood() ? "" : ClusterPeek.waitingFor(ready);
+            CliResponse ready = http.send(node.admin(), CliRequest.get("/health/ready"));
+            String waitingFor = ready.isGood() ? "" : AdminClient.waitingFor(ready);
             // A drained node is intentionally not ready, so do not wait for it.
             if (!waitingFor.isEmpty() && !waitingFor.equals(DRAINED)) {
                 return node.name() + " is waiting for: " + waitingFor;
             }
-            JsonNode known = http.send(node.admin(), Ask.get("/v1/admin/members"))
+            JsonNode known = http.send(node.admin(), CliRequest.get("/v1/admin/members"))
                     .orFail()
                     .json();
             for (LocalNode other : started) {
@@ -191,7 +193,7 @@ final class LocalCluster {
                 }
             }
             return "";
-        } catch (ToolFailure refused) {
+        } catch (CommandFailure refused) {
             if (refused.exitCode() == ExitCodes.AUTH) {
                 throw refused;
             }

@@ -16,22 +16,24 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 
 /** Manages a cluster of node processes on this machine. */
-@Command(name = "local", description = "Manages a local cluster: node processes on this machine, with their data in one directory.")
+@Command(
+        name = "local",
+        description = "Manages a local cluster: node processes on this machine, with their data in one directory.")
 final class LocalCommand {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int MOST_NODES = 32;
     private static final String ONE_OR_ALL = "The node: 2 or n2 (default: all).";
 
-    private final Tool tool;
+    private final CliContext tool;
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
             scope = ScopeType.INHERIT,
             description = "The cluster's directory (default: ~/.gramme/local).")
-    Path directory = Home.local();
+    Path directory = CliDirectory.local();
 
-    LocalCommand(Tool tool) {
+    LocalCommand(CliContext tool) {
         this.tool = tool;
     }
 
@@ -39,7 +41,9 @@ final class LocalCommand {
         return new CommandLine(this).addSubcommand(new LocalAddCommand(tool, this));
     }
 
-    @Command(name = "up", description = "Starts the nodes and waits until they are ready and have discovered each other.")
+    @Command(
+            name = "up",
+            description = "Starts the nodes and waits until they are ready and have discovered each other.")
     int up(
             @Option(
                             names = {"-n", "--nodes"},
@@ -58,14 +62,14 @@ final class LocalCommand {
         LocalCluster known = LocalCluster.open(directory).orElse(null);
         LocalCluster cluster = known == null ? create(wanted == null ? 3 : wanted, basePort) : known;
         if (wanted != null && wanted != cluster.nodes().size()) {
-            throw new ToolFailure(
+            throw new CommandFailure(
                     ExitCodes.USAGE,
                     directory + " holds a cluster of " + cluster.nodes().size() + " nodes",
                     "delete it with gramme local down --purge, or use --dir for a second cluster");
         }
         int firstPort = cluster.nodes().get(0).dataPort();
         if (basePort != null && basePort != firstPort) {
-            throw new ToolFailure(
+            throw new CommandFailure(
                     ExitCodes.USAGE,
                     directory + " holds a cluster whose ports begin at " + firstPort,
                     "delete it with gramme local down --purge, or use --dir for a second cluster");
@@ -82,7 +86,7 @@ final class LocalCommand {
         boolean found = directory
                 .toAbsolutePath()
                 .normalize()
-                .equals(Home.local().toAbsolutePath().normalize());
+                .equals(CliDirectory.local().toAbsolutePath().normalize());
         String where = found ? "" : " -e " + endpoint;
         tool.console().next("gramme put demo/hello world" + where + "; gramme get demo/hello" + where);
         return ExitCodes.OK;
@@ -90,13 +94,13 @@ final class LocalCommand {
 
     private LocalCluster create(int nodes, @Nullable Integer basePort) throws IOException {
         if (nodes < 1 || nodes > MOST_NODES) {
-            throw new ToolFailure(ExitCodes.USAGE, "-n must be between 1 and " + MOST_NODES);
+            throw new CommandFailure(ExitCodes.USAGE, "-n must be between 1 and " + MOST_NODES);
         }
         Integer fixed = basePort == null ? basePortOfEnvironment() : basePort;
         int base = fixed == null ? LocalPorts.freeBase(nodes) : fixed;
         int taken = LocalPorts.taken(base, nodes);
         if (taken != 0) {
-            throw new ToolFailure(
+            throw new CommandFailure(
                     ExitCodes.ERROR, "port " + taken + " is in use", "choose another block with --base-port");
         }
         if (base != LocalPorts.DEFAULT_BASE && fixed == null) {
@@ -112,7 +116,7 @@ final class LocalCommand {
             return null;
         }
         if (!text.matches("[0-9]{4,5}")) {
-            throw new ToolFailure(ExitCodes.USAGE, "GRAMME_BASE_PORT is '" + text + "', which is not a valid port");
+            throw new CommandFailure(ExitCodes.USAGE, "GRAMME_BASE_PORT is '" + text + "', which is not a valid port");
         }
         return Integer.valueOf(text);
     }
@@ -172,7 +176,9 @@ final class LocalCommand {
         return ExitCodes.OK;
     }
 
-    @Command(name = "start", description = "Starts one or all stopped nodes and waits until they are ready and discovered.")
+    @Command(
+            name = "start",
+            description = "Starts one or all stopped nodes and waits until they are ready and discovered.")
     int start(@Parameters(paramLabel = "N", arity = "0..1", description = ONE_OR_ALL) @Nullable String node)
             throws IOException {
         LocalCluster cluster = existing();
@@ -188,8 +194,7 @@ final class LocalCommand {
     }
 
     @Command(name = "down", description = "Stops all nodes; with --purge, also deletes their data.")
-    int down(@Option(names = "--purge", description = "Deletes the nodes' data.") boolean purge)
-            throws IOException {
+    int down(@Option(names = "--purge", description = "Deletes the nodes' data.") boolean purge) throws IOException {
         LocalCluster cluster = existing();
         for (LocalNode node : cluster.nodes()) {
             cluster.stop(node, false);
@@ -203,7 +208,7 @@ final class LocalCommand {
 
     private LocalCluster existing() {
         return LocalCluster.open(directory)
-                .orElseThrow(() -> new ToolFailure(
+                .orElseThrow(() -> new CommandFailure(
                         ExitCodes.NOT_FOUND, "there is no local cluster in " + directory, "gramme local up"));
     }
 }

@@ -29,8 +29,8 @@ record LocalNode(int number, Path directory, int dataPort) {
         return "127.0.0.1:" + (dataPort + port);
     }
 
-    NodeFolder folder() {
-        return new NodeFolder(directory);
+    ManagedNodeDirectory folder() {
+        return new ManagedNodeDirectory(directory);
     }
 
     Path configuration() {

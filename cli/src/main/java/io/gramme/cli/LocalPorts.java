@@ -34,6 +34,6 @@ final class LocalPorts {
                 return base;
             }
         }
-        throw new ToolFailure(ExitCodes.ERROR, "no free block of ports was found; choose one with --base-port");
+        throw new CommandFailure(ExitCodes.ERROR, "no free block of ports was found; choose one with --base-port");
     }
 }

@@ -1,26 +1,26 @@
 package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Shows the partition and preference list of a key. */
 @Command(name = "locate", description = "Shows a key's partition, owners and fallbacks.")
 final class LocateCommand implements Runnable {
-    private final Tool tool;
+    private final CliContext tool;
 
     @Parameters(paramLabel = "B/K", description = "Bucket and key.")
     String key = "";
 
-    LocateCommand(Tool tool) {
+    LocateCommand(CliContext tool) {
         this.tool = tool;
     }
 
     @Override
     public void run() {
         KeyName name = KeyName.of(key);
-        Ask ask = Ask.get("/v1/locate/" + name.path());
+        CliRequest ask = CliRequest.get("/v1/locate/" + name.path());
         JsonNode where = tool.http().send(tool.bases(), ask).orFail().json();
         tool.console()
                 .document(

@@ -10,14 +10,20 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /** Writes the man pages. */
-@Command(name = "man", description = "Writes the man pages of all commands to a directory. The distribution already includes them.")
+@Command(
+        name = "man",
+        description = "Writes the man pages of all commands to a directory. The distribution already includes them.")
 final class ManCommand implements Callable<Integer> {
-    private final Tool tool;
+    private final CliContext tool;
 
-    @Option(names = "--to", required = true, paramLabel = "DIR", description = "Output directory, such as share/man/man1.")
+    @Option(
+            names = "--to",
+            required = true,
+            paramLabel = "DIR",
+            description = "Output directory, such as share/man/man1.")
     Path directory = Path.of("");
 
-    ManCommand(Tool tool) {
+    ManCommand(CliContext tool) {
         this.tool = tool;
     }
 

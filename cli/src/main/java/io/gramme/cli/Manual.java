@@ -27,7 +27,9 @@ final class Manual {
             new String[] {"GRAMME_ENDPOINTS", "data addresses of nodes, comma separated"},
             new String[] {"GRAMME_PROFILE", "profile to use"},
             new String[] {"GRAMME_TOKEN", "access token"},
-            new String[] {"GRAMME_DIR", "directory for profiles, shell history and the local cluster (default: ~/.gramme)"},
+            new String[] {
+                "GRAMME_DIR", "directory for profiles, shell history and the local cluster (default: ~/.gramme)"
+            },
             new String[] {"GRAMME_BASE_PORT", "data port of the first node of a new local cluster"},
             new String[] {"NO_COLOR", "disables coloured output"});
 

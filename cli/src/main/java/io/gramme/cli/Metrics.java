@@ -42,7 +42,7 @@ final class Metrics {
      * @param text the value for table output
      * @param document the value for JSON output
      */
-    record Shown(String name, String labels, String text, ObjectNode document) {}
+    record DisplayedMetric(String name, String labels, String text, ObjectNode document) {}
 
     private final List<Sample> samples = new ArrayList<>();
     private final Map<String, String> types = new LinkedHashMap<>();
@@ -94,14 +94,14 @@ final class Metrics {
     }
 
     /** All metrics in input order, with histograms last. */
-    List<Shown> shown() {
+    List<DisplayedMetric> shown() {
         Map<String, Histogram> histograms = new LinkedHashMap<>();
-        List<Shown> all = new ArrayList<>();
+        List<DisplayedMetric> all = new ArrayList<>();
         for (Sample sample : samples) {
             String base = histogramOf(sample.name);
             if (base.isEmpty()) {
                 ObjectNode document = document(sample.name, sample.labels).put("value", sample.value);
-                all.add(new Shown(sample.name, sample.labels, plain(sample.value), document));
+                all.add(new DisplayedMetric(sample.name, sample.labels, plain(sample.value), document));
             } else {
                 add(histograms, base, sample);
             }
@@ -134,7 +134,7 @@ final class Metrics {
         }
     }
 
-    private static Shown shown(String key, Histogram histogram) {
+    private static DisplayedMetric shown(String key, Histogram histogram) {
         int brace = key.indexOf('{');
         String name = key.substring(0, brace);
         String labels = key.substring(brace + 1);
@@ -149,7 +149,7 @@ final class Metrics {
             document.put("p" + Math.round(q * 100), bound);
             text.append(" p").append(Math.round(q * 100)).append("≤").append(short3(bound));
         }
-        return new Shown(name, labels, text.toString(), document);
+        return new DisplayedMetric(name, labels, text.toString(), document);
     }
 
     private static ObjectNode document(String name, String labels) {

@@ -3,7 +3,7 @@ package io.gramme.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -17,30 +17,30 @@ final class NodeCommand {
     private static final String STORAGE = "gramme_storage_bytes";
     private static final String NODE = "The node's name (default: the node that responds).";
 
-    private final Tool tool;
+    private final CliContext tool;
 
-    NodeCommand(Tool tool) {
+    NodeCommand(CliContext tool) {
         this.tool = tool;
     }
 
     CommandLine commandLine() {
         return new CommandLine(this)
-                .addSubcommand("start", OwnNodeSwitch.start(tool))
-                .addSubcommand("stop", OwnNodeSwitch.stop(tool))
-                .addSubcommand("restart", OwnNodeSwitch.restart(tool))
+                .addSubcommand("start", NodeLifecycleCommand.start(tool))
+                .addSubcommand("stop", NodeLifecycleCommand.stop(tool))
+                .addSubcommand("restart", NodeLifecycleCommand.restart(tool))
                 .addSubcommand("drain", DrainCommand.drain(tool))
                 .addSubcommand("undrain", DrainCommand.undrain(tool));
     }
 
     @Command(name = "info", description = "Shows the name, addresses, version, health, disk usage and load of a node.")
     int info(@Parameters(arity = "0..1", paramLabel = "NODE", description = NODE) @Nullable String node) {
-        ClusterPeek peek = ClusterPeek.of(tool, node);
+        AdminClient peek = AdminClient.of(tool, node);
         String name = peek.cluster().path("node").asText();
         ObjectNode document = (ObjectNode) get(peek, "/v1/admin/members/" + KeyName.escaped(name));
         JsonNode version = get(peek, "/version");
         document.put("version", version.path("version").asText());
         document.put("java", version.path("java").asText());
-        Answer ready = peek.http().send(peek.admin(), Ask.get("/health/ready"));
+        CliResponse ready = peek.http().send(peek.admin(), CliRequest.get("/health/ready"));
         document.put("ready", ready.isGood());
         Metrics metrics = Metrics.parse(new String(answer(peek, "/metrics").body(), StandardCharsets.UTF_8));
         put(document, "keys", metrics, "gramme_storage_keys");
@@ -66,15 +66,18 @@ final class NodeCommand {
     @Command(name = "stats", description = "Shows a node's metrics, with histograms as count, mean and quantiles.")
     int stats(
             @Parameters(arity = "0..1", paramLabel = "NODE", description = NODE) @Nullable String node,
-            @Option(names = "--match", paramLabel = "TEXT", description = "Shows only metrics whose name contains this text.")
+            @Option(
+                            names = "--match",
+                            paramLabel = "TEXT",
+                            description = "Shows only metrics whose name contains this text.")
                     @Nullable
                     String match) {
-        Answer answer = answer(ClusterPeek.of(tool, node), "/metrics");
+        CliResponse answer = answer(AdminClient.of(tool, node), "/metrics");
         Metrics metrics = Metrics.parse(new String(answer.body(), StandardCharsets.UTF_8));
-        ObjectNode document = ClusterPeek.signed(answer);
+        ObjectNode document = AdminClient.signed(answer);
         ArrayNode all = document.putArray("metrics");
         TextTable table = new TextTable("METRIC", "LABELS", "VALUE");
-        for (Metrics.Shown shown : metrics.shown()) {
+        for (Metrics.DisplayedMetric shown : metrics.shown()) {
             if (match == null || shown.name().contains(match)) {
                 all.add(shown.document());
                 table.row(shown.name(), shown.labels().isEmpty() ? "-" : shown.labels(), shown.text());
@@ -94,8 +97,8 @@ final class NodeCommand {
 
     @Command(name = "config", description = "Shows a node's effective configuration, without secrets.")
     int config(@Parameters(arity = "0..1", paramLabel = "NODE", description = NODE) @Nullable String node) {
-        Answer answer = answer(ClusterPeek.of(tool, node), "/v1/admin/config");
-        ObjectNode document = ClusterPeek.signed(answer);
+        CliResponse answer = answer(AdminClient.of(tool, node), "/v1/admin/config");
+        ObjectNode document = AdminClient.signed(answer);
         document.setAll((ObjectNode) answer.json());
         tool.console().document(document, () -> {
             TextTable table = new TextTable("SETTING", "VALUE", "FROM");
@@ -112,7 +115,7 @@ final class NodeCommand {
 
     @Command(name = "compact", description = "Flushes a node's index and reclaims dead space in its value log.")
     int compact(@Parameters(arity = "0..1", paramLabel = "NODE", description = NODE) @Nullable String node) {
-        ClusterPeek peek = ClusterPeek.of(tool, node);
+        AdminClient peek = AdminClient.of(tool, node);
         JsonNode task = task(peek, "/v1/admin/compact", Json.object());
         tool.console()
                 .document(
@@ -122,10 +125,11 @@ final class NodeCommand {
         return ExitCodes.OK;
     }
 
-    private JsonNode task(ClusterPeek peek, String path, ObjectNode body) {
-        Answer accepted =
-                peek.http().send(peek.admin(), Ask.json("POST", path, body)).orFail();
-        ObjectNode document = ClusterPeek.signed(accepted);
+    private JsonNode task(AdminClient peek, String path, ObjectNode body) {
+        CliResponse accepted = peek.http()
+                .send(peek.admin(), CliRequest.json("POST", path, body))
+                .orFail();
+        ObjectNode document = AdminClient.signed(accepted);
         document.setAll((ObjectNode) NodeTask.follow(tool, peek.http(), peek.admin(), accepted));
         return document;
     }
@@ -141,19 +145,20 @@ final class NodeCommand {
                     String level,
             @Option(names = "--node", paramLabel = "NODE", description = NODE) @Nullable String node) {
         JsonNode task = task(
-                ClusterPeek.of(tool, node),
+                AdminClient.of(tool, node),
                 "/v1/admin/loglevel",
                 Json.object().put("logger", logger).put("level", level));
         tool.console()
-                .done("set the log level of " + logger + " to " + level + " on " + task.path("node").asText());
+                .done("set the log level of " + logger + " to " + level + " on "
+                        + task.path("node").asText());
         return ExitCodes.OK;
     }
 
-    private static Answer answer(ClusterPeek peek, String path) {
-        return peek.http().send(peek.admin(), Ask.get(path)).orFail();
+    private static CliResponse answer(AdminClient peek, String path) {
+        return peek.http().send(peek.admin(), CliRequest.get(path)).orFail();
     }
 
-    private static JsonNode get(ClusterPeek peek, String path) {
+    private static JsonNode get(AdminClient peek, String path) {
         return answer(peek, path).json();
     }
 }

@@ -77,24 +77,24 @@ final class NodeHttp {
      * @param path the escaped path, including the query
      * @param body {@code null} if the request has none
      */
-    record Ask(String method, String path, Map<String, String> headers, byte @Nullable [] body) {
-        static Ask get(String path) {
-            return new Ask("GET", path, Map.of(), null);
+    record CliRequest(String method, String path, Map<String, String> headers, byte @Nullable [] body) {
+        static CliRequest get(String path) {
+            return new CliRequest("GET", path, Map.of(), null);
         }
 
         /** Creates a request with a JSON body. */
-        static Ask json(String method, String path, Object document) {
+        static CliRequest json(String method, String path, Object document) {
             byte[] body = document.toString().getBytes(StandardCharsets.UTF_8);
-            return new Ask(method, path, Map.of("Content-Type", "application/json"), body);
+            return new CliRequest(method, path, Map.of("Content-Type", "application/json"), body);
         }
     }
 
     /** Thrown if no address accepted a connection, which means that the request was not sent. */
-    static final class NobodyAnswers extends ToolFailure {
+    static final class NoNodeReachable extends CommandFailure {
         @Serial
         private static final long serialVersionUID = 1;
 
-        NobodyAnswers(String addresses) {
+        NoNodeReachable(String addresses) {
             super(
                     ExitCodes.UNAVAILABLE,
                     "no node responded at " + addresses,
@@ -107,18 +107,18 @@ final class NodeHttp {
      *
      * @param base the node's address or, with {@code ?node=}, the address of a node that forwards to it
      */
-    Answer send(URI base, Ask ask) {
+    CliResponse send(URI base, CliRequest ask) {
         return send(List.of(base), ask);
     }
 
     /**
      * Sends a request to the first node that accepts a connection.
      *
-     * @throws ToolFailure {@code UNAVAILABLE} if none does, or {@code TIMEOUT} if that node does not respond
+     * @throws CommandFailure {@code UNAVAILABLE} if none does, or {@code TIMEOUT} if that node does not respond
      */
-    Answer send(List<URI> bases, Ask ask) {
+    CliResponse send(List<URI> bases, CliRequest ask) {
         StringBuilder refused = new StringBuilder();
-        ToolFailure noTls = null;
+        CommandFailure noTls = null;
         for (URI base : bases) {
             try {
                 return ask.method().equals("PATCH") ? patched(base, ask) : sent(base, ask);
@@ -128,24 +128,24 @@ final class NodeHttp {
                 if (String.valueOf(late.getMessage()).toLowerCase(Locale.ROOT).startsWith("connect")) {
                     refused.append(refused.isEmpty() ? "" : ", ").append(trimmed(base));
                 } else {
-                    throw new ToolFailure(
+                    throw new CommandFailure(
                             ExitCodes.TIMEOUT,
-                            trimmed(base) + " did not respond within " + Tool.text(timeout.plus(MARGIN)));
+                            trimmed(base) + " did not respond within " + CliContext.text(timeout.plus(MARGIN)));
                 }
             } catch (SSLException fault) {
-                if (!TlsTrouble.isBeforeTheRequest(fault)) {
+                if (!TlsFailures.isBeforeTheRequest(fault)) {
                     throw broken(base, ask, fault);
                 }
-                noTls = noTls == null ? TlsTrouble.failure(base, fault) : noTls;
+                noTls = noTls == null ? TlsFailures.failure(base, fault) : noTls;
             } catch (IOException broken) {
                 throw broken(base, ask, broken);
             }
         }
-        throw noTls == null ? new NobodyAnswers(refused.toString()) : noTls;
+        throw noTls == null ? new NoNodeReachable(refused.toString()) : noTls;
     }
 
-    private static ToolFailure broken(URI base, Ask ask, IOException broken) {
-        return new ToolFailure(
+    private static CommandFailure broken(URI base, CliRequest ask, IOException broken) {
+        return new CommandFailure(
                 ask.method().equals("GET") ? ExitCodes.UNAVAILABLE : ExitCodes.TIMEOUT,
                 trimmed(base) + " dropped the connection: " + broken.getMessage());
     }
@@ -156,7 +156,7 @@ final class NodeHttp {
      * @param line consumes a line and returns whether to continue
      * @return the response without its body
      */
-    Answer lines(URI base, Ask ask, Predicate<String> line) {
+    CliResponse lines(URI base, CliRequest ask, Predicate<String> line) {
         try {
             HttpURLConnection connection = opened(base, ask);
             connection.setReadTimeout(0);
@@ -171,17 +171,17 @@ final class NodeHttp {
                     next = reader.readLine();
                 }
             }
-            return new Answer(base, status, headers(connection), NOTHING);
+            return new CliResponse(base, status, headers(connection), NOTHING);
         } catch (IOException broken) {
             throw broken(base, ask, broken);
         }
     }
 
-    private Answer sent(URI base, Ask ask) throws IOException {
+    private CliResponse sent(URI base, CliRequest ask) throws IOException {
         return answer(base, opened(base, ask));
     }
 
-    private HttpURLConnection opened(URI base, Ask ask) throws IOException {
+    private HttpURLConnection opened(URI base, CliRequest ask) throws IOException {
         HttpURLConnection connection = (HttpURLConnection)
                 URI.create(trimmed(base) + path(base, ask)).toURL().openConnection();
         connection.setConnectTimeout(CONNECT_MILLIS);
@@ -191,7 +191,7 @@ final class NodeHttp {
         connection.setRequestMethod(ask.method());
         // Override the defaults: HttpURLConnection would prefer image types and send a duplicate header.
         connection.setRequestProperty("Accept", "*/*");
-        connection.setRequestProperty("User-Agent", "gramme/" + ToolVersion.text());
+        connection.setRequestProperty("User-Agent", "gramme/" + CliVersion.text());
         if (credentials.token() != null) {
             connection.setRequestProperty("Authorization", "Bearer " + credentials.token());
         }
@@ -218,21 +218,22 @@ final class NodeHttp {
             try {
                 known = credentials.tls().context().getSocketFactory();
             } catch (GeneralSecurityException missing) {
-                throw new ToolFailure(ExitCodes.ERROR, "TLS is not available in this Java runtime: " + missing.getMessage());
+                throw new CommandFailure(
+                        ExitCodes.ERROR, "TLS is not available in this Java runtime: " + missing.getMessage());
             }
             sockets = known;
         }
         return known;
     }
 
-    private static Answer answer(URI base, HttpURLConnection connection) throws IOException {
+    private static CliResponse answer(URI base, HttpURLConnection connection) throws IOException {
         int status = connection.getResponseCode();
         if (status < 0) {
             throw new IOException("the response is not HTTP");
         }
         InputStream in = status >= 400 ? connection.getErrorStream() : connection.getInputStream();
         byte[] body = in == null ? NOTHING : in.readAllBytes();
-        return new Answer(base, status, headers(connection), body);
+        return new CliResponse(base, status, headers(connection), body);
     }
 
     private static Map<String, String> headers(HttpURLConnection connection) {
@@ -246,7 +247,7 @@ final class NodeHttp {
     }
 
     /** Sends a PATCH through the SDK, because {@code HttpURLConnection} does not support that method. */
-    private Answer patched(URI base, Ask ask) throws IOException {
+    private CliResponse patched(URI base, CliRequest ask) throws IOException {
         byte[] body = ask.body();
         Map<String, String> headers = new TreeMap<>(ask.headers());
         if (credentials.token() != null) {
@@ -263,12 +264,12 @@ final class NodeHttp {
                     .join();
             Map<String, String> found = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
             found.putAll(answer.headers());
-            return new Answer(base, answer.status(), found, answer.body());
+            return new CliResponse(base, answer.status(), found, answer.body());
         } catch (CompletionException failed) {
             if (failed.getCause() instanceof GrammeException known) {
                 TlsFault fault = TlsFault.told(String.valueOf(known.getMessage()));
                 if (fault != null) {
-                    throw TlsTrouble.failure(base, fault, "");
+                    throw TlsFailures.failure(base, fault, "");
                 }
                 throw known.outcome() == io.gramme.client.Outcome.NONE
                         ? new ConnectException(known.getMessage())
@@ -283,7 +284,7 @@ final class NodeHttp {
     }
 
     /** Appends the target node to the path, unless the path already names one, as a task's address does. */
-    private static String path(URI base, Ask ask) {
+    private static String path(URI base, CliRequest ask) {
         String node = base.getRawQuery();
         String path = ask.path();
         int mark = path.indexOf('?');

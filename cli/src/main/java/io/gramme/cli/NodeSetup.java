@@ -16,20 +16,21 @@ record NodeSetup(Cluster cluster, String name, String zone, String host, byte[] 
      * The settings that all nodes share.
      *
      * @param basePort the data port; the admin and peer ports are the next two
-     * @param founders the hosts of the initial members
+     * @param initialMembers the hosts of the initial members
      * @param secret the shared secret that authenticates peers
      * @param token the administrator's access token
      * @param authority the certificate of the cluster's CA, DER-encoded
      */
-    record Cluster(String name, int basePort, List<String> founders, byte[] secret, byte[] token, byte[] authority) {
+    record Cluster(
+            String name, int basePort, List<String> initialMembers, byte[] secret, byte[] token, byte[] authority) {
         Cluster {
-            founders = List.copyOf(founders);
+            initialMembers = List.copyOf(initialMembers);
         }
     }
 
     /** Whether this node is an initial member. Other nodes join the ring later, through a plan. */
-    boolean isFounder() {
-        return cluster.founders().contains(host);
+    boolean isInitialMember() {
+        return cluster.initialMembers().contains(host);
     }
 
     /** The address of one of the node's ports: 0 for data, 1 for admin, 2 for peers. */

@@ -1,7 +1,7 @@
 package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import java.net.URI;
 import java.time.Duration;
 
@@ -11,7 +11,7 @@ final class NodeTask {
     /** How long polling tolerates an overloaded or disconnected node before it gives up. */
     private static final Duration SILENCE = Duration.ofSeconds(20);
 
-    private final Tool tool;
+    private final CliContext tool;
     private final NodeHttp http;
     private final URI admin;
     private final String address;
@@ -19,7 +19,7 @@ final class NodeTask {
     private long heard = begun;
     private String waitsFor = "";
 
-    private NodeTask(Tool tool, NodeHttp http, URI admin, String address) {
+    private NodeTask(CliContext tool, NodeHttp http, URI admin, String address) {
         this.tool = tool;
         this.http = http;
         this.admin = admin;
@@ -30,9 +30,9 @@ final class NodeTask {
      * Waits for the task to finish, showing a progress bar and the task's status messages.
      *
      * @return the task's final document, or the response body if the node did not create a task
-     * @throws ToolFailure if the task fails, is cancelled or exceeds {@code --timeout}, or if the node stops responding
+     * @throws CommandFailure if the task fails, is cancelled or exceeds {@code --timeout}, or if the node stops responding
      */
-    static JsonNode follow(Tool tool, NodeHttp http, URI admin, Answer accepted) {
+    static JsonNode follow(CliContext tool, NodeHttp http, URI admin, CliResponse accepted) {
         String address = accepted.header("Location");
         if (accepted.status() != ACCEPTED || address == null) {
             return accepted.body().length == 0 ? Json.object() : accepted.json();
@@ -53,7 +53,7 @@ final class NodeTask {
             String state = last.path("state").asText();
             bar.show(last.path("done").asLong(), last.path("total").asLong());
             if (state.equals("failed") || state.equals("cancelled")) {
-                throw new ToolFailure(
+                throw new CommandFailure(
                         ExitCodes.ERROR,
                         last.path("kind").asText() + " " + state + ": "
                                 + last.path("detail").asText("see the node's log for the reason"));
@@ -79,12 +79,12 @@ final class NodeTask {
     /** Fetches the task's state; returns the previous state if the node does not respond. */
     private JsonNode asked(JsonNode last) {
         try {
-            Answer answer = http.send(admin, Ask.get(address));
+            CliResponse answer = http.send(admin, CliRequest.get(address));
             if (answer.isGood()) {
                 heard = System.nanoTime();
                 return answer.json();
             } else if (answer.status() == ExitCodes.HTTP_NOT_FOUND) {
-                throw new ToolFailure(
+                throw new CommandFailure(
                         ExitCodes.ERROR,
                         last.path("kind").asText("task") + " did not finish because its node restarted",
                         "run the command again");
@@ -92,7 +92,7 @@ final class NodeTask {
                 throw answer.failure();
             }
             return silent(last, String.valueOf(answer.failure().getMessage()));
-        } catch (ToolFailure unanswered) {
+        } catch (CommandFailure unanswered) {
             if (unanswered.exitCode() != ExitCodes.UNAVAILABLE && unanswered.exitCode() != ExitCodes.TIMEOUT) {
                 throw unanswered;
             }
@@ -107,9 +107,9 @@ final class NodeTask {
         return last;
     }
 
-    private ToolFailure unfinished(JsonNode task, String how, String why) {
+    private CommandFailure unfinished(JsonNode task, String how, String why) {
         String kind = task.path("kind").asText("task");
-        return new ToolFailure(
+        return new CommandFailure(
                 ExitCodes.TIMEOUT, kind + " " + task.path("id").asText() + " " + how + why, "gramme cluster status");
     }
 

@@ -2,7 +2,7 @@ package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import java.time.Duration;
 import java.util.Map;
 import picocli.CommandLine;
@@ -13,17 +13,16 @@ import picocli.CommandLine.Parameters;
 /** Stages, reviews and commits ring changes. The plan is stored only on the node that responds. */
 @Command(
         name = "plan",
-        description =
-                "Stages ring changes (joins, leaves, replacements, weights, zones), shows their cost"
-                        + " and commits them.")
+        description = "Stages ring changes (joins, leaves, replacements, weights, zones), shows their cost"
+                + " and commits them.")
 final class PlanCommand {
     private static final String PLAN = "/v1/admin/plan";
     /** A commit may conflict with concurrent ring changes and be retried. */
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-    private final Tool tool;
+    private final CliContext tool;
 
-    PlanCommand(Tool tool) {
+    PlanCommand(CliContext tool) {
         this.tool = tool;
     }
 
@@ -36,7 +35,9 @@ final class PlanCommand {
         return stage("join", Json.object().put("node", node));
     }
 
-    @Command(name = "leave", description = "Plans to remove a node from the ring and move its partitions to other nodes.")
+    @Command(
+            name = "leave",
+            description = "Plans to remove a node from the ring and move its partitions to other nodes.")
     int leave(@Parameters(paramLabel = "NODE", description = "The node's name or id.") String node) {
         return stage("leave", Json.object().put("node", node));
     }
@@ -50,13 +51,18 @@ final class PlanCommand {
         return stage("replace", Json.object().put("node", old).put("by", by));
     }
 
-    @Command(name = "weight", description = "Plans to change a node's weight, which determines its share of the partitions.")
+    @Command(
+            name = "weight",
+            description = "Plans to change a node's weight, which determines its share of the partitions.")
     int weight(
             @Parameters(index = "0", paramLabel = "NODE", description = "The node's name or id.") String node,
-            @Parameters(index = "1", paramLabel = "WEIGHT", description = "Weight relative to the other nodes; the default weight is 1.")
+            @Parameters(
+                            index = "1",
+                            paramLabel = "WEIGHT",
+                            description = "Weight relative to the other nodes; the default weight is 1.")
                     double weight) {
         if (!(weight > 0)) {
-            throw new ToolFailure(ExitCodes.USAGE, "WEIGHT must be above 0; the default weight is 1");
+            throw new CommandFailure(ExitCodes.USAGE, "WEIGHT must be above 0; the default weight is 1");
         }
         return stage("weight", Json.object().put("node", node).put("weight", weight));
     }
@@ -69,21 +75,21 @@ final class PlanCommand {
     }
 
     private int stage(String kind, ObjectNode body) {
-        ClusterPeek peek = peek();
-        Answer answer = peek.http()
-                .send(peek.admin(), Ask.json("POST", PLAN + "/" + kind, body))
+        AdminClient peek = peek();
+        CliResponse answer = peek.http()
+                .send(peek.admin(), CliRequest.json("POST", PLAN + "/" + kind, body))
                 .orFail();
         JsonNode plan = answer.json();
         show(plan);
         boolean fewer = plan.path("needsAllowFewer").asBoolean();
         tool.console()
                 .next((fewer ? "gramme plan clear, or gramme plan commit --allow-fewer" : "gramme plan commit")
-                        + "; the plan is stored only on " + ClusterPeek.answerer(answer));
+                        + "; the plan is stored only on " + AdminClient.answerer(answer));
         return ExitCodes.OK;
     }
 
-    private ClusterPeek peek() {
-        return ClusterPeek.of(tool).with(tool.http(PATIENCE));
+    private AdminClient peek() {
+        return AdminClient.of(tool).with(tool.http(PATIENCE));
     }
 
     @Command(name = "show", description = "Shows the staged plan: moves, bytes, estimated duration and warnings.")
@@ -93,14 +99,14 @@ final class PlanCommand {
     }
 
     /** Plans are not replicated, so the error for a missing plan names the node that was queried. */
-    private static Answer staged(ClusterPeek peek) {
-        Answer answer = peek.http().send(peek.admin(), Ask.get(PLAN));
+    private static CliResponse staged(AdminClient peek) {
+        CliResponse answer = peek.http().send(peek.admin(), CliRequest.get(PLAN));
         if (answer.problem().equals("no-plan")) {
-            throw new ToolFailure(
+            throw new CommandFailure(
                     answer.failure().exitCode(),
-                    "no plan is staged on " + ClusterPeek.answerer(answer),
+                    "no plan is staged on " + AdminClient.answerer(answer),
                     "stage one with gramme plan join, leave, replace, weight or zone, or use --admin URL for"
- + " the node that has the plan");
+                            + " the node that has the plan");
         }
         return answer.orFail();
     }
@@ -134,11 +140,11 @@ final class PlanCommand {
     int commit(
             @Option(names = "--allow-fewer", description = "Commits even if partitions will have fewer than N owners.")
                     boolean allowFewer) {
-        ClusterPeek peek = peek();
-        Answer staged = staged(peek);
+        AdminClient peek = peek();
+        CliResponse staged = staged(peek);
         String etag = staged.header("ETag");
         String path = PLAN + "/commit" + (allowFewer ? "?allowFewer=true" : "");
-        Ask ask = new Ask("POST", path, Map.of("If-Match", etag == null ? "" : etag), new byte[0]);
+        CliRequest ask = new CliRequest("POST", path, Map.of("If-Match", etag == null ? "" : etag), new byte[0]);
         JsonNode answer = peek.http().send(peek.admin(), ask).orFail().json();
         tool.console()
                 .document(
@@ -149,10 +155,12 @@ final class PlanCommand {
 
     @Command(name = "clear", description = "Discards the staged plan; with --cancel, cancels the moves in progress.")
     int clear(
-            @Option(names = "--cancel", description = "Cancels the moves in progress; those partitions keep their current owners.")
+            @Option(
+                            names = "--cancel",
+                            description = "Cancels the moves in progress; those partitions keep their current owners.")
                     boolean cancel) {
-        ClusterPeek peek = peek();
-        Ask ask = new Ask("DELETE", PLAN + (cancel ? "?cancel=true" : ""), Map.of(), null);
+        AdminClient peek = peek();
+        CliRequest ask = new CliRequest("DELETE", PLAN + (cancel ? "?cancel=true" : ""), Map.of(), null);
         peek.http().send(peek.admin(), ask).orFail();
         tool.console().done(cancel ? "cancelled the moves" : "discarded the staged changes");
         return ExitCodes.OK;

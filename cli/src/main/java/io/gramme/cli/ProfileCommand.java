@@ -10,9 +10,9 @@ import picocli.CommandLine.Parameters;
 /** Manages connection profiles. */
 @Command(name = "profile", description = "Manages profiles: named sets of cluster addresses and credentials.")
 final class ProfileCommand {
-    private final Tool tool;
+    private final CliContext tool;
 
-    ProfileCommand(Tool tool) {
+    ProfileCommand(CliContext tool) {
         this.tool = tool;
     }
 
@@ -68,20 +68,21 @@ final class ProfileCommand {
                             description = "endpoints, admin, token-file, ca, cert or key.")
                     List<String> settings) {
         if (!name.matches("[A-Za-z0-9_-]+") || name.equals("-")) {
-            throw new ToolFailure(ExitCodes.USAGE, "invalid profile name; use only letters, digits, - and _");
+            throw new CommandFailure(ExitCodes.USAGE, "invalid profile name; use only letters, digits, - and _");
         }
         Profiles profiles = Profiles.open();
         for (String setting : settings) {
             int sign = setting.indexOf('=');
             String key = sign < 0 ? setting : setting.substring(0, sign);
             if (sign < 0 || !Profiles.SETTINGS.contains(key)) {
-                throw new ToolFailure(
+                throw new CommandFailure(
                         ExitCodes.USAGE,
-                        "'" + setting + "' is not a profile setting; use endpoints=, admin=, token-file=, ca=, cert= or key=");
+                        "'" + setting
+                                + "' is not a profile setting; use endpoints=, admin=, token-file=, ca=, cert= or key=");
             }
             String value = setting.substring(sign + 1);
             if (key.equals("endpoints") && !value.isEmpty()) {
-                List.of(value.split(",", -1)).forEach(Target::base);
+                List.of(value.split(",", -1)).forEach(TargetCluster::base);
             }
             profiles.set(name, key, value);
         }

@@ -30,8 +30,8 @@ final class Profiles {
     }
 
     static Profiles open() {
-        Path file = Home.directory().resolve("profiles.properties");
-        return new Profiles(file, Home.read(file).orElseGet(Properties::new));
+        Path file = CliDirectory.directory().resolve("profiles.properties");
+        return new Profiles(file, CliDirectory.read(file).orElseGet(Properties::new));
     }
 
     Set<String> names() {
@@ -62,7 +62,7 @@ final class Profiles {
         if (value.startsWith(USERS_HOME)) {
             return Path.of(System.getProperty("user.home"), value.substring(USERS_HOME.length()));
         }
-        Path beside = Home.directory().toAbsolutePath().normalize().resolve(value);
+        Path beside = CliDirectory.directory().toAbsolutePath().normalize().resolve(value);
         return Files.exists(beside) ? beside : Path.of(value);
     }
 
@@ -72,7 +72,7 @@ final class Profiles {
             return value;
         }
         Path whole = Path.of(value).toAbsolutePath().normalize();
-        Path home = Home.directory().toAbsolutePath().normalize();
+        Path home = CliDirectory.directory().toAbsolutePath().normalize();
         return whole.startsWith(home) ? home.relativize(whole).toString() : whole.toString();
     }
 
@@ -80,7 +80,7 @@ final class Profiles {
     Optional<String> chosen(@Nullable String asked) {
         String name = asked == null ? current() : asked;
         if (name != null && !names().contains(name)) {
-            throw new ToolFailure(
+            throw new CommandFailure(
                     ExitCodes.USAGE, "there is no profile " + name, "gramme profile set " + name + " endpoints=URL");
         }
         return Optional.ofNullable(name);
@@ -110,6 +110,6 @@ final class Profiles {
     }
 
     void save() {
-        Home.write(file, kept, "Gramme's profiles: gramme profile list|use|set|delete");
+        CliDirectory.write(file, kept, "Gramme's profiles: gramme profile list|use|set|delete");
     }
 }

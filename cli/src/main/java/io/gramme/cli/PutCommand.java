@@ -1,7 +1,7 @@
 package io.gramme.cli;
 
-import io.gramme.cli.NodeHttp.Ask;
-import io.gramme.ring.text.FileFaults;
+import io.gramme.cli.NodeHttp.CliRequest;
+import io.gramme.ring.text.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
             "Without --context or --replace, the value becomes a sibling of any existing value."
         })
 final class PutCommand implements Runnable {
-    private final Tool tool;
+    private final CliContext tool;
 
     @Parameters(index = "0", paramLabel = "B/K", description = "Bucket and key.")
     String key = "";
@@ -40,7 +40,11 @@ final class PutCommand implements Runnable {
     @Nullable
     String type;
 
-    @Option(names = "--ttl", paramLabel = "TIME", converter = Amounts.Time.class, description = "Time to live, such as 30s or 10m.")
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            converter = AmountConverters.Time.class,
+            description = "Time to live, such as 30s or 10m.")
     @Nullable
     String ttl;
 
@@ -53,7 +57,7 @@ final class PutCommand implements Runnable {
     @Mixin
     WriteOptions write = new WriteOptions();
 
-    PutCommand(Tool tool) {
+    PutCommand(CliContext tool) {
         this.tool = tool;
     }
 
@@ -72,28 +76,28 @@ final class PutCommand implements Runnable {
         if (ifAbsent) {
             headers.put("If-None-Match", "*");
         }
-        QueryText query = new QueryText()
+        QueryStringBuilder query = new QueryStringBuilder()
                 .add("w", write.w)
                 .add("pw", write.pw)
                 .add("ttl", ttl)
                 .add("timeout", tool.timeout);
-        Ask ask = new Ask("PUT", "/v1/kv/" + name.path() + query, headers, body);
+        CliRequest ask = new CliRequest("PUT", "/v1/kv/" + name.path() + query, headers, body);
         WriteOptions.report(
                 tool, "stored " + name, tool.http().send(tool.bases(), ask).orFail());
     }
 
     private byte[] body() {
         if ((value == null) == (file == null)) {
-            throw new ToolFailure(ExitCodes.USAGE, "give exactly one of VALUE, - for stdin, and --file FILE");
+            throw new CommandFailure(ExitCodes.USAGE, "give exactly one of VALUE, - for stdin, and --file FILE");
         }
         try {
             if (file != null) {
                 return Files.readAllBytes(file);
             }
-            return "-".equals(value) ? System.in.readAllBytes() : Typed.bytes(String.valueOf(value));
+            return "-".equals(value) ? System.in.readAllBytes() : ArgumentBytes.bytes(String.valueOf(value));
         } catch (IOException unreadable) {
             String from = file == null ? "stdin" : file.toString();
-            throw new ToolFailure(ExitCodes.ERROR, "cannot read the value: " + FileFaults.words(from, unreadable));
+            throw new CommandFailure(ExitCodes.ERROR, "cannot read the value: " + FileErrors.words(from, unreadable));
         }
     }
 }

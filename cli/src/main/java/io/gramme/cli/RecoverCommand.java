@@ -3,7 +3,7 @@ package io.gramme.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -15,12 +15,13 @@ import picocli.CommandLine.Option;
         description = "Abandons permanently lost nodes. Use it if the ring can no longer change because a"
                 + " majority of the voters is lost.")
 final class RecoverCommand implements Callable<Integer> {
-    private static final String RISK = "recovery bypasses consensus: if the lost nodes are still running, both sides may"
-            + " change the ring, and the lost side's changes are discarded. Writes stored only on lost"
- + " nodes are lost."
-            + " Run it once, on one node, and only if those nodes are certainly dead";
+    private static final String RISK =
+            "recovery bypasses consensus: if the lost nodes are still running, both sides may"
+                    + " change the ring, and the lost side's changes are discarded. Writes stored only on lost"
+                    + " nodes are lost."
+                    + " Run it once, on one node, and only if those nodes are certainly dead";
 
-    private final Tool tool;
+    private final CliContext tool;
 
     @Option(
             names = "--lost",
@@ -30,7 +31,7 @@ final class RecoverCommand implements Callable<Integer> {
             description = "The permanently lost nodes.")
     List<String> lost = List.of();
 
-    RecoverCommand(Tool tool) {
+    RecoverCommand(CliContext tool) {
         this.tool = tool;
     }
 
@@ -38,14 +39,14 @@ final class RecoverCommand implements Callable<Integer> {
     public Integer call() {
         tool.console().warn(RISK);
         if (!tool.yes) {
-            throw new ToolFailure(ExitCodes.USAGE, "to recover anyway, confirm with --yes", null);
+            throw new CommandFailure(ExitCodes.USAGE, "to recover anyway, confirm with --yes", null);
         }
         ObjectNode body = Json.object();
         ArrayNode names = body.putArray("lost");
         lost.forEach(names::add);
-        ClusterPeek peek = ClusterPeek.of(tool);
+        AdminClient peek = AdminClient.of(tool);
         JsonNode answer = peek.http()
-                .send(peek.admin(), Ask.json("POST", "/v1/admin/recover", body))
+                .send(peek.admin(), CliRequest.json("POST", "/v1/admin/recover", body))
                 .orFail()
                 .json();
         tool.console()

@@ -3,7 +3,7 @@ package io.gramme.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -11,15 +11,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Shows the progress of anti-entropy and triggers an immediate round. Anti-entropy also runs automatically. */
-@Command(
-        name = "repair",
-        description = "Monitors anti-entropy repair or runs it now. Nodes also run it automatically.")
+@Command(name = "repair", description = "Monitors anti-entropy repair or runs it now. Nodes also run it automatically.")
 final class RepairCommand {
     private static final String TASKS = "/v1/admin/tasks";
 
-    private final Tool tool;
+    private final CliContext tool;
 
-    RepairCommand(Tool tool) {
+    RepairCommand(CliContext tool) {
         this.tool = tool;
     }
 
@@ -30,7 +28,10 @@ final class RepairCommand {
     @Command(name = "start", description = "Repairs all partitions of every live node, or of one node, now.")
     int start(
             @Parameters(arity = "0..1", paramLabel = "NODE", description = "Only this node.") @Nullable String node,
-            @Option(names = "--partition", paramLabel = "N", description = "Repairs only this partition; also pass one of its owners as NODE.")
+            @Option(
+                            names = "--partition",
+                            paramLabel = "N",
+                            description = "Repairs only this partition; also pass one of its owners as NODE.")
                     @Nullable
                     Integer partition) {
         ObjectNode document = Json.object();
@@ -38,8 +39,8 @@ final class RepairCommand {
         TextTable table = new TextTable("NODE", "STATE", "WHAT");
         String route = "/v1/admin/repair" + (partition == null ? "" : "?partition=" + partition);
         for (LiveMember member : LiveMember.all(tool, node)) {
-            Answer accepted = tool.http()
-                    .send(member.admin(), Ask.json("POST", route, Json.object()))
+            CliResponse accepted = tool.http()
+                    .send(member.admin(), CliRequest.json("POST", route, Json.object()))
                     .orFail();
             JsonNode task = NodeTask.follow(tool, tool.http(), member.admin(), accepted);
             ObjectNode one = all.addObject().put("node", member.name());
@@ -53,7 +54,9 @@ final class RepairCommand {
         return ExitCodes.OK;
     }
 
-    @Command(name = "status", description = "Shows pending and completed repairs and the background budget of each node.")
+    @Command(
+            name = "status",
+            description = "Shows pending and completed repairs and the background budget of each node.")
     int status(
             @Parameters(arity = "0..1", paramLabel = "NODE", description = "Only this node.") @Nullable String node) {
         ObjectNode document = Json.object();
@@ -63,7 +66,7 @@ final class RepairCommand {
         for (LiveMember member : LiveMember.all(tool, node)) {
             ObjectNode one = all.addObject().put("node", member.name());
             one.setAll((ObjectNode) tool.http()
-                    .send(member.admin(), Ask.get("/v1/admin/repairs"))
+                    .send(member.admin(), CliRequest.get("/v1/admin/repairs"))
                     .orFail()
                     .json());
             JsonNode totals = one.path("totals");
@@ -94,7 +97,7 @@ final class RepairCommand {
         TextTable table = new TextTable("NODE", "TASK", "DONE", "OF");
         for (LiveMember member : LiveMember.all(tool, node)) {
             JsonNode tasks = tool.http()
-                    .send(member.admin(), Ask.get(TASKS))
+                    .send(member.admin(), CliRequest.get(TASKS))
                     .orFail()
                     .json()
                     .path("tasks");
@@ -103,7 +106,7 @@ final class RepairCommand {
                 if (runs && task.path("kind").asText().equals("repair")) {
                     String id = task.path("id").asText();
                     tool.http()
-                            .send(member.admin(), Ask.json("DELETE", TASKS + "/" + id, Json.object()))
+                            .send(member.admin(), CliRequest.json("DELETE", TASKS + "/" + id, Json.object()))
                             .orFail();
                     all.addObject().put("node", member.name()).put("task", id);
                     table.row(

@@ -1,9 +1,9 @@
 package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import io.gramme.client.transport.StoredJson;
-import io.gramme.ring.text.SavedText;
+import io.gramme.ring.text.TextDecoding;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
 final class ResolveCommand implements Callable<Integer> {
     private static final String MARK = "<<<<<<< sibling ";
 
-    private final Tool tool;
+    private final CliContext tool;
 
     @Parameters(paramLabel = "B/K", description = "Bucket and key.")
     String key = "";
@@ -49,11 +49,16 @@ final class ResolveCommand implements Callable<Integer> {
 
     /** The mutually exclusive resolution strategies. */
     static final class How {
-        @Option(names = "--pick", paramLabel = "TAG", description = "Keeps the sibling with this tag or unique tag prefix.")
+        @Option(
+                names = "--pick",
+                paramLabel = "TAG",
+                description = "Keeps the sibling with this tag or unique tag prefix.")
         @Nullable
         String pick;
 
-        @Option(names = "--newest", description = "Keeps the sibling written last, according to the coordinators' clocks.")
+        @Option(
+                names = "--newest",
+                description = "Keeps the sibling written last, according to the coordinators' clocks.")
         boolean newest;
 
         @Option(
@@ -65,7 +70,7 @@ final class ResolveCommand implements Callable<Integer> {
         boolean editor;
     }
 
-    ResolveCommand(Tool tool) {
+    ResolveCommand(CliContext tool) {
         this.tool = tool;
     }
 
@@ -75,10 +80,10 @@ final class ResolveCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         KeyName name = KeyName.of(key);
-        Answer answer = tool.http()
+        CliResponse answer = tool.http()
                 .send(
                         tool.bases(),
-                        new Ask("GET", "/v1/kv/" + name.path(), Map.of("Accept", GetCommand.SIBLINGS), null))
+                        new CliRequest("GET", "/v1/kv/" + name.path(), Map.of("Accept", GetCommand.SIBLINGS), null))
                 .orFail();
         List<JsonNode> siblings = StreamSupport.stream(
                         Json.stored(answer).path("siblings").spliterator(), false)
@@ -91,7 +96,7 @@ final class ResolveCommand implements Callable<Integer> {
         if (chosen == null) {
             JsonNode document = Json.stored(answer);
             tool.console().document(document, () -> GetCommand.table(document));
-            throw new ToolFailure(
+            throw new CommandFailure(
                     ExitCodes.CONFLICT,
                     "choose which of the " + siblings.size() + " siblings to keep",
                     "gramme resolve " + name + " --pick TAG, or --union, --newest, --editor");
@@ -118,7 +123,7 @@ final class ResolveCommand implements Callable<Integer> {
                 .filter(sibling -> sibling.path("tag").asText().startsWith(tag))
                 .toList();
         if (fitting.size() != 1) {
-            throw new ToolFailure(
+            throw new CommandFailure(
                     ExitCodes.USAGE, fitting.size() + " siblings have a tag that begins with '" + tag + "'");
         }
         return fitting.get(0);
@@ -132,7 +137,7 @@ final class ResolveCommand implements Callable<Integer> {
                 .filter(one -> byTime.compare(one, newest) == 0)
                 .count();
         if (equals > 1) {
-            throw new ToolFailure(
+            throw new CommandFailure(
                     ExitCodes.CONFLICT,
                     equals + " siblings were written in the same second, so the newest cannot be determined",
                     "gramme resolve " + key + " --pick TAG");
@@ -142,9 +147,10 @@ final class ResolveCommand implements Callable<Integer> {
 
     /** Fetches a sibling's exact bytes, content type and metadata. */
     private Chosen exactly(KeyName name, JsonNode sibling) {
-        QueryText query = new QueryText().add("sibling", sibling.path("tag").asText());
-        Answer raw = tool.http()
-                .send(tool.bases(), Ask.get("/v1/kv/" + name.path() + query))
+        QueryStringBuilder query =
+                new QueryStringBuilder().add("sibling", sibling.path("tag").asText());
+        CliResponse raw = tool.http()
+                .send(tool.bases(), CliRequest.get("/v1/kv/" + name.path() + query))
                 .orFail();
         Map<String, String> meta = new LinkedHashMap<>();
         raw.headers().forEach((header, value) -> {
@@ -159,8 +165,10 @@ final class ResolveCommand implements Callable<Integer> {
         if (siblings.stream().allMatch(one -> one.has("value"))) {
             Optional<JsonNode> united = UnionMerge.json(
                     siblings.stream().map(ResolveCommand::parsed).toList());
-            JsonNode value = united.orElseThrow(() -> new ToolFailure(
-                    ExitCodes.CONFLICT, "the siblings have conflicting values that a union cannot merge", "resolve with --editor"));
+            JsonNode value = united.orElseThrow(() -> new CommandFailure(
+                    ExitCodes.CONFLICT,
+                    "the siblings have conflicting values that a union cannot merge",
+                    "resolve with --editor"));
             return new Chosen(Json.compact(value).getBytes(StandardCharsets.UTF_8), "application/json", Map.of());
         }
         if (siblings.stream().allMatch(one -> one.has("text"))) {
@@ -169,7 +177,7 @@ final class ResolveCommand implements Callable<Integer> {
             String type = siblings.get(0).path("contentType").asText("text/plain");
             return new Chosen(lines.getBytes(StandardCharsets.UTF_8), type, Map.of());
         }
-        throw new ToolFailure(ExitCodes.CONFLICT, "--union requires the siblings to be all JSON or all text");
+        throw new CommandFailure(ExitCodes.CONFLICT, "--union requires the siblings to be all JSON or all text");
     }
 
     private static JsonNode parsed(JsonNode sibling) {
@@ -192,9 +200,9 @@ final class ResolveCommand implements Callable<Integer> {
                 }
                 Files.writeString(file, text);
                 edit(file);
-                String saved = SavedText.of(Files.readAllBytes(file));
+                String saved = TextDecoding.of(Files.readAllBytes(file));
                 if (saved.contains(MARK) || saved.isBlank()) {
-                    throw new ToolFailure(
+                    throw new CommandFailure(
                             ExitCodes.ERROR, "nothing was written: the text is empty or still has lines with " + MARK);
                 }
                 String type = siblings.get(0).path("contentType").asText("text/plain");
@@ -203,24 +211,25 @@ final class ResolveCommand implements Callable<Integer> {
                 Files.deleteIfExists(file);
             }
         } catch (IOException failed) {
-            throw new ToolFailure(ExitCodes.ERROR, "the editor failed: " + failed.getMessage());
+            throw new CommandFailure(ExitCodes.ERROR, "the editor failed: " + failed.getMessage());
         }
     }
 
     private static void edit(Path file) throws IOException {
-        String editor =
-                Home.first(System.getProperty("gramme.editor"), System.getenv("VISUAL"), System.getenv("EDITOR"), "vi");
+        String editor = CliDirectory.first(
+                System.getProperty("gramme.editor"), System.getenv("VISUAL"), System.getenv("EDITOR"), "vi");
         List<String> command =
                 new ArrayList<>(List.of(String.valueOf(editor).strip().split("\\s+", -1)));
         command.add(file.toString());
         try {
             int code = new ProcessBuilder(command).inheritIO().start().waitFor();
             if (code != 0) {
-                throw new ToolFailure(ExitCodes.ERROR, "nothing was written: " + editor + " exited with code " + code);
+                throw new CommandFailure(
+                        ExitCodes.ERROR, "nothing was written: " + editor + " exited with code " + code);
             }
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();
-            throw new ToolFailure(ExitCodes.ERROR, "interrupted");
+            throw new CommandFailure(ExitCodes.ERROR, "interrupted");
         }
     }
 
@@ -232,9 +241,9 @@ final class ResolveCommand implements Callable<Integer> {
         if (chosen.contentType() != null) {
             headers.put("Content-Type", chosen.contentType());
         }
-        QueryText query = new QueryText().add("w", w).add("timeout", tool.timeout);
-        Answer answer = tool.http()
-                .send(tool.bases(), new Ask("PUT", "/v1/kv/" + name.path() + query, headers, chosen.value()))
+        QueryStringBuilder query = new QueryStringBuilder().add("w", w).add("timeout", tool.timeout);
+        CliResponse answer = tool.http()
+                .send(tool.bases(), new CliRequest("PUT", "/v1/kv/" + name.path() + query, headers, chosen.value()))
                 .orFail();
         WriteOptions.report(tool, "resolved " + name + ": " + siblings + " siblings became one", answer);
     }

@@ -16,10 +16,10 @@ import picocli.CommandLine.Option;
         description = {
             "Restarts all nodes, one at a time, to apply changed settings or a new release.",
             "Drains a node, runs your command for it, and waits until all nodes are ready. Stops at"
- + " the first failure and shows how to resume."
+                    + " the first failure and shows how to resume."
         })
 final class RestartCommand implements Callable<Integer> {
-    private final Tool tool;
+    private final CliContext tool;
 
     @Option(names = "--rolling", description = "Restarts one node at a time; this is the only mode.")
     boolean rolling;
@@ -29,7 +29,7 @@ final class RestartCommand implements Callable<Integer> {
             paramLabel = "COMMAND",
             required = true,
             description = "Command that restarts a node, run locally by sh: 'ssh {host} sudo systemctl restart gramme'."
-                    + " Placeholders: " + GivenCommand.PLACES + ".")
+                    + " Placeholders: " + CommandTemplate.PLACES + ".")
     String command = "";
 
     @Option(names = "--only", paramLabel = "NODE", split = ",", description = "Restarts only these nodes.")
@@ -38,7 +38,7 @@ final class RestartCommand implements Callable<Integer> {
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            converter = Amounts.Time.class,
+            converter = AmountConverters.Time.class,
             description = "Skips nodes that were started within this period, such as 2h.")
     @Nullable
     String since;
@@ -46,21 +46,21 @@ final class RestartCommand implements Callable<Integer> {
     @Option(names = "--dry-run", description = "Shows the planned restarts without performing them.")
     boolean dryRun;
 
-    RestartCommand(Tool tool) {
+    RestartCommand(CliContext tool) {
         this.tool = tool;
     }
 
     @Override
     public Integer call() {
-        GivenCommand given = new GivenCommand(command);
-        NodeSights sights = new NodeSights(tool);
-        List<NodeSight> all = sights.all();
+        CommandTemplate given = new CommandTemplate(command);
+        RestartStatusPoller sights = new RestartStatusPoller(tool);
+        List<RestartStatus> all = sights.all();
         RestartPlan plan = RestartPlan.of(all, only, since == null ? 0 : seconds(since));
         if (dryRun || plan.due().isEmpty()) {
             tool.console().document(document(plan, given), () -> table(plan, given));
             return ExitCodes.OK;
         }
-        Consent.get(
+        ConfirmationPrompt.get(
                 tool,
                 "these nodes will be restarted one at a time: " + names(plan.due()),
                 "restart " + (plan.due().size() == 1 ? "it" : "them") + " now?",
@@ -80,7 +80,7 @@ final class RestartCommand implements Callable<Integer> {
                         .put("is", one.is())
                         .put("seconds", one.seconds());
                 table.row(name, one.was().isEmpty() ? "-" : one.was(), one.is(), one.seconds());
-            } catch (ToolFailure fault) {
+            } catch (CommandFailure fault) {
                 throw stopped(fault, plan.due().subList(i, plan.due().size()));
             }
         }
@@ -92,20 +92,20 @@ final class RestartCommand implements Callable<Integer> {
         return Units.millis(time) / 1e3;
     }
 
-    private static String names(List<NodeSight> nodes) {
-        return nodes.stream().map(NodeSight::name).collect(Collectors.joining(", "));
+    private static String names(List<RestartStatus> nodes) {
+        return nodes.stream().map(RestartStatus::name).collect(Collectors.joining(", "));
     }
 
-    private static ToolFailure stopped(ToolFailure fault, List<NodeSight> left) {
+    private static CommandFailure stopped(CommandFailure fault, List<RestartStatus> left) {
         String rest = names(left).replace(" ", "");
-        return new ToolFailure(
+        return new CommandFailure(
                 fault.exitCode(),
                 "stopped at " + left.get(0).name() + ": " + fault.getMessage(),
                 (fault.next() == null ? "after fixing the problem: " : fault.next() + "; then: ")
                         + "the same command with --only " + rest);
     }
 
-    private static ObjectNode document(RestartPlan plan, GivenCommand given) {
+    private static ObjectNode document(RestartPlan plan, CommandTemplate given) {
         ObjectNode document = Json.object();
         ArrayNode nodes = document.putArray("nodes");
         plan.due().forEach(node -> about(nodes, node).put("command", given.of(node.member())));
@@ -113,20 +113,20 @@ final class RestartCommand implements Callable<Integer> {
         return document;
     }
 
-    private static ObjectNode about(ArrayNode nodes, NodeSight node) {
+    private static ObjectNode about(ArrayNode nodes, RestartStatus node) {
         ObjectNode one = nodes.addObject().put("node", node.name()).put("version", node.version());
         one.put("uptimeSeconds", Math.round(node.uptimeSeconds()));
         return one;
     }
 
-    private static String table(RestartPlan plan, GivenCommand given) {
+    private static String table(RestartPlan plan, CommandTemplate given) {
         TextTable table = new TextTable("NODE", "RELEASE", "RUNS FOR", "COMMAND");
         plan.due().forEach(node -> row(table, node, given.of(node.member())));
         plan.spared().forEach(node -> row(table, node, "none (skipped)"));
         return table.text();
     }
 
-    private static void row(TextTable table, NodeSight node, String what) {
+    private static void row(TextTable table, RestartStatus node, String what) {
         boolean answers = node.uptimeSeconds() >= 0;
         table.row(
                 node.name(),

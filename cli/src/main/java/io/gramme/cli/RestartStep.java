@@ -1,7 +1,7 @@
 package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -19,11 +19,11 @@ final class RestartStep {
 
     private static final int LAST_WORDS = 3;
 
-    private final Tool tool;
-    private final NodeSights sights;
-    private final GivenCommand command;
+    private final CliContext tool;
+    private final RestartStatusPoller sights;
+    private final CommandTemplate command;
 
-    RestartStep(Tool tool, NodeSights sights, GivenCommand command) {
+    RestartStep(CliContext tool, RestartStatusPoller sights, CommandTemplate command) {
         this.tool = tool;
         this.sights = sights;
         this.command = command;
@@ -38,11 +38,14 @@ final class RestartStep {
      */
     record Done(String was, String is, long seconds) {}
 
-    /** @throws ToolFailure at the first failure; if the old process is still running, it is undrained first */
+    /** @throws CommandFailure at the first failure; if the old process is still running, it is undrained first */
     Done restart(String name) {
         Await.until(
-                "another node is unavailable", ExitCodes.UNHEALTHY, OTHERS, () -> RestartPlan.hindrance(sights.all(), name));
-        NodeSight before = sight(sights.all(), name);
+                "another node is unavailable",
+                ExitCodes.UNHEALTHY,
+                OTHERS,
+                () -> RestartPlan.hindrance(sights.all(), name));
+        RestartStatus before = sight(sights.all(), name);
         long begun = System.nanoTime();
         Thread interrupted = new Thread(() -> takeBack(name, seconds(begun)), "take-back");
         Runtime.getRuntime().addShutdownHook(interrupted);
@@ -53,29 +56,29 @@ final class RestartStep {
             }
             run(name, command.of(before.member()));
             awaitBack(name, begun);
-        } catch (ToolFailure fault) {
+        } catch (CommandFailure fault) {
             takeBack(name, seconds(begun));
             throw fault;
         } finally {
             forget(interrupted);
         }
-        NodeSight now = sight(sights.all(), name);
+        RestartStatus now = sight(sights.all(), name);
         Done done = new Done(before.version(), now.version(), Math.round(seconds(begun)));
         tool.console().note(name + ": serving again after " + done.seconds() + " s, release " + done.is());
         return done;
     }
 
-    private static NodeSight sight(List<NodeSight> all, String name) {
+    private static RestartStatus sight(List<RestartStatus> all, String name) {
         return all.stream()
                 .filter(node -> node.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new ToolFailure(ExitCodes.CONFLICT, name + " is no longer a member"));
+                .orElseThrow(() -> new CommandFailure(ExitCodes.CONFLICT, name + " is no longer a member"));
     }
 
     private void drain(String name, String what) {
-        ClusterPeek peek = ClusterPeek.of(tool, name);
-        Answer accepted = peek.http()
-                .send(peek.admin(), Ask.json("POST", "/v1/admin/" + what, Json.object()))
+        AdminClient peek = AdminClient.of(tool, name);
+        CliResponse accepted = peek.http()
+                .send(peek.admin(), CliRequest.json("POST", "/v1/admin/" + what, Json.object()))
                 .orFail();
         JsonNode task = NodeTask.follow(tool, peek.http(), peek.admin(), accepted);
         tool.console().detail(name + ": " + task.path("detail").asText());
@@ -84,7 +87,7 @@ final class RestartStep {
     private void run(String name, String line) {
         tool.console().note(name + ": " + line);
         Deque<String> last = new ArrayDeque<>();
-        int code = GivenCommand.run(line, tool.timeoutOr(PATIENCE), said -> {
+        int code = CommandTemplate.run(line, tool.timeoutOr(PATIENCE), said -> {
             tool.console().note("  " + said);
             synchronized (last) {
                 last.add(said);
@@ -95,31 +98,31 @@ final class RestartStep {
         });
         if (code != 0) {
             String how = code < 0
-                    ? "the command did not finish within " + Tool.text(tool.timeoutOr(PATIENCE))
+                    ? "the command did not finish within " + CliContext.text(tool.timeoutOr(PATIENCE))
                     : "the command exited with code " + code;
             synchronized (last) {
-                throw new ToolFailure(ExitCodes.ERROR, last.isEmpty() ? how : how + ": " + String.join(" / ", last));
+                throw new CommandFailure(ExitCodes.ERROR, last.isEmpty() ? how : how + ": " + String.join(" / ", last));
             }
         }
     }
 
     private void awaitBack(String name, long begun) {
         Await.until(name + " was not restarted by its command", ExitCodes.ERROR, GOING, () -> {
-            List<NodeSight> all = seen();
+            List<RestartStatus> all = seen();
             boolean runsOn = !all.isEmpty() && RestartPlan.isTheSame(sight(all, name), seconds(begun));
             return runsOn ? "the old process is still running" : "";
         });
         Await.until("not all nodes are serving", ExitCodes.UNHEALTHY, tool.timeoutOr(PATIENCE), () -> {
-            List<NodeSight> all = seen();
+            List<RestartStatus> all = seen();
             return all.isEmpty() ? "no node responds" : RestartPlan.missing(all, name);
         });
     }
 
     /** The status of all members; empty if no node responds. */
-    private List<NodeSight> seen() {
+    private List<RestartStatus> seen() {
         try {
             return sights.all();
-        } catch (ToolFailure silent) {
+        } catch (CommandFailure silent) {
             tool.console().detail(String.valueOf(silent.getMessage()));
             return List.of();
         }
@@ -143,12 +146,12 @@ final class RestartStep {
      */
     private synchronized void takeBack(String name, double sinceSeconds) {
         try {
-            NodeSight now = sight(sights.all(), name);
+            RestartStatus now = sight(sights.all(), name);
             if (!now.serves() && RestartPlan.isTheSame(now, sinceSeconds)) {
                 drain(name, "undrain");
                 tool.console().note(name + ": was not restarted, and is serving clients again");
             }
-        } catch (ToolFailure gone) {
+        } catch (CommandFailure gone) {
             tool.console().detail(String.valueOf(gone.getMessage()));
         }
     }

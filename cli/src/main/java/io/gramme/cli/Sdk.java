@@ -31,7 +31,7 @@ final class Sdk {
     }
 
     /** A builder with the cluster's endpoints and the credentials. */
-    static GrammeClient.Builder builder(Tool tool) {
+    static GrammeClient.Builder builder(CliContext tool) {
         silence();
         GrammeClient.Builder builder = GrammeClient.builder();
         tool.bases().forEach(base -> builder.endpoint(base.toString()));

@@ -38,7 +38,7 @@ final class SetupFiles {
         String token = word(cluster.token());
         write(SECRET, word(cluster.secret()) + "\n");
         write(PREVIOUS_SECRET, "");
-        write(AuthorityFiles.CERTIFICATE, Pem.text("CERTIFICATE", cluster.authority()));
+        write(CaFiles.CERTIFICATE, Pem.text("CERTIFICATE", cluster.authority()));
         write(CERTIFICATE, Pem.text("CERTIFICATE", setup.certificate()));
         write(KEY, key(setup.key()));
         write(TOKEN, token + "\n");
@@ -54,8 +54,8 @@ final class SetupFiles {
 
     private String configuration(NodeSetup setup) {
         NodeSetup.Cluster cluster = setup.cluster();
-        List<String> seeds = cluster.founders().stream()
-                .map(founder -> quoted(HostName.at(founder, cluster.basePort() + 2)))
+        List<String> seeds = cluster.initialMembers().stream()
+                .map(initialMember -> quoted(HostName.at(initialMember, cluster.basePort() + 2)))
                 .toList();
         String bound = ThisMachine.listenAt(setup.host());
         return """
@@ -107,7 +107,8 @@ final class SetupFiles {
                             "node " + setup.name() + " of " + setup.cluster().name())
                     .replace("{user}", System.getProperty("user.name"))
                     .replace("{java}", ofUnit(System.getProperty("java.home")))
-                    .replace("{launcher}", ofUnit(NodeFolder.launcher().toString()))
+                    .replace(
+                            "{launcher}", ofUnit(ManagedNodeDirectory.launcher().toString()))
                     .replace(
                             "{configuration}",
                             ofUnit(folder.resolve("gramme.yaml").toString()));
@@ -128,7 +129,8 @@ final class SetupFiles {
         try {
             return Pem.text(Keys.ofNumber(number));
         } catch (GeneralSecurityException impossible) {
-            throw new ToolFailure(ExitCodes.ERROR, "the node's private key cannot be used: " + impossible.getMessage());
+            throw new CommandFailure(
+                    ExitCodes.ERROR, "the node's private key cannot be used: " + impossible.getMessage());
         }
     }
 

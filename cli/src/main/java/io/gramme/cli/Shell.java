@@ -24,12 +24,12 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * An interactive shell that runs one CLI command per line in a single process. It supports history (stored in
- * {@link Home}), tab completion and quoting, and can also read from a pipe.
+ * {@link CliDirectory}), tab completion and quoting, and can also read from a pipe.
  */
 final class Shell {
-    private final Tool tool;
+    private final CliContext tool;
     private final Function<List<String>, List<String>> complete;
-    private final Names names;
+    private final NameCompletions names;
 
     /**
      * Creates a shell.
@@ -37,10 +37,10 @@ final class Shell {
      * @param complete adds implicit options to each command, such as the cluster's address
      * @param target the cluster whose keys and buckets are offered for completion
      */
-    Shell(Tool tool, Function<List<String>, List<String>> complete, Supplier<Target> target) {
+    Shell(CliContext tool, Function<List<String>, List<String>> complete, Supplier<TargetCluster> target) {
         this.tool = tool;
         this.complete = complete;
-        this.names = new Names(target);
+        this.names = new NameCompletions(target);
     }
 
     /** Runs until {@code exit} or the end of the input. */
@@ -55,7 +55,7 @@ final class Shell {
                     .terminal(terminal)
                     .parser(parser)
                     .completer(new TreeCompleter(tree.getCommandSpec(), names))
-                    .variable(LineReader.HISTORY_FILE, history(Home.directory()))
+                    .variable(LineReader.HISTORY_FILE, history(CliDirectory.directory()))
                     // Treat an exclamation mark as data, not as history expansion.
                     .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
                     .build();
@@ -85,7 +85,7 @@ final class Shell {
             return true;
         } catch (EndOfFileException end) {
             return false;
-        } catch (ToolFailure unfinished) {
+        } catch (CommandFailure unfinished) {
             tool.console().fail(unfinished);
             return true;
         }
@@ -128,7 +128,7 @@ final class Shell {
             }
             case "shell", "demo" -> tool.console().error("gramme: you are already in the shell");
             default -> {
-                Tool fresh = tool.again();
+                CliContext fresh = tool.again();
                 String[] all = complete.apply(words).toArray(String[]::new);
                 Gramme.ready(Commands.forArguments(fresh, all), fresh).execute(all);
             }
@@ -139,9 +139,9 @@ final class Shell {
     /** Completes subcommands and options from the command tree, and keys and buckets from the cluster. */
     static final class TreeCompleter implements Completer {
         private final CommandSpec root;
-        private final Names names;
+        private final NameCompletions names;
 
-        TreeCompleter(CommandSpec root, Names names) {
+        TreeCompleter(CommandSpec root, NameCompletions names) {
             this.root = root;
             this.names = names;
         }

@@ -13,15 +13,15 @@ import picocli.CommandLine.Command;
             "All commands run in one process, so they start quickly. Leave with exit or Ctrl-D."
         })
 final class ShellCommand implements Callable<Integer> {
-    private final Tool tool;
+    private final CliContext tool;
 
-    ShellCommand(Tool tool) {
+    ShellCommand(CliContext tool) {
         this.tool = tool;
     }
 
     @Override
     public Integer call() throws IOException {
-        if (Tool.isTerminal()) {
+        if (CliContext.isTerminal()) {
             tool.console().note("Tab completes, help lists the commands, exit or Ctrl-D quits.");
         }
         new Shell(tool, this::inherited, tool::target).run();

@@ -20,7 +20,7 @@ final class ShellWords {
         this.line = line;
     }
 
-    /** @throws ToolFailure if a quote is not closed */
+    /** @throws CommandFailure if a quote is not closed */
     static List<String> of(String line) {
         return new ShellWords(line).cut();
     }
@@ -54,7 +54,7 @@ final class ShellWords {
     private void quoted(char quote) {
         int close = line.indexOf(quote, at + 1);
         if (close < 0) {
-            throw new ToolFailure(ExitCodes.USAGE, "the quote " + line.substring(at) + " is not closed");
+            throw new CommandFailure(ExitCodes.USAGE, "the quote " + line.substring(at) + " is not closed");
         }
         word.append(line, at + 1, close);
         at = close;

@@ -69,7 +69,7 @@ final class SlowRequests {
     }
 
     private static String id(JsonNode request) {
-        return request.path("id").asText() + " " + ShownName.of(request);
+        return request.path("id").asText() + " " + PrintableName.of(request);
     }
 
     static String text(JsonNode all) {
@@ -84,7 +84,7 @@ final class SlowRequests {
                     millis(request),
                     seconds(request),
                     request.path("node").asText(),
-                    request.path("operation").asText() + " " + ShownName.of(request),
+                    request.path("operation").asText() + " " + PrintableName.of(request),
                     request.path("status").asText("-"),
                     request.path("who").asText().replaceAll("\\p{Cntrl}", "?"),
                     longest(known),

@@ -3,7 +3,7 @@ package io.gramme.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -27,9 +27,9 @@ final class SnapshotCommand {
     private static final DateTimeFormatter NAME =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
-    private final Tool tool;
+    private final CliContext tool;
 
-    SnapshotCommand(Tool tool) {
+    SnapshotCommand(CliContext tool) {
         this.tool = tool;
     }
 
@@ -75,8 +75,8 @@ final class SnapshotCommand {
         }
         TextTable table = new TextTable("NODE", "STATE", "SNAPSHOT");
         for (LiveMember member : LiveMember.all(tool, node)) {
-            Answer accepted = tool.http()
-                    .send(member.admin(), Ask.json("POST", ClusterSnapshot.ROUTE, body))
+            CliResponse accepted = tool.http()
+                    .send(member.admin(), CliRequest.json("POST", ClusterSnapshot.ROUTE, body))
                     .orFail();
             JsonNode task = NodeTask.follow(tool, tool.http(), member.admin(), accepted);
             ObjectNode one = all.addObject().put("node", member.name());
@@ -96,7 +96,7 @@ final class SnapshotCommand {
         TextTable table = new TextTable("NODE", "SNAPSHOT", "COMPLETE", "FILES", "BYTES", "PATH");
         for (LiveMember member : LiveMember.all(tool, node)) {
             JsonNode found = tool.http()
-                    .send(member.admin(), Ask.get(ClusterSnapshot.ROUTE))
+                    .send(member.admin(), CliRequest.get(ClusterSnapshot.ROUTE))
                     .orFail()
                     .json()
                     .path("snapshots");

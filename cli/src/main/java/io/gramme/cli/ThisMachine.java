@@ -1,6 +1,6 @@
 package io.gramme.cli;
 
-import io.gramme.ring.names.NameBook;
+import io.gramme.ring.names.DnsCache;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -39,7 +39,7 @@ final class ThisMachine {
 
     /** Whether the host is a loopback address. */
     static boolean isLoopback(String host) {
-        return host.equals("::1") || (host.startsWith("127.") && NameBook.isAddress(host));
+        return host.equals("::1") || (host.startsWith("127.") && DnsCache.isAddress(host));
     }
 
     /** The local addresses that other machines can probably reach. */
@@ -67,7 +67,7 @@ final class ThisMachine {
 
     /** The address to bind for a host. A name gets the wildcard address, because its DNS record may change. */
     static String listenAt(String host) {
-        return NameBook.isAddress(host) ? host : WILDCARD;
+        return DnsCache.isAddress(host) ? host : WILDCARD;
     }
 
     /** The first port of the range that is in use, or 0. The last port is also checked for UDP. */

@@ -13,7 +13,7 @@ final class Timing {
     private Timing() {}
 
     /** Prints one line per phase in verbose mode. */
-    static void tell(Console console, Answer answer) {
+    static void tell(Console console, CliResponse answer) {
         String timing = answer.header("Server-Timing");
         if (timing != null) {
             lines(timing).forEach(console::detail);

@@ -2,7 +2,7 @@ package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,9 +19,9 @@ import picocli.CommandLine.Parameters;
 final class TokenCommand {
     static final String ALL = "/v1/admin/tokens";
 
-    private final Tool tool;
+    private final CliContext tool;
 
-    TokenCommand(Tool tool) {
+    TokenCommand(CliContext tool) {
         this.tool = tool;
     }
 
@@ -29,18 +29,19 @@ final class TokenCommand {
         return new CommandLine(this).addSubcommand(new TokenCreateCommand(tool));
     }
 
-    static JsonNode send(Tool tool, Ask ask) {
-        ClusterPeek peek = ClusterPeek.of(tool);
+    static JsonNode send(CliContext tool, CliRequest ask) {
+        AdminClient peek = AdminClient.of(tool);
         return peek.http().send(peek.admin(), ask).orFail().json();
     }
 
     /** Prints the warnings that follow a token change, including the nodes that have not applied it. */
-    static void warn(Tool tool, JsonNode answer) {
+    static void warn(CliContext tool, JsonNode answer) {
         answer.path("notes").forEach(note -> tool.console().warn(note.asText()));
         String pending = names(answer.path("pendingNodes"));
         if (!pending.isEmpty()) {
             tool.console()
-                    .warn("not yet applied on " + pending + " (unreachable); a node applies the change when it returns");
+                    .warn("not yet applied on " + pending
+                            + " (unreachable); a node applies the change when it returns");
         }
         String older = names(answer.path("olderNodes"));
         if (!older.isEmpty()) {
@@ -74,10 +75,11 @@ final class TokenCommand {
     private List<ObjectNode> gather() {
         Map<String, ObjectNode> all = new TreeMap<>();
         for (LiveMember member : LiveMember.all(tool, null)) {
-            Answer answer = tool.http().send(member.admin(), Ask.get(ALL));
+            CliResponse answer = tool.http().send(member.admin(), CliRequest.get(ALL));
             if (answer.problem().equals("no-such-route")) {
                 tool.console()
-                        .warn(member.name() + " runs an older release that accepts only the tokens in its configuration");
+                        .warn(member.name()
+                                + " runs an older release that accepts only the tokens in its configuration");
                 continue;
             }
             for (JsonNode token : answer.orFail().json().path("tokens")) {
@@ -130,7 +132,8 @@ final class TokenCommand {
 
     @Command(name = "revoke", description = "Revokes all tokens with the given name on all nodes.")
     int revoke(
-            @Parameters(paramLabel = "NAME", description = "The token's name, as shown by gramme token list.") String name,
+            @Parameters(paramLabel = "NAME", description = "The token's name, as shown by gramme token list.")
+                    String name,
             @Option(
                             names = "--force",
                             description =
@@ -138,7 +141,7 @@ final class TokenCommand {
                                             + " can administer the cluster.")
                     boolean force) {
         String path = ALL + "/" + KeyName.escaped(name) + (force ? "?force=true" : "");
-        JsonNode answer = send(tool, new Ask("DELETE", path, Map.of(), null));
+        JsonNode answer = send(tool, new CliRequest("DELETE", path, Map.of(), null));
         tool.console().document(answer, () -> "");
         if (tool.console().isTable()) {
             tool.console().note("revoked " + name);

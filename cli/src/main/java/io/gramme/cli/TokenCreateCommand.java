@@ -2,7 +2,7 @@ package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -13,12 +13,11 @@ import picocli.CommandLine.Parameters;
 /** Creates an access token. */
 @Command(
         name = "create",
-        description =
-                "Creates an access token and prints it once; nodes store only its hash. Once the first"
- + " token exists,"
-                        + " the cluster rejects clients without a token.")
+        description = "Creates an access token and prints it once; nodes store only its hash. Once the first"
+                + " token exists,"
+                + " the cluster rejects clients without a token.")
 final class TokenCreateCommand implements Callable<Integer> {
-    private final Tool tool;
+    private final CliContext tool;
 
     @Parameters(paramLabel = "NAME", description = "The token's name, which appears in logs and audit events.")
     String name = "";
@@ -31,10 +30,17 @@ final class TokenCreateCommand implements Callable<Integer> {
             description = "Permissions: one or more of read, write and admin.")
     List<String> allow = List.of();
 
-    @Option(names = "--buckets", split = ",", paramLabel = "BUCKET", description = "Restricts the token to these buckets (default: all).")
+    @Option(
+            names = "--buckets",
+            split = ",",
+            paramLabel = "BUCKET",
+            description = "Restricts the token to these buckets (default: all).")
     List<String> buckets = List.of();
 
-    @Option(names = "--expires", paramLabel = "TIME", description = "Period after which the token expires, such as 90d (default: never).")
+    @Option(
+            names = "--expires",
+            paramLabel = "TIME",
+            description = "Period after which the token expires, such as 90d (default: never).")
     @Nullable
     String expires;
 
@@ -52,7 +58,7 @@ final class TokenCreateCommand implements Callable<Integer> {
     @Nullable
     String bytes;
 
-    TokenCreateCommand(Tool tool) {
+    TokenCreateCommand(CliContext tool) {
         this.tool = tool;
     }
 
@@ -66,7 +72,7 @@ final class TokenCreateCommand implements Callable<Integer> {
         put(wish, "expires", expires);
         put(wish, "requests", requests);
         put(wish, "bytes", bytes);
-        JsonNode made = TokenCommand.send(tool, Ask.json("POST", TokenCommand.ALL, wish));
+        JsonNode made = TokenCommand.send(tool, CliRequest.json("POST", TokenCommand.ALL, wish));
         tool.console().document(made, () -> made.path("token").asText() + "\n");
         if (tool.console().isTable()) {
             tool.console().note("store this token now; it cannot be shown again");

@@ -2,7 +2,7 @@ package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -29,9 +29,9 @@ final class TopCommand {
 
     private static final String CLEAR = "\u001b[H\u001b[2J";
 
-    private final Tool tool;
+    private final CliContext tool;
 
-    TopCommand(Tool tool) {
+    TopCommand(CliContext tool) {
         this.tool = tool;
     }
 
@@ -41,10 +41,16 @@ final class TopCommand {
 
     /** The options that all subcommands share. */
     static final class Options {
-        @Option(names = "--limit", paramLabel = "N", description = "Maximum number of entries (default: ${DEFAULT-VALUE}).")
+        @Option(
+                names = "--limit",
+                paramLabel = "N",
+                description = "Maximum number of entries (default: ${DEFAULT-VALUE}).")
         int limit = 20;
 
-        @Option(names = "--node", paramLabel = "NODE", description = "Includes only the requests of this node's clients.")
+        @Option(
+                names = "--node",
+                paramLabel = "NODE",
+                description = "Includes only the requests of this node's clients.")
         @Nullable
         String node;
 
@@ -105,7 +111,7 @@ final class TopCommand {
             description = {
                 "Shows how each bucket met its objectives in the last 30 days, lowest remaining error budget first.",
                 "A burn rate of 1 spends the budget in 30 days, and 14 in two. A node's counts reset when"
- + " it restarts.",
+                        + " it restarts.",
                 "gramme bucket set BUCKET availability=99.95 latency=50ms changes a bucket's objectives."
             })
     int objectives(@Mixin Options options) {
@@ -126,12 +132,12 @@ final class TopCommand {
 
     private int show(Options options, Runnable once) {
         if (options.limit < 1) {
-            throw new ToolFailure(ExitCodes.USAGE, "--limit must be at least 1");
+            throw new CommandFailure(ExitCodes.USAGE, "--limit must be at least 1");
         }
         long begun = System.nanoTime();
         long patience = tool.timeoutOr(FOR_EVER).toNanos();
         while (true) {
-            if (options.watch && tool.console().isTable() && Tool.isTerminal()) {
+            if (options.watch && tool.console().isTable() && CliContext.isTerminal()) {
                 tool.console().out().print(CLEAR);
             }
             once.run();
@@ -143,20 +149,20 @@ final class TopCommand {
     }
 
     /** A node's response, or the reason why there is none. */
-    private record Said(String node, @Nullable Answer answer, String why) {}
+    private record Said(String node, @Nullable CliResponse answer, String why) {}
 
     /**
      * Returns the responses by node name. Nodes are queried concurrently with a short timeout, so that a hung node is
      * reported and does not hide the results of the others.
      */
     private Map<String, JsonNode> ask(Options options, String path) {
-        ClusterPeek peek = ClusterPeek.of(tool, tool.http(PATIENCE), options.node);
+        AdminClient peek = AdminClient.of(tool, tool.http(PATIENCE), options.node);
         List<JsonNode> members = LiveMember.documents(tool, peek, options.node);
         // With --watch, --timeout limits the total duration instead.
         Duration patience = options.watch ? PATIENCE : tool.timeoutOr(PATIENCE);
-        String late = "no response within " + Tool.text(patience);
+        String late = "no response within " + CliContext.text(patience);
         Map<String, JsonNode> answers = new LinkedHashMap<>();
-        for (Said said : AtOnce.ask(
+        for (Said said : ConcurrentQueries.ask(
                 members, patience, member -> said(peek, member, path), member -> new Said(name(member), null, late))) {
             if (said.answer == null) {
                 tool.console().warn(said.node + " is not included: " + said.why);
@@ -173,7 +179,7 @@ final class TopCommand {
             }
         }
         if (answers.isEmpty()) {
-            throw new ToolFailure(ExitCodes.UNAVAILABLE, "no node reported request statistics");
+            throw new CommandFailure(ExitCodes.UNAVAILABLE, "no node reported request statistics");
         }
         return answers;
     }
@@ -182,15 +188,15 @@ final class TopCommand {
         return member.path("name").asText();
     }
 
-    private static Said said(ClusterPeek peek, JsonNode member, String path) {
+    private static Said said(AdminClient peek, JsonNode member, String path) {
         try {
-            Answer answer = peek.http().send(peek.to(member).admin(), Ask.get(path));
+            CliResponse answer = peek.http().send(peek.to(member).admin(), CliRequest.get(path));
             boolean silent = answer.status() == 503 || answer.status() == 504;
             return new Said(
                     name(member),
                     silent ? null : answer,
                     silent ? String.valueOf(answer.failure().getMessage()) : "");
-        } catch (ToolFailure failure) {
+        } catch (CommandFailure failure) {
             return new Said(name(member), null, String.valueOf(failure.getMessage()));
         }
     }

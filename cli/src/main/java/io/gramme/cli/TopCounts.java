@@ -76,7 +76,7 @@ final class TopCounts {
         for (JsonNode row : all.path(what)) {
             long requests = row.path("requests").asLong();
             table.row(
-                    ShownName.of(row),
+                    PrintableName.of(row),
                     String.format(Locale.ROOT, "%.1f%%", 100 * requests / total),
                     String.format(Locale.ROOT, "%.1f", requests / seconds),
                     requests,

@@ -1,7 +1,7 @@
 package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The guided tour, which demonstrates Dynamo's guarantees on real processes. Each step verifies its claim and throws
- * {@link ToolFailure} if the claim does not hold.
+ * {@link CommandFailure} if the claim does not hold.
  */
 final class Tour {
     private static final int WRITES = 25;
@@ -22,12 +22,12 @@ final class Tour {
     /** A request may fail once before a node failure is detected. One retry is guaranteed to be enough. */
     private static final int TRIES = 2;
 
-    private final Tool tool;
+    private final CliContext tool;
     private final LocalCluster cluster;
     private final NodeHttp http;
     private int step;
 
-    Tour(Tool tool, LocalCluster cluster) {
+    Tour(CliContext tool, LocalCluster cluster) {
         this.tool = tool;
         this.cluster = cluster;
         this.http = new NodeHttp(tool.timeoutOr(Duration.ofSeconds(5)));
@@ -57,7 +57,7 @@ final class Tour {
 
     private void firstWrite() {
         step("A write at one node, a read at another");
-        Answer written = put("1", "greeting", "hello", null);
+        CliResponse written = put("1", "greeting", "hello", null);
         say("PUT demo/greeting at n1: durable on " + written.header("Gramme-Durable"));
         String read = get("3", "greeting");
         check(read.equals("hello"), "n3 returned '" + read + "' instead of 'hello'");
@@ -94,7 +94,8 @@ final class Tour {
                 "hints are left", ExitCodes.ERROR, SETTLING, () -> hints() == 0 ? "" : hints() + " hints are pending");
         say("no hints are left");
         for (int i = 0; i < WRITES; i++) {
-            Answer answer = retried("2", Ask.get("/v1/kv/demo/while-away-" + i + new QueryText().add("r", 3)));
+            CliResponse answer =
+                    retried("2", CliRequest.get("/v1/kv/demo/while-away-" + i + new QueryStringBuilder().add("r", 3)));
             check(
                     text(answer).equals("value " + i),
                     "while-away-" + i + " with r=3 at n2: " + answer.status() + " " + text(answer));
@@ -106,8 +107,10 @@ final class Tour {
         step("Two concurrent writes to one key");
         put("1", "cart", "apples", null);
         put("3", "cart", "pears", null);
-        Answer both = retried("2", Ask.get("/v1/kv/demo/cart"));
-        check(both.status() == SEVERAL, "the read after two concurrent writes returned " + both.status() + " instead of 300");
+        CliResponse both = retried("2", CliRequest.get("/v1/kv/demo/cart"));
+        check(
+                both.status() == SEVERAL,
+                "the read after two concurrent writes returned " + both.status() + " instead of 300");
         JsonNode siblings = both.json().path("siblings");
         check(siblings.size() == 2, "there are " + siblings.size() + " siblings instead of 2");
         siblings.forEach(sibling -> say("sibling " + sibling.path("tag").asText() + ": " + GetCommand.value(sibling)));
@@ -117,7 +120,7 @@ final class Tour {
         done("neither was lost; a write with the context of both replaces them: " + read);
     }
 
-    private Answer put(String node, String key, String value, @Nullable String context) {
+    private CliResponse put(String node, String key, String value, @Nullable String context) {
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put("Content-Type", "text/plain");
         headers.put("Idempotency-Key", cluster.directory().getFileName() + "/" + key + "/" + value);
@@ -125,20 +128,20 @@ final class Tour {
             headers.put("Gramme-Context", context);
         }
         byte[] body = value.getBytes(StandardCharsets.UTF_8);
-        Answer answer = retried(node, new Ask("PUT", "/v1/kv/demo/" + key, headers, body));
+        CliResponse answer = retried(node, new CliRequest("PUT", "/v1/kv/demo/" + key, headers, body));
         check(answer.status() == NO_CONTENT, "PUT demo/" + key + " at n" + node + ": " + failure(answer));
         return answer;
     }
 
     private String get(String node, String key) {
-        Answer answer = retried(node, Ask.get("/v1/kv/demo/" + key));
+        CliResponse answer = retried(node, CliRequest.get("/v1/kv/demo/" + key));
         check(answer.status() == 200, "GET demo/" + key + " at n" + node + ": " + failure(answer));
         return text(answer);
     }
 
-    private Answer retried(String node, Ask ask) {
+    private CliResponse retried(String node, CliRequest ask) {
         LocalNode asked = cluster.node(node);
-        Answer answer = http.send(asked.data(), ask);
+        CliResponse answer = http.send(asked.data(), ask);
         for (int i = 1; i < TRIES && answer.status() >= 503; i++) {
             Await.pause();
             answer = http.send(asked.data(), ask);
@@ -149,22 +152,22 @@ final class Tour {
     private long hints() {
         long pending = 0;
         for (LocalNode node : cluster.running()) {
-            pending += Math.max(0, ClusterPeek.hintsAt(http, node.admin()));
+            pending += Math.max(0, AdminClient.hintsAt(http, node.admin()));
         }
         return pending;
     }
 
-    private static String text(Answer answer) {
+    private static String text(CliResponse answer) {
         return new String(answer.body(), StandardCharsets.UTF_8);
     }
 
-    private static String failure(Answer answer) {
+    private static String failure(CliResponse answer) {
         return answer.isGood() ? "status " + answer.status() : answer.failure().getMessage() + "";
     }
 
     private static void check(boolean holds, String otherwise) {
         if (!holds) {
-            throw new ToolFailure(ExitCodes.ERROR, otherwise);
+            throw new CommandFailure(ExitCodes.ERROR, otherwise);
         }
     }
 

@@ -1,7 +1,7 @@
 package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -13,27 +13,27 @@ import picocli.CommandLine.Command;
         description = {
             "Finishes an upgrade by raising the cluster's feature level to the highest that all nodes support.",
             "Reports the nodes that block it. Requires confirmation, because older releases can then"
- + " no longer join."
+                    + " no longer join."
         })
 final class UpgradeCommand implements Callable<Integer> {
     static final String UPGRADE = "/v1/admin/upgrade";
     /** The ring change may conflict with concurrent changes and be retried. */
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-    private final Tool tool;
+    private final CliContext tool;
 
-    UpgradeCommand(Tool tool) {
+    UpgradeCommand(CliContext tool) {
         this.tool = tool;
     }
 
     @Override
     public Integer call() {
-        ClusterPeek peek = ClusterPeek.of(tool).with(tool.http(PATIENCE));
-        Answer answer = peek.http().send(peek.admin(), Ask.get(UPGRADE));
+        AdminClient peek = AdminClient.of(tool).with(tool.http(PATIENCE));
+        CliResponse answer = peek.http().send(peek.admin(), CliRequest.get(UPGRADE));
         if (answer.problem().equals("no-such-route")) {
-            throw new ToolFailure(
+            throw new CommandFailure(
                     ExitCodes.UNAVAILABLE,
-                    ClusterPeek.answerer(answer) + " runs a release that does not support feature levels",
+                    AdminClient.answerer(answer) + " runs a release that does not support feature levels",
                     "start the new release on every node first: docs/how-to/upgrade.md");
         }
         JsonNode now = answer.orFail().json();
@@ -45,7 +45,7 @@ final class UpgradeCommand implements Callable<Integer> {
             agree(now);
         }
         JsonNode risen = peek.http()
-                .send(peek.admin(), new Ask("POST", UPGRADE, Map.of(), new byte[0]))
+                .send(peek.admin(), new CliRequest("POST", UPGRADE, Map.of(), new byte[0]))
                 .orFail()
                 .json();
         tool.console().document(risen, () -> text(risen) + " now\n");
@@ -57,7 +57,7 @@ final class UpgradeCommand implements Callable<Integer> {
     }
 
     private void agree(JsonNode now) {
-        Consent.get(
+        ConfirmationPrompt.get(
                 tool,
                 text(now) + " and can rise to " + now.path("possible").asText()
                         + ". After that, no node can roll back to an older release",

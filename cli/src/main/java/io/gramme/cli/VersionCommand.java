@@ -5,15 +5,15 @@ import picocli.CommandLine.Command;
 /** Prints version information. */
 @Command(name = "version", description = "Prints the versions of the CLI and Java.")
 final class VersionCommand implements Runnable {
-    private final Tool tool;
+    private final CliContext tool;
 
-    VersionCommand(Tool tool) {
+    VersionCommand(CliContext tool) {
         this.tool = tool;
     }
 
     @Override
     public void run() {
-        String version = ToolVersion.text();
+        String version = CliVersion.text();
         String java = Runtime.version().toString();
         if (tool.console().isTable()) {
             tool.console().line("gramme " + version + " (Java " + java + ")");

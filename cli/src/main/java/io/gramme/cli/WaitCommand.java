@@ -1,7 +1,7 @@
 package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import java.time.Duration;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -27,7 +27,7 @@ final class WaitCommand implements Runnable {
     }
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);
-    private final Tool tool;
+    private final CliContext tool;
 
     @Option(
             names = "--for",
@@ -36,7 +36,7 @@ final class WaitCommand implements Runnable {
             description = "ready, balanced or no-transfers (default: ready).")
     Goal goal = Goal.ready;
 
-    WaitCommand(Tool tool) {
+    WaitCommand(CliContext tool) {
         this.tool = tool;
     }
 
@@ -54,9 +54,9 @@ final class WaitCommand implements Runnable {
     private String missing(NodeHttp http) {
         try {
             JsonNode ring =
-                    http.send(tool.bases(), Ask.get("/v1/ring")).orFail().json();
+                    http.send(tool.bases(), CliRequest.get("/v1/ring")).orFail().json();
             return goal == Goal.ready ? notReady(http, ring.path("members")) : moving(ring);
-        } catch (ToolFailure notYet) {
+        } catch (CommandFailure notYet) {
             return String.valueOf(notYet.getMessage());
         }
     }
@@ -71,17 +71,17 @@ final class WaitCommand implements Runnable {
         if (members.isEmpty()) {
             return "";
         }
-        ClusterPeek peek;
+        AdminClient peek;
         try {
-            peek = ClusterPeek.of(tool, http, null);
-        } catch (ClusterPeek.NoDoor elsewhere) {
+            peek = AdminClient.of(tool, http, null);
+        } catch (AdminClient.AdminUnreachable elsewhere) {
             return notServing(http, members);
         }
         for (JsonNode member : members) {
             String name = member.path("name").asText();
-            Answer answer = peek.http().send(peek.to(member).admin(), Ask.get("/health/ready"));
+            CliResponse answer = peek.http().send(peek.to(member).admin(), CliRequest.get("/health/ready"));
             if (!answer.isGood()) {
-                return name + " is waiting for: " + ClusterPeek.waitingFor(answer);
+                return name + " is waiting for: " + AdminClient.waitingFor(answer);
             }
         }
         return "";
@@ -96,8 +96,10 @@ final class WaitCommand implements Runnable {
                     return name + " is waiting for: gramme node undrain";
                 }
             }
-            Answer answer = http.send(
-                    Target.learnt(member.path("data").asText(), tool.bases().get(0)), Ask.get("/v1/ring"));
+            CliResponse answer = http.send(
+                    TargetCluster.learnt(
+                            member.path("data").asText(), tool.bases().get(0)),
+                    CliRequest.get("/v1/ring"));
             if (!answer.isGood()) {
                 return name + " is not serving yet: " + answer.failure().getMessage();
             }
@@ -122,7 +124,8 @@ final class WaitCommand implements Runnable {
                     return goal;
                 }
             }
-            throw new CommandLine.TypeConversionException("'" + text + "' is not one of ready, balanced and no-transfers");
+            throw new CommandLine.TypeConversionException(
+                    "'" + text + "' is not one of ready, balanced and no-transfers");
         }
     }
 }

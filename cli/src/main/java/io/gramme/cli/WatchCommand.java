@@ -1,7 +1,7 @@
 package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -28,7 +28,7 @@ final class WatchCommand implements Callable<Integer> {
     private static final Duration FOR_EVER = Duration.ofDays(36_500);
     private static final Duration PATIENCE = Duration.ofSeconds(WAIT_SECONDS + 10);
 
-    private final Tool tool;
+    private final CliContext tool;
 
     @Parameters(paramLabel = "B/K", description = "Bucket and key.")
     String key = "";
@@ -36,7 +36,7 @@ final class WatchCommand implements Callable<Integer> {
     @Option(names = "--count", paramLabel = "N", description = "Exits after showing N states (default: never).")
     int count = Integer.MAX_VALUE;
 
-    WatchCommand(Tool tool) {
+    WatchCommand(CliContext tool) {
         this.tool = tool;
     }
 
@@ -53,7 +53,7 @@ final class WatchCommand implements Callable<Integer> {
             if (left.isNegative() || left.isZero()) {
                 return ExitCodes.OK;
             }
-            Answer answer = ask(name, seen, left);
+            CliResponse answer = ask(name, seen, left);
             if (answer.status() == UNCHANGED) {
                 // Avoid a busy loop if the node responds immediately instead of holding the request.
                 if (Duration.ofNanos(System.nanoTime() - asked).toMillis() < QUICK_MILLIS) {
@@ -75,25 +75,25 @@ final class WatchCommand implements Callable<Integer> {
         }
     }
 
-    private Answer ask(KeyName name, @Nullable String seen, Duration left) {
+    private CliResponse ask(KeyName name, @Nullable String seen, Duration left) {
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put("Accept", GetCommand.SIBLINGS);
         if (seen != null) {
             headers.put("If-None-Match", seen);
             headers.put("Prefer", "wait=" + Math.min(WAIT_SECONDS, left.toSeconds() + 1));
         }
-        Answer answer = new NodeHttp(PATIENCE, tool.target().credentials())
-                .send(tool.bases(), new Ask("GET", "/v1/kv/" + name.path(), headers, null));
+        CliResponse answer = new NodeHttp(PATIENCE, tool.target().credentials())
+                .send(tool.bases(), new CliRequest("GET", "/v1/kv/" + name.path(), headers, null));
         return answer.status() == ExitCodes.HTTP_NOT_FOUND ? answer : answer.orFail();
     }
 
     /** Identifies a state by its ETag or, for an absent key, by the context of the deletion. */
-    private static String state(Answer answer) {
+    private static String state(CliResponse answer) {
         String tag = answer.header("ETag");
         return tag == null ? "\"gone-" + answer.header("Gramme-Context") + "\"" : tag;
     }
 
-    private void show(Answer answer) {
+    private void show(CliResponse answer) {
         boolean gone = answer.status() == ExitCodes.HTTP_NOT_FOUND;
         ObjectNode document = gone ? Json.object() : (ObjectNode) Json.stored(answer);
         document.put("found", !gone);

@@ -1,7 +1,7 @@
 package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.UUID;
@@ -21,12 +21,13 @@ final class WriteOptions {
     @Option(
             names = "--context",
             paramLabel = "CONTEXT",
-            description = "Encoded context from an earlier read (see get -v). Replaces exactly the versions that it covers.")
+            description =
+                    "Encoded context from an earlier read (see get -v). Replaces exactly the versions that it covers.")
     @Nullable
     String context;
 
     /** The headers of a write. The idempotency key ensures that a duplicated request is applied only once. */
-    Map<String, String> headers(Tool tool) {
+    Map<String, String> headers(CliContext tool) {
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put("Idempotency-Key", UUID.randomUUID().toString());
         if (tool.verbose) {
@@ -39,8 +40,8 @@ final class WriteOptions {
     }
 
     /** Reads the key and returns its current context, or {@code null} if there is nothing to replace. */
-    static @Nullable String seen(Tool tool, KeyName name) {
-        Answer answer = tool.http().send(tool.bases(), Ask.get("/v1/kv/" + name.path()));
+    static @Nullable String seen(CliContext tool, KeyName name) {
+        CliResponse answer = tool.http().send(tool.bases(), CliRequest.get("/v1/kv/" + name.path()));
         if (answer.status() != ExitCodes.HTTP_NOT_FOUND) {
             answer.orFail();
         }
@@ -48,7 +49,7 @@ final class WriteOptions {
     }
 
     /** Reports the result of a write: as a note in table format, otherwise as a document. */
-    static void report(Tool tool, String done, Answer answer) {
+    static void report(CliContext tool, String done, CliResponse answer) {
         String durable = answer.header("Gramme-Durable");
         if (tool.console().isTable()) {
             tool.console().note(done + ": durable on " + (durable == null ? "?" : durable));

@@ -1,8 +1,8 @@
 /**
- * The {@code gramme} CLI. {@link io.gramme.cli.Gramme} is the entry point, {@code Tool} holds the global options, and
+ * The {@code gramme} CLI. {@link io.gramme.cli.Gramme} is the entry point, {@code CliContext} holds the global options, and
  * each command has its own class.
  *
- * <p>Data goes to stdout and everything else to stderr. Commands report failure only by throwing {@code ToolFailure};
+ * <p>Data goes to stdout and everything else to stderr. Commands report failure only by throwing {@code CommandFailure};
  * {@code ExitCodes} defines the exit codes. Commands run on the main thread, and classes that use other threads
  * document it.
  *

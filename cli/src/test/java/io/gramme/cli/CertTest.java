@@ -19,7 +19,7 @@ class CertTest {
     private String run(String... words) {
         out.reset();
         PrintStream console = new PrintStream(out, true, StandardCharsets.UTF_8);
-        assertThat(Gramme.commandLine(new Tool(console, console)).execute(words))
+        assertThat(Gramme.commandLine(new CliContext(console, console)).execute(words))
                 .isZero();
         return out.toString(StandardCharsets.UTF_8);
     }

@@ -13,7 +13,7 @@ import picocli.CommandLine;
 class CommandsTest {
     private static CommandLine tree(String... words) {
         PrintStream nowhere = new PrintStream(PrintStream.nullOutputStream(), false, StandardCharsets.UTF_8);
-        return Commands.forArguments(new Tool(nowhere, nowhere), words);
+        return Commands.forArguments(new CliContext(nowhere, nowhere), words);
     }
 
     @Test

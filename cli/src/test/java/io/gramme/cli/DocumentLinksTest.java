@@ -57,11 +57,11 @@ class DocumentLinksTest {
     /** The text without fenced code, in which brackets mean something else. */
     private static String prose(Path document) throws IOException {
         StringBuilder out = new StringBuilder();
-        boolean fenced = false;
+        boolean behindHorizon = false;
         for (String line : Files.readAllLines(document)) {
-            boolean fence = line.stripLeading().startsWith("```");
-            fenced ^= fence;
-            out.append(fenced || fence ? "" : line).append('\n');
+            boolean horizon = line.stripLeading().startsWith("```");
+            behindHorizon ^= horizon;
+            out.append(behindHorizon || horizon ? "" : line).append('\n');
         }
         return out.toString().replaceAll("`[^`\n]*`", "``");
     }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.CommandSpec;
 /** The shapes of what {@code -o json} prints, read off the golden scripts: the reference says no more than tests hold. */
 final class GoldenDocument {
     private static final CommandSpec TREE =
-            Commands.all(new Tool(System.out, System.err)).getCommandSpec();
+            Commands.all(new CliContext(System.out, System.err)).getCommandSpec();
 
     private GoldenDocument() {}
 

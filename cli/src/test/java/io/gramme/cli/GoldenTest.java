@@ -76,7 +76,7 @@ class GoldenTest {
                     .toList());
         }
         Set<String> missing = new TreeSet<>();
-        CommandLine root = Commands.all(new Tool(System.out, System.err));
+        CommandLine root = Commands.all(new CliContext(System.out, System.err));
         for (CommandSpec spec : Manual.commands(root)) {
             String name = spec.qualifiedName().replaceFirst("^gramme ?", "");
             if (!spec.subcommands().isEmpty() || ELSEWHERE.contains(name)) {

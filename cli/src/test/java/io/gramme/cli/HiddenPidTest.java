@@ -18,6 +18,6 @@ class HiddenPidTest {
         LocalNode node = new LocalNode(1, directory, 27900);
         assertThat(node.process()).isEmpty();
         Files.createSymbolicLink(directory.resolve("pid"), Path.of("pid"));
-        assertThatThrownBy(node::process).isInstanceOf(ToolFailure.class).hasMessageContaining("pid");
+        assertThatThrownBy(node::process).isInstanceOf(CommandFailure.class).hasMessageContaining("pid");
     }
 }

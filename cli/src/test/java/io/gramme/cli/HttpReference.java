@@ -59,7 +59,8 @@ final class HttpReference {
     }
 
     private void write() {
-        out.append("# HTTP API\n\nThis page is generated from `openapi.yaml` (`HttpReference`); do not edit it by hand. ");
+        out.append(
+                "# HTTP API\n\nThis page is generated from `openapi.yaml` (`HttpReference`); do not edit it by hand. ");
         out.append(
                 "Each node serves that file at `/openapi.yaml` on its admin port, and a test replays all its examples");
         out.append(" against a live cluster. Errors are described under [problem types](problems/README.md).\n\n");

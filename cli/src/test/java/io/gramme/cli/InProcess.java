@@ -19,7 +19,7 @@ final class InProcess {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         String[] all = Gramme.meant(words.toArray(String[]::new));
-        Tool tool = new Tool(stream(out), stream(err));
+        CliContext tool = new CliContext(stream(out), stream(err));
         CommandLine line = Gramme.ready(Commands.forArguments(tool, all), tool);
         line.setErr(new PrintWriter(err, true, StandardCharsets.UTF_8));
         line.setOut(new PrintWriter(out, true, StandardCharsets.UTF_8));

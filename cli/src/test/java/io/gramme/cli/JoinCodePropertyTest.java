@@ -3,8 +3,8 @@ package io.gramme.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gramme.cli.ClusterBook.Machine;
-import io.gramme.cli.certificates.Authority;
+import io.gramme.cli.ClusterInventory.Machine;
+import io.gramme.cli.certificates.CertificateAuthority;
 import io.gramme.cli.certificates.Keys;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,8 +26,8 @@ class JoinCodePropertyTest {
                 new Machine("db1.shop.example.org", "a"),
                 new Machine("db2.shop.example.org", "b"),
                 new Machine("db3.shop.example.org", "c"));
-        Authority authority = Authority.make("Gramme shop", 3650, Instant.now());
-        real = ClusterBook.begin("shop", 7070, machines, authority).setup(1);
+        CertificateAuthority authority = CertificateAuthority.make("Gramme shop", 3650, Instant.now());
+        real = ClusterInventory.begin("shop", 7070, machines, authority).setup(1);
     }
 
     @Test
@@ -40,14 +40,14 @@ class JoinCodePropertyTest {
     }
 
     private static NodeSetup drawn(Random random) {
-        List<String> founders = new ArrayList<>();
+        List<String> initialMembers = new ArrayList<>();
         for (int i = 0; i < 1 + random.nextInt(64); i++) {
-            founders.add("db" + i + "." + random.nextInt());
+            initialMembers.add("db" + i + "." + random.nextInt());
         }
         NodeSetup.Cluster cluster = new NodeSetup.Cluster(
                 "shop" + random.nextInt(),
                 1 + random.nextInt(65_535),
-                founders,
+                initialMembers,
                 bytes(random, 32),
                 bytes(random, 32),
                 bytes(random, random.nextInt(900)));
@@ -80,8 +80,9 @@ class JoinCodePropertyTest {
             String part = code.substring(0, length);
             assertThatThrownBy(() -> JoinCode.read(part))
                     .as("%d characters", length)
-                    .isInstanceOf(ToolFailure.class)
-                    .hasMessageMatching(".*(truncated: " + length + " of " + code.length() + "|invalid or truncated join code).*");
+                    .isInstanceOf(CommandFailure.class)
+                    .hasMessageMatching(
+                            ".*(truncated: " + length + " of " + code.length() + "|invalid or truncated join code).*");
         }
     }
 
@@ -107,7 +108,7 @@ class JoinCodePropertyTest {
                     String changed = code.substring(0, at) + letter + code.substring(at + 1);
                     assertThatThrownBy(() -> JoinCode.read(changed))
                             .as("%s at %d", letter, at)
-                            .isInstanceOf(ToolFailure.class)
+                            .isInstanceOf(CommandFailure.class)
                             .hasMessageMatching(".*(damaged|is truncated).*");
                 }
             }

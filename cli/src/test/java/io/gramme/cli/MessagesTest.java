@@ -37,7 +37,10 @@ class MessagesTest {
                 InProcess.Ran ran = InProcess.run(all);
                 assertThat(ran.code()).as(ran.err()).isEqualTo(ExitCodes.AUTH);
                 assertThat(ran.err())
-                        .contains(body.isEmpty() ? "the access token is missing or unknown" : "this cluster takes requests with a token only")
+                        .contains(
+                                body.isEmpty()
+                                        ? "the access token is missing or unknown"
+                                        : "this cluster takes requests with a token only")
                         .contains("--token TOKEN");
             }
         }
@@ -53,7 +56,7 @@ class MessagesTest {
         "' 127.0.0.1:7070 ',http://127.0.0.1:7070"
     })
     void addressesAreTakenAsPeopleWriteThem(String text, String base) {
-        assertThat(Target.base(text)).hasToString(base);
+        assertThat(TargetCluster.base(text)).hasToString(base);
     }
 
     @Test

@@ -134,7 +134,7 @@ class MovedFoldersTest {
     /** As Java is while it starts, and longer on a busy machine. */
     @Test
     void aProcessThatIsInAnotherFolderForAMomentHasNotEnded() throws IOException {
-        NodeFolder node = new NodeFolder(Files.createDirectories(folder.resolve("n1")));
+        ManagedNodeDirectory node = new ManagedNodeDirectory(Files.createDirectories(folder.resolve("n1")));
         Process process =
                 new ProcessBuilder("sleep", "60").directory(folder.toFile()).start();
         try {
@@ -170,12 +170,12 @@ class MovedFoldersTest {
         Properties wanted = new Properties();
         wanted.setProperty("p.token-file", "/caf\u00e9/token");
         Files.writeString(file, "p.token-file=/caf\u00e9/token\r\n");
-        assertThat(Home.read(file)).contains(wanted);
+        assertThat(CliDirectory.read(file)).contains(wanted);
         Files.writeString(file, "\ufeffp.token-file=/caf\u00e9/token\n");
-        assertThat(Home.read(file)).contains(wanted);
+        assertThat(CliDirectory.read(file)).contains(wanted);
         Files.writeString(file, "p.token-file=/caf\u00e9/token\n", StandardCharsets.ISO_8859_1);
-        assertThat(Home.read(file)).contains(wanted);
-        Home.write(file, wanted, "");
-        assertThat(Home.read(file)).contains(wanted);
+        assertThat(CliDirectory.read(file)).contains(wanted);
+        CliDirectory.write(file, wanted, "");
+        assertThat(CliDirectory.read(file)).contains(wanted);
     }
 }

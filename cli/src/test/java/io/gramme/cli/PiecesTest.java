@@ -38,7 +38,7 @@ class PiecesTest {
     void acknowledgedOffsetsNeverPassAGap() {
         for (long seed = 1; seed <= 10_000; seed++) {
             Random random = new Random(seed);
-            Acknowledged acknowledged = new Acknowledged(7);
+            CompletedPrefix acknowledged = new CompletedPrefix(7);
             List<Long> ends = new ArrayList<>();
             List<Boolean> done = new ArrayList<>();
             List<Integer> open = new ArrayList<>();
@@ -146,18 +146,20 @@ class PiecesTest {
 
     @Test
     void aWordIsAsFarFromANameAsLettersAreWrong() {
-        assertThat(Meant.distance("jion", "join")).isEqualTo(1);
-        assertThat(Meant.distance("", "get")).isEqualTo(3);
-        assertThat(Meant.distance("get", "get")).isZero();
+        assertThat(SpellingSuggestions.distance("jion", "join")).isEqualTo(1);
+        assertThat(SpellingSuggestions.distance("", "get")).isEqualTo(3);
+        assertThat(SpellingSuggestions.distance("get", "get")).isZero();
         for (String one : single("local")) {
-            assertThat(Meant.distance(one, "local")).as(one).isLessThanOrEqualTo(1);
+            assertThat(SpellingSuggestions.distance(one, "local")).as(one).isLessThanOrEqualTo(1);
             for (String other : single(one)) {
-                assertThat(Meant.distance(other, "local")).as(other).isLessThanOrEqualTo(3);
+                assertThat(SpellingSuggestions.distance(other, "local"))
+                        .as(other)
+                        .isLessThanOrEqualTo(3);
             }
         }
-        assertThat(Meant.by("lcoal", Commands.NAMES)).startsWith("local");
-        assertThat(Meant.by("snap", Commands.NAMES)).containsExactly("snapshot");
-        assertThat(Meant.by("xyzzy", Commands.NAMES)).isEmpty();
+        assertThat(SpellingSuggestions.by("lcoal", Commands.NAMES)).startsWith("local");
+        assertThat(SpellingSuggestions.by("snap", Commands.NAMES)).containsExactly("snapshot");
+        assertThat(SpellingSuggestions.by("xyzzy", Commands.NAMES)).isEmpty();
     }
 
     private static List<String> single(String word) {
@@ -173,9 +175,10 @@ class PiecesTest {
         return all;
     }
 
-    private static Shell.TreeCompleter completer(Supplier<Target> target) {
+    private static Shell.TreeCompleter completer(Supplier<TargetCluster> target) {
         PrintStream nowhere = new PrintStream(PrintStream.nullOutputStream(), false, StandardCharsets.UTF_8);
-        return new Shell.TreeCompleter(Commands.all(new Tool(nowhere, nowhere)).getCommandSpec(), new Names(target));
+        return new Shell.TreeCompleter(
+                Commands.all(new CliContext(nowhere, nowhere)).getCommandSpec(), new NameCompletions(target));
     }
 
     @Test
@@ -189,8 +192,8 @@ class PiecesTest {
             node.on("GET /v1/kv/cart", 200, Map.of(), """
                     {"keys":[{"key":"bob"},{"key":"alice"},{"keyBase64":"/w=="},{"key":"two words"}],"cursor":null}
                     """);
-            Shell.TreeCompleter completer =
-                    completer(() -> new Target(List.of(Target.base(node.address())), null, Credentials.NONE));
+            Shell.TreeCompleter completer = completer(
+                    () -> new TargetCluster(List.of(TargetCluster.base(node.address())), null, Credentials.NONE));
             assertThat(completer.candidates(List.of("get"), "ca")).containsExactly("cart/");
             assertThat(completer.candidates(List.of("get"), "cart/")).containsExactly("cart/alice", "cart/bob");
             assertThat(node.requests.get(1).line()).isEqualTo("GET /v1/kv/cart?prefix=&limit=50&timeout=400ms");
@@ -205,7 +208,7 @@ class PiecesTest {
     @Test
     void theShellCompletesCommandsAndOptions() {
         Shell.TreeCompleter completer = completer(() -> {
-            throw new ToolFailure(ExitCodes.UNAVAILABLE, "nobody");
+            throw new CommandFailure(ExitCodes.UNAVAILABLE, "nobody");
         });
         assertThat(completer.candidates(List.of(), "lo")).containsExactly("local", "locate");
         assertThat(completer.candidates(List.of("local"), "st")).containsExactly("start", "status", "stop");

@@ -67,7 +67,7 @@ final class RealNodes implements AutoCloseable {
     String usual(String text) {
         String usual = text.replace(home.toString(), "~")
                 .replace(Runtime.version().toString(), "JAVA")
-                .replace(ToolVersion.text(), "VERSION");
+                .replace(CliVersion.text(), "VERSION");
         for (int node = MOST_NODES; node >= 0; node--) {
             for (int port = 0; port < 3; port++) {
                 usual = usual.replace("127.0.0.1:" + (basePort + 100 * node + port), "127.0.0.1:7" + node + "7" + port);
@@ -85,7 +85,7 @@ final class RealNodes implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        LocalCluster.open(Home.local()).ifPresent(LocalCluster::killAll);
+        LocalCluster.open(CliDirectory.local()).ifPresent(LocalCluster::killAll);
         System.clearProperty("gramme.home");
         System.clearProperty("gramme.dir");
     }

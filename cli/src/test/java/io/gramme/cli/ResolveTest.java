@@ -45,7 +45,7 @@ class ResolveTest {
 
     private int run(String... words) {
         PrintStream nowhere = new PrintStream(PrintStream.nullOutputStream(), false, StandardCharsets.UTF_8);
-        Tool tool = new Tool(nowhere, new PrintStream(err, true, StandardCharsets.UTF_8));
+        CliContext tool = new CliContext(nowhere, new PrintStream(err, true, StandardCharsets.UTF_8));
         tool.endpoints.add(node.address());
         String[] all = new String[words.length + 4];
         System.arraycopy(new String[] {"resolve", "b/k", "-e", node.address()}, 0, all, 0, 4);

@@ -15,21 +15,21 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Whom a rolling restart stops, and when it goes on; what becomes of its command. */
 class RestartTest {
-    private static NodeSight node(String name, double uptime) {
-        return new NodeSight(Json.object().put("name", name), "", "0.2", uptime);
+    private static RestartStatus node(String name, double uptime) {
+        return new RestartStatus(Json.object().put("name", name), "", "0.2", uptime);
     }
 
-    private static NodeSight away(String name, String trouble) {
-        return new NodeSight(Json.object().put("name", name), trouble, "", -1);
+    private static RestartStatus away(String name, String trouble) {
+        return new RestartStatus(Json.object().put("name", name), trouble, "", -1);
     }
 
-    private static List<String> names(List<NodeSight> nodes) {
-        return nodes.stream().map(NodeSight::name).toList();
+    private static List<String> names(List<RestartStatus> nodes) {
+        return nodes.stream().map(RestartStatus::name).toList();
     }
 
     @Test
     void whoServesNobodyComesFirstAndWhoIsYoungIsSpared() {
-        List<NodeSight> all = List.of(node("n3", 9_000), node("n1", 60), away("n4", "is dead"), node("n2", 9_000));
+        List<RestartStatus> all = List.of(node("n3", 9_000), node("n1", 60), away("n4", "is dead"), node("n2", 9_000));
         assertThat(names(RestartPlan.of(all, List.of(), 0).due())).containsExactly("n4", "n1", "n2", "n3");
         RestartPlan later = RestartPlan.of(all, List.of(), 3_600);
         assertThat(names(later.due())).containsExactly("n4", "n2", "n3");
@@ -39,7 +39,7 @@ class RestartTest {
 
     @Test
     void noNodeGoesWhileAnotherIsAway() {
-        List<NodeSight> all = List.of(node("n1", 60), away("n2", "is dead"));
+        List<RestartStatus> all = List.of(node("n1", 60), away("n2", "is dead"));
         assertThat(RestartPlan.hindrance(all, "n1")).isEqualTo("n2 is dead");
         assertThat(RestartPlan.hindrance(all, "n2")).isEmpty();
     }
@@ -64,19 +64,19 @@ class RestartTest {
                 .put("id", "c274")
                 .put("data", "[fd00::1]:7070")
                 .put("admin", "10.0.0.1:7071");
-        assertThat(new GivenCommand("ssh {host} x {node} {admin} ${USER} {a,b} 'awk {}'").of(member))
+        assertThat(new CommandTemplate("ssh {host} x {node} {admin} ${USER} {a,b} 'awk {}'").of(member))
                 .isEqualTo("ssh fd00::1 x 'it'\"'\"'s n1' 10.0.0.1:7071 ${USER} {a,b} 'awk {}'");
-        assertThatThrownBy(() -> new GivenCommand("ssh {ip}")).hasMessageContaining("{ip}");
-        assertThatThrownBy(() -> new GivenCommand(" ")).hasMessageContaining("empty");
+        assertThatThrownBy(() -> new CommandTemplate("ssh {ip}")).hasMessageContaining("{ip}");
+        assertThatThrownBy(() -> new CommandTemplate(" ")).hasMessageContaining("empty");
     }
 
     @Test
     void aCommandSaysWhatItSaysAndIsEndedWhenItTakesTooLong() {
         List<String> said = new ArrayList<>();
-        assertThat(GivenCommand.run("cat; echo one; echo two >&2; exit 4", Duration.ofMinutes(1), said::add))
+        assertThat(CommandTemplate.run("cat; echo one; echo two >&2; exit 4", Duration.ofMinutes(1), said::add))
                 .isEqualTo(4);
         assertThat(said).containsExactly("one", "two");
-        assertThat(GivenCommand.run("exec sleep 600", Duration.ofMillis(50), said::add))
+        assertThat(CommandTemplate.run("exec sleep 600", Duration.ofMillis(50), said::add))
                 .isEqualTo(-1);
     }
 
@@ -85,7 +85,8 @@ class RestartTest {
     void whatTheShellBeganIsEndedWithIt(@TempDir Path folder) {
         Path ended = folder.resolve("ended");
         String child = "sh -c 'trap \"touch " + ended + "; exit\" TERM; sleep 600 & wait'; true";
-        assertThat(GivenCommand.run(child, Duration.ofSeconds(2), said -> {})).isEqualTo(-1);
+        assertThat(CommandTemplate.run(child, Duration.ofSeconds(2), said -> {}))
+                .isEqualTo(-1);
         Await.until(
                 "it runs on",
                 ExitCodes.ERROR,

@@ -2,7 +2,7 @@ package io.gramme.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.cli.NodeHttp.Ask;
+import io.gramme.cli.NodeHttp.CliRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -65,10 +65,11 @@ class SentOnceTest {
         URI base = URI.create("http://127.0.0.1:" + server.getLocalPort());
         for (byte[] body : new byte[][] {null, new byte[0], "{}".getBytes(StandardCharsets.UTF_8)}) {
             arrived.clear();
-            ToolFailure failure = null;
+            CommandFailure failure = null;
             try {
-                new NodeHttp(Duration.ofSeconds(5)).send(List.of(base, base), new Ask(method, "/x", Map.of(), body));
-            } catch (ToolFailure thrown) {
+                new NodeHttp(Duration.ofSeconds(5))
+                        .send(List.of(base, base), new CliRequest(method, "/x", Map.of(), body));
+            } catch (CommandFailure thrown) {
                 failure = thrown;
             }
             assertThat(arrived).containsExactly(method);

@@ -47,7 +47,7 @@ final class Surface {
     /** Commands with their options and arguments, and environment variables of the tool and its launcher. */
     static Set<String> tool() throws IOException {
         Set<String> found = new TreeSet<>();
-        CommandLine root = Commands.all(new Tool(System.out, System.err));
+        CommandLine root = Commands.all(new CliContext(System.out, System.err));
         addCommand("gramme", root, found);
         VARIABLE.matcher(Manual.markdown(root) + Files.readString(LAUNCHER))
                 .results()

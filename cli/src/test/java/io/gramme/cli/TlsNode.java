@@ -4,7 +4,7 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
-import io.gramme.cli.certificates.Issued;
+import io.gramme.cli.certificates.IssuedCertificate;
 import io.gramme.cli.certificates.Pem;
 import io.gramme.client.tls.ClientTls;
 import java.io.IOException;
@@ -30,7 +30,7 @@ final class TlsNode implements AutoCloseable {
      * @param folder for its files
      * @param ca whose clients it takes, or {@code null} for everybody
      */
-    TlsNode(Path folder, Issued own, Path ca) throws IOException, GeneralSecurityException {
+    TlsNode(Path folder, IssuedCertificate own, Path ca) throws IOException, GeneralSecurityException {
         Path certificate = Files.writeString(folder.resolve("server.crt"), Pem.text(own.certificate()));
         Path key = Files.writeString(folder.resolve("server.key"), Pem.text(own.key()));
         ClientTls tls = ca == null ? ClientTls.USUAL : ClientTls.USUAL.trusting(ca);

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gramme.cli.InProcess.Ran;
-import io.gramme.cli.certificates.Authority;
-import io.gramme.cli.certificates.Issued;
+import io.gramme.cli.certificates.CertificateAuthority;
+import io.gramme.cli.certificates.IssuedCertificate;
 import io.gramme.cli.certificates.Kind;
 import io.gramme.cli.certificates.Pem;
 import io.gramme.client.Bucket;
@@ -36,8 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
 class TlsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    private final Authority authority = Authority.make("Gramme shop", 3650, Instant.now());
-    private Issued node;
+    private final CertificateAuthority authority = CertificateAuthority.make("Gramme shop", 3650, Instant.now());
+    private IssuedCertificate node;
     private Path ca;
 
     @TempDir
@@ -50,7 +50,8 @@ class TlsTest {
                 folder.resolve("ca.crt"), Pem.text(authority.own().certificate()));
     }
 
-    private TlsNode start(Issued own, boolean wantsCertificates) throws IOException, GeneralSecurityException {
+    private TlsNode start(IssuedCertificate own, boolean wantsCertificates)
+            throws IOException, GeneralSecurityException {
         TlsNode started = new TlsNode(folder, own, wantsCertificates ? ca : null);
         String address = "127.0.0.1:" + started.port();
         String member = "{\"index\":0,\"name\":\"n1\",\"state\":\"alive\",\"data\":\"%1$s\",\"admin\":\"%1$s\"}"
@@ -94,7 +95,8 @@ class TlsTest {
             Ran name = run("get", "b/k", "-e", "https://localhost:" + server.port(), "--ca", ca.toString());
             assertThat(name.err()).contains("does not match this host name");
         }
-        Authority before = new Authority(authority.own(), Instant.now().minus(30, ChronoUnit.DAYS));
+        CertificateAuthority before =
+                new CertificateAuthority(authority.own(), Instant.now().minus(30, ChronoUnit.DAYS));
         try (TlsNode server = start(before.issue(Kind.NODE, List.of("127.0.0.1"), 10), false)) {
             assertThat(run("get", "b/k", "-e", server.url(), "--ca", ca.toString())
                             .err())
@@ -124,7 +126,7 @@ class TlsTest {
 
     @Test
     void aNodeThatAsksForCertificatesIsShownOne() throws Exception {
-        Issued alice = authority.issue(Kind.CLIENT, List.of("alice"), 365);
+        IssuedCertificate alice = authority.issue(Kind.CLIENT, List.of("alice"), 365);
         Path both =
                 Files.writeString(folder.resolve("alice.pem"), Pem.text(alice.certificate()) + Pem.text(alice.key()));
         try (TlsNode server = start(node, true)) {

@@ -25,7 +25,7 @@ class ToolReferenceTest {
 
     @Test
     void thePageOfTheToolIsWhatTheCommandsSay() throws IOException {
-        check("tool.md", Manual.markdown(Commands.all(new Tool(System.out, System.err))));
+        check("tool.md", Manual.markdown(Commands.all(new CliContext(System.out, System.err))));
     }
 
     @Test
@@ -43,7 +43,7 @@ class ToolReferenceTest {
 
     @Test
     void everyCommandHasAManPageWithItsOptions() {
-        var pages = Manual.commands(Commands.all(new Tool(System.out, System.err)));
+        var pages = Manual.commands(Commands.all(new CliContext(System.out, System.err)));
         assertThat(pages).extracting(Manual::fileName).contains("gramme.1", "gramme-get.1", "gramme-bucket-set.1");
         for (var spec : pages) {
             String page = Manual.roff(spec);

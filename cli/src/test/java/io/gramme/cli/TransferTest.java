@@ -49,7 +49,7 @@ class TransferTest {
         List<String> all = new ArrayList<>(Arrays.asList(words));
         all.addAll(List.of("-e", node.address()));
         PrintStream stream = new PrintStream(said, true, StandardCharsets.UTF_8);
-        Tool tool = new Tool(stream, stream);
+        CliContext tool = new CliContext(stream, stream);
         return Gramme.commandLine(tool).execute(all.toArray(String[]::new));
     }
 
@@ -190,7 +190,9 @@ class TransferTest {
         node.on("PUT /v1/kv/b/k0", 428, Map.of(), "{\"type\":\"x/context-required\",\"detail\":\"no\"}");
         Path file = Files.writeString(folder.resolve("x"), LINE.formatted(0, 0));
         assertThat(run("import", file.toString())).isEqualTo(ExitCodes.CONFLICT);
-        assertThat(said()).contains("line 1: the key already has a different value").contains("requireContext=false");
+        assertThat(said())
+                .contains("line 1: the key already has a different value")
+                .contains("requireContext=false");
     }
 
     @Test

@@ -241,8 +241,8 @@ public final class AsyncBucket<K, V> {
 
     private Changed<V> changed(Siblings<V> siblings, Supplier<V> initial, UnaryOperator<V> change) {
         V before = resolved(siblings).map(Versioned::value).orElseGet(initial);
-        V after =
-                requireNonNull(change.apply(before), "the change function returned null: to remove the value, delete the key");
+        V after = requireNonNull(
+                change.apply(before), "the change function returned null: to remove the value, delete the key");
         return new Changed<>(after, siblings.context());
     }
 

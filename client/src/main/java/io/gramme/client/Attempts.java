@@ -36,7 +36,7 @@ final class Attempts {
     private final Call call;
     private final ClientTracer.@Nullable RequestSpan span;
     private final long deadline;
-    private final CompletableFuture<Answered> result = new CompletableFuture<>();
+    private final CompletableFuture<FinalResponse> result = new CompletableFuture<>();
     private final Set<Node> tried = new HashSet<>();
     private final List<Attempt> underWay = new ArrayList<>();
     private int sent;
@@ -62,7 +62,7 @@ final class Attempts {
                 requests.wire().nanos() + requests.settings().requestTimeout().toNanos();
     }
 
-    CompletableFuture<Answered> start() {
+    CompletableFuture<FinalResponse> start() {
         if (requests.waiting().isEmpty()) {
             next();
         } else {
@@ -267,7 +267,7 @@ final class Attempts {
             return;
         }
         if (answer != null && !Problems.isRetryable(answer.status())) {
-            Answered good = new Answered(answer, before(), attempt.node.address());
+            FinalResponse good = new FinalResponse(answer, before(), attempt.node.address());
             end();
             result.complete(good);
             return;
@@ -337,8 +337,7 @@ final class Attempts {
     }
 
     private QuorumTimeoutException outOfTime() {
-        return new QuorumTimeoutException(
-                Failure.local("client-timeout", "the request timed out", Outcome.NONE, true));
+        return new QuorumTimeoutException(Failure.local("client-timeout", "the request timed out", Outcome.NONE, true));
     }
 
     private void fail(@Nullable GrammeException exception) {

@@ -179,15 +179,18 @@ public final class Batch {
     /** The results of a batch and the node that returned them. */
     private record Results(List<Json> all, URI node) {}
 
-    private Results results(Answered answered) {
+    private Results results(FinalResponse answered) {
         if (answered.answer().status() != 200) {
             throw answered.exception();
         }
         List<Json> results = BatchResults.of(answered.answer());
         if (results.size() != operations.size()) {
-            throw new TransportException(
-                    Failure.local("bad-answer", "the number of results does not match the number of operations", Outcome.UNKNOWN, true)
-                            .withNode(answered.node()));
+            throw new TransportException(Failure.local(
+                            "bad-answer",
+                            "the number of results does not match the number of operations",
+                            Outcome.UNKNOWN,
+                            true)
+                    .withNode(answered.node()));
         }
         return new Results(results, answered.node());
     }

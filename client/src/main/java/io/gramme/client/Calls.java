@@ -29,17 +29,18 @@ record Calls(Requests requests, Executor users) {
      * @param bucket {@code null} if the call is not for a single bucket
      * @param reading converts the response to a result, or throws the error that it reports
      */
-    <T> CompletableFuture<T> ask(String operation, byte @Nullable [] bucket, Call call, Function<Answered, T> reading) {
+    <T> CompletableFuture<T> ask(
+            String operation, byte @Nullable [] bucket, Call call, Function<FinalResponse, T> reading) {
         ClientTracer tracer = requests.tracer();
         ClientTracer.RequestSpan span = tracer == null
                 ? null
                 : tracer.onRequest(operation, bucket == null ? null : new String(bucket, StandardCharsets.UTF_8));
-        Asked<T> asked = new Asked<>(this, operation, span, reading);
+        PendingCall<T> asked = new PendingCall<>(this, operation, span, reading);
         int most = requests.settings().maxPending();
         if (users instanceof Callbacks callbacks && callbacks.waiting() >= most) {
             // If callbacks are slower than requests, the queued responses would exhaust the application's memory.
-            asked.refuse(new OverloadedException(
-                    Failure.local("overloaded", most + " responses are waiting for the callback executor", Outcome.NONE, true)));
+            asked.refuse(new OverloadedException(Failure.local(
+                    "overloaded", most + " responses are waiting for the callback executor", Outcome.NONE, true)));
         } else {
             requests.run(call, span).whenComplete(asked);
         }
@@ -50,18 +51,23 @@ record Calls(Requests requests, Executor users) {
      * A pending call and its future. It receives the response on an SDK thread and then runs on the application's
      * executor. One class is used instead of three lambdas to reduce startup time.
      */
-    private static final class Asked<T> implements BiConsumer<@Nullable Answered, @Nullable Throwable>, Runnable {
+    private static final class PendingCall<T>
+            implements BiConsumer<@Nullable FinalResponse, @Nullable Throwable>, Runnable {
         final CompletableFuture<T> result = new CompletableFuture<>();
         private final Calls calls;
         private final String operation;
         private final ClientTracer.@Nullable RequestSpan span;
-        private final Function<Answered, T> reading;
+        private final Function<FinalResponse, T> reading;
         private final long begun;
         private long ended;
-        private @Nullable Answered answered;
+        private @Nullable FinalResponse answered;
         private @Nullable Throwable failure;
 
-        Asked(Calls calls, String operation, ClientTracer.@Nullable RequestSpan span, Function<Answered, T> reading) {
+        PendingCall(
+                Calls calls,
+                String operation,
+                ClientTracer.@Nullable RequestSpan span,
+                Function<FinalResponse, T> reading) {
             this.calls = calls;
             this.operation = operation;
             this.span = span;
@@ -70,7 +76,7 @@ record Calls(Requests requests, Executor users) {
         }
 
         @Override
-        public void accept(@Nullable Answered answer, @Nullable Throwable fault) {
+        public void accept(@Nullable FinalResponse answer, @Nullable Throwable fault) {
             answered = answer;
             failure = fault;
             ended = calls.requests.wire().nanos();

@@ -8,8 +8,8 @@ import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.RawRequest;
 import io.gramme.client.transport.SocketWire;
 import io.gramme.client.transport.Wire;
-import io.gramme.ring.text.FileFaults;
-import io.gramme.ring.text.SavedText;
+import io.gramme.ring.text.FileErrors;
+import io.gramme.ring.text.TextDecoding;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -141,7 +141,8 @@ public final class GrammeClient implements AutoCloseable {
         public Builder endpoint(String address) {
             StringTokenizer several = new StringTokenizer(requireNonNull(address, "the endpoint is null"), ", \t\r\n");
             if (!several.hasMoreTokens()) {
-                throw new IllegalArgumentException("an endpoint is empty: use an address such as http://127.0.0.1:7070");
+                throw new IllegalArgumentException(
+                        "an endpoint is empty: use an address such as http://127.0.0.1:7070");
             }
             while (several.hasMoreTokens()) {
                 String one = several.nextToken();
@@ -258,7 +259,8 @@ public final class GrammeClient implements AutoCloseable {
                 return this;
             }
             if (!token.chars().allMatch(c -> c > ' ' && c <= '~')) {
-                throw new IllegalArgumentException("invalid access token: it must consist of visible ASCII characters without spaces");
+                throw new IllegalArgumentException(
+                        "invalid access token: it must consist of visible ASCII characters without spaces");
             }
             headers = Map.of("Authorization", "Bearer " + token);
             return this;
@@ -272,10 +274,10 @@ public final class GrammeClient implements AutoCloseable {
          */
         public Builder tokenFile(Path file) {
             try {
-                return token(SavedText.of(Files.readAllBytes(file)));
+                return token(TextDecoding.of(Files.readAllBytes(file)));
             } catch (IOException unreadable) {
                 throw new UncheckedIOException(
-                        "cannot read the access token: " + FileFaults.words(file.toString(), unreadable), unreadable);
+                        "cannot read the access token: " + FileErrors.words(file.toString(), unreadable), unreadable);
             }
         }
 

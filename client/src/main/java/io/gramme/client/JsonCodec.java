@@ -80,7 +80,8 @@ final class JsonCodec<T> implements Codec<T> {
         try {
             return reader.readValue(bytes);
         } catch (IOException wrong) {
-            throw new UncheckedIOException("the stored value is not valid JSON for " + name + ": " + words(wrong), wrong);
+            throw new UncheckedIOException(
+                    "the stored value is not valid JSON for " + name + ": " + words(wrong), wrong);
         }
     }
 

@@ -22,8 +22,8 @@ public record KeyPage<K>(List<K> keys, Optional<String> next, boolean isComplete
      */
     KeyPage<K> whole() {
         if (!isComplete) {
-            throw new UnavailableException(
-                    Failure.local("partial-coverage", "too few owners of some partition responded", Outcome.NONE, true));
+            throw new UnavailableException(Failure.local(
+                    "partial-coverage", "too few owners of some partition responded", Outcome.NONE, true));
         }
         return this;
     }

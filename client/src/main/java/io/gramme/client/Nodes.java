@@ -267,7 +267,7 @@ final class Nodes implements NodeNews {
             heard(node, begun, answer);
             if (answer != null && Problems.foreign(answer) == null) {
                 try {
-                    read(new Answered(answer, Outcome.NONE, node.address()));
+                    read(new FinalResponse(answer, Outcome.NONE, node.address()));
                 } catch (RuntimeException untold) {
                     wanted = true;
                 }
@@ -285,7 +285,7 @@ final class Nodes implements NodeNews {
      *
      * @throws GrammeException if the response does not contain a ring
      */
-    RingView read(Answered answered) {
+    RingView read(FinalResponse answered) {
         RawAnswer answer = answered.answer();
         if (answer.status() != 200) {
             throw answered.exception();

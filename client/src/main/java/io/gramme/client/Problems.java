@@ -43,7 +43,8 @@ final class Problems {
         if (answer.header("gramme-request-id") != null || answer.header("gramme-context") != null) {
             return null;
         }
-        StringBuilder what = new StringBuilder("the response did not come from a Gramme node: status ").append(answer.status());
+        StringBuilder what =
+                new StringBuilder("the response did not come from a Gramme node: status ").append(answer.status());
         for (String name : List.of("server", "content-type", "location")) {
             String value = answer.header(name);
             what.append(value == null ? "" : ", " + name + " " + (name.equals("location") ? host(value) : value));

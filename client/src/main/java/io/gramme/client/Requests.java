@@ -26,7 +26,7 @@ final class Requests {
     private final RetryBudget hedges = new RetryBudget(HEDGE_SHARE, MOST_TOKENS);
     private final Latencies latencies = new Latencies();
     private final Backoff backoff = new Backoff(Duration.ofMillis(25), Duration.ofMillis(250));
-    private final WaitingLine waiting;
+    private final PendingRequestQueue waiting;
     private final AtomicInteger pending = new AtomicInteger();
     private final Set<Attempts> underWay = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
@@ -40,7 +40,7 @@ final class Requests {
         // Large enough to retry every request that was in flight on a failed node.
         this.retries = new RetryBudget(RETRY_SHARE, Math.max(MOST_TOKENS, settings.maxInFlightPerNode()));
         this.nodes = new Nodes(settings, wire);
-        this.waiting = new WaitingLine(nodes);
+        this.waiting = new PendingRequestQueue(nodes);
         nodes.onRoom(waiting);
         wire.hear(nodes);
     }
@@ -60,7 +60,7 @@ final class Requests {
      *
      * @param span the request's span, or {@code null} if it is not traced
      */
-    CompletableFuture<Answered> run(Call call, ClientTracer.@Nullable RequestSpan span) {
+    CompletableFuture<FinalResponse> run(Call call, ClientTracer.@Nullable RequestSpan span) {
         if (closed) {
             return CompletableFuture.failedFuture(new IllegalStateException("the client is closed"));
         }
@@ -74,7 +74,7 @@ final class Requests {
         nodes.renew();
         Attempts attempts = new Attempts(this, call, span);
         underWay.add(attempts);
-        CompletableFuture<Answered> result = attempts.start();
+        CompletableFuture<FinalResponse> result = attempts.start();
         if (closed) {
             attempts.onClosed();
         }
@@ -137,7 +137,7 @@ final class Requests {
         return nodes;
     }
 
-    WaitingLine waiting() {
+    PendingRequestQueue waiting() {
         return waiting;
     }
 

@@ -1,8 +1,8 @@
 package io.gramme.client;
 
-import io.gramme.ring.text.FileFaults;
-import io.gramme.ring.text.SavedText;
+import io.gramme.ring.text.FileErrors;
 import io.gramme.ring.text.Suggestions;
+import io.gramme.ring.text.TextDecoding;
 import io.gramme.ring.text.Units;
 import java.io.IOException;
 import java.io.StringReader;
@@ -62,7 +62,7 @@ final class SavedSettings {
         try {
             saved.load(new StringReader(text(file)));
         } catch (IOException unreadable) {
-            throw new UncheckedIOException(FileFaults.words(file.toString(), unreadable), unreadable);
+            throw new UncheckedIOException(FileErrors.words(file.toString(), unreadable), unreadable);
         }
         Map<String, String> settings = new LinkedHashMap<>();
         for (String written : saved.stringPropertyNames()) {
@@ -82,7 +82,7 @@ final class SavedSettings {
     private static String text(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         try {
-            return SavedText.of(bytes);
+            return TextDecoding.of(bytes);
         } catch (IOException older) {
             return new String(bytes, StandardCharsets.ISO_8859_1);
         }

@@ -21,7 +21,7 @@ final class Values {
      *
      * @throws GrammeException if the response is an error
      */
-    static <V> Siblings<V> siblings(Answered answered, Codec<V> codec) {
+    static <V> Siblings<V> siblings(FinalResponse answered, Codec<V> codec) {
         RawAnswer answer = answered.answer();
         Context context = context(answer);
         String etag = header(answer, "etag");
@@ -41,7 +41,7 @@ final class Values {
         return new Siblings<>(siblings(json(answered), codec), context, etag);
     }
 
-    private static Json json(Answered answered) {
+    private static Json json(FinalResponse answered) {
         try {
             return Json.of(answered.answer().body());
         } catch (IOException e) {
@@ -56,7 +56,7 @@ final class Values {
      *
      * @throws GrammeException if the response is not a page of keys
      */
-    static <K> KeyPage<K> keys(Answered answered, Codec<K> codec) {
+    static <K> KeyPage<K> keys(FinalResponse answered, Codec<K> codec) {
         RawAnswer answer = answered.answer();
         if (answer.status() != 200) {
             throw answered.exception();
@@ -103,7 +103,7 @@ final class Values {
      *
      * @throws GrammeException if the response is an error
      */
-    static WriteResult written(Answered answered) {
+    static WriteResult written(FinalResponse answered) {
         RawAnswer answer = answered.answer();
         if (answer.status() < 200 || answer.status() >= 300) {
             throw answered.exception();

@@ -29,7 +29,7 @@ public final class Watch implements AutoCloseable {
     private final Calls calls;
     private final Requests requests;
     private final Key key;
-    private final Consumer<Answered> onChange;
+    private final Consumer<FinalResponse> onChange;
     private final Set<Node> failed = new HashSet<>();
     private String etag = "";
     private int failures;
@@ -37,7 +37,7 @@ public final class Watch implements AutoCloseable {
     private @Nullable CompletableFuture<RawAnswer> asked;
 
     /** @param onChange receives each response that shows a change: 200, 300 or 404 */
-    Watch(Calls calls, Key key, Consumer<Answered> onChange) {
+    Watch(Calls calls, Key key, Consumer<FinalResponse> onChange) {
         this.calls = calls;
         this.requests = calls.requests();
         this.key = key;
@@ -102,9 +102,9 @@ public final class Watch implements AutoCloseable {
         if (isClosed()) {
             return;
         }
-        Answered answered = answer == null || Problems.foreign(answer) != null
+        FinalResponse answered = answer == null || Problems.foreign(answer) != null
                 ? null
-                : new Answered(answer, Outcome.NONE, node.address());
+                : new FinalResponse(answer, Outcome.NONE, node.address());
         boolean unchanged = answered != null && answered.answer().status() == 304;
         if (answered == null || !(unchanged || answered.answer().status() < 304 || answered.isNotFound())) {
             synchronized (this) {
@@ -141,7 +141,7 @@ public final class Watch implements AutoCloseable {
     }
 
     /** Calls the listener. An exception from it or from the codec is logged, and the watch continues. */
-    private void tell(Answered answered) {
+    private void tell(FinalResponse answered) {
         if (isClosed()) {
             return;
         }

@@ -52,7 +52,7 @@ class BucketTest {
         node.close();
     }
 
-    private Frame.Answer answer(Frame.Request request) {
+    private Frame.Response answer(Frame.Request request) {
         String path = request.target();
         if (!path.startsWith("/v1/kv/")) {
             return problem(request, 503, "overloaded", "none");
@@ -86,15 +86,15 @@ class BucketTest {
                 : answer(request, 204, "", "Gramme-Context", "c8");
     }
 
-    private static Frame.Answer answer(Frame.Request request, int status, String body, String... headers) {
+    private static Frame.Response answer(Frame.Request request, int status, String body, String... headers) {
         Fields fields = new Fields();
         for (int i = 0; i < headers.length; i += 2) {
             fields.add(headers[i], headers[i + 1]);
         }
-        return new Frame.Answer(request.id(), status, fields, body.getBytes(StandardCharsets.UTF_8));
+        return new Frame.Response(request.id(), status, fields, body.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static Frame.Answer problem(Frame.Request request, int status, String type, String outcome) {
+    private static Frame.Response problem(Frame.Request request, int status, String type, String outcome) {
         String body = "{\"type\":\"https://gramme.io/problems/" + type + "\",\"detail\":\"d\",\"outcome\":\"" + outcome
                 + "\",\"requestId\":\"q\"}";
         return answer(request, status, body, "Content-Type", "application/problem+json", "Gramme-Context", "ct");

@@ -28,7 +28,7 @@ class RingTest {
             LockSupport.parkNanos(time.toNanos());
             Fields fields = new Fields().add("Gramme-Request-Id", "q");
             String told = body.replace("ITSELF", String.valueOf(request.fields().get("Host")));
-            return new Frame.Answer(request.id(), status, fields, told.getBytes(StandardCharsets.UTF_8));
+            return new Frame.Response(request.id(), status, fields, told.getBytes(StandardCharsets.UTF_8));
         });
     }
 

@@ -170,7 +170,7 @@ class TracesTest {
                     String.valueOf(request.fields().get("traceparent")));
             await(path.startsWith("/v1/kv") ? callerIsGone : new CountDownLatch(0));
             Fields fields = new Fields().add("Gramme-Request-Id", "q").add("Gramme-Context", "c");
-            return new Frame.Answer(request.id(), 200, fields, new byte[] {'x'});
+            return new Frame.Response(request.id(), 200, fields, new byte[] {'x'});
         });
         Span caller = spans.application().spanBuilder("POST /order").startSpan();
         try (node;

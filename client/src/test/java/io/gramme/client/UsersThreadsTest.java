@@ -58,7 +58,7 @@ class UsersThreadsTest {
                     .add("Gramme-Request-Id", "q")
                     .add("Gramme-Context", "c")
                     .add("ETag", "\"e\"");
-            return new Frame.Answer(request.id(), 200, fields, new byte[] {'x'});
+            return new Frame.Response(request.id(), 200, fields, new byte[] {'x'});
         });
         client = builder().build();
     }

@@ -21,7 +21,8 @@ record Delta(
     Delta {
         Bounds.require(incarnation >= 0, "the incarnation must not be negative");
         Bounds.require(
-                (profile != null) == (state == MemberState.ALIVE), "a delta must have a profile if and only if it is alive");
+                (profile != null) == (state == MemberState.ALIVE),
+                "a delta must have a profile if and only if it is alive");
     }
 
     static Delta alive(ProcessId process, long incarnation, Profile profile) {

@@ -31,7 +31,7 @@ public sealed interface Effect {
      * restored. The host must raise its generation and boot counter above the known ones, make both durable and call
      * {@link Gossip#onIdentityRaised}. Emitted again for each peer that reports it.
      */
-    record ToldOfGreaterSelf(Greatest told, NodeId by) implements Effect {
+    record RestoredDiskDetected(HighestMarks told, NodeId by) implements Effect {
         @Override
         public Kind kind() {
             return Kind.TOLD_OF_GREATER_SELF;
@@ -44,7 +44,7 @@ public sealed interface Effect {
      * @param known the process that the peer recognizes
      * @param verdict REFUSED if the known process responds: this directory is a copy, and this process must stop.
      *     RESTORED if it is dead: this disk counts as restored, so raise the generation and boot counter as for
-     *     {@link ToldOfGreaterSelf}
+     *     {@link RestoredDiskDetected}
      */
     record Refused(ProcessId known, Verdict verdict, NodeId by) implements Effect {
         @Override
@@ -71,7 +71,7 @@ public sealed interface Effect {
     }
 
     /** An operator alarm: two processes have the same node id and boot counter. The new one has been notified. */
-    record IdentityConflict(ProcessId known, ProcessId newcomer, Verdict verdict) implements Effect {
+    record IdentityConflict(ProcessId known, ProcessId joiningNode, Verdict verdict) implements Effect {
         @Override
         public Kind kind() {
             return Kind.IDENTITY_CONFLICT;
@@ -79,7 +79,7 @@ public sealed interface Effect {
     }
 
     /** An alarm, at most one per 30 s: packets from another cluster are arriving. Their content is ignored. */
-    record OtherClusterMet(ClusterId cluster, Address from) implements Effect {
+    record ForeignClusterDetected(ClusterId cluster, Address from) implements Effect {
         @Override
         public Kind kind() {
             return Kind.OTHER_CLUSTER_MET;

@@ -25,7 +25,7 @@ final class Fields {
     }
 
     static void write(Writer out, Marks marks) {
-        out.number(marks.generation()).number(marks.leaseEnd()).number(marks.logSequence());
+        out.number(marks.generation()).number(marks.counterRangeEnd()).number(marks.logSequence());
     }
 
     static Marks marks(Reader in) {
@@ -61,7 +61,7 @@ final class Fields {
         Address admin = addressBeside(in, peer);
         String zone = in.text();
         int weight = in.number(Bounds.WEIGHT);
-        RingStamp ring = new RingStamp(in.number(), in.number(), in.u64());
+        RingVersionId ring = new RingVersionId(in.number(), in.number(), in.u64());
         Meta meta = new Meta(name, peer, data, admin, zone, weight, ring, in.u64(), in.number(Integer.MAX_VALUE));
         return new Delta.Profile(meta, marks(in));
     }
@@ -127,13 +127,13 @@ final class Fields {
         return new Announcement(in.u8(), in.number(), in.raw(in.u8()));
     }
 
-    static void write(Writer out, Greatest greatest) {
+    static void write(Writer out, HighestMarks greatest) {
         write(out, greatest.node());
         out.number(greatest.bootCounter());
         write(out, greatest.marks());
     }
 
-    static Greatest greatest(Reader in) {
-        return new Greatest(node(in), in.number(), marks(in));
+    static HighestMarks greatest(Reader in) {
+        return new HighestMarks(node(in), in.number(), marks(in));
     }
 }

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The components are {@link MemberStates} and {@link Suspicion} (member states), {@link Refutation} (refutation and
  * restored disks), {@link Prober}, {@link ProbeOrder}, {@link IndirectProbes} and {@link LocalHealth} (failure
- * detection), {@link Spreader} and {@link RetransmitQueue} (dissemination), {@link StateExchange} (push-pull and
- * reconnection), and {@link CloneWatch} (identity conflicts).
+ * detection), {@link Disseminator} and {@link RetransmitQueue} (dissemination), {@link StateExchange} (push-pull and
+ * reconnection), and {@link CloneDetector} (identity conflicts).
  */
 public final class Gossip {
     private static final long FORGET_CHECK_MILLIS = 60_000;
@@ -27,14 +27,14 @@ public final class Gossip {
     private final Local local;
     private final Envelope envelope;
     private final MemberTable members;
-    private final GreatestTable greatest = new GreatestTable();
+    private final HighestMarksTable greatest = new HighestMarksTable();
     private final Announcements announcements = new Announcements();
-    private final Spreader spreader;
+    private final Disseminator spreader;
     private final Refutation selfDefence;
     private final MemberStates beliefs;
     private final Prober prober;
     private final IndirectProbes helperPings;
-    private final CloneWatch cloneWatch;
+    private final CloneDetector cloneWatch;
     private final StateMessages stateMessages;
     private final StateExchange stateExchange;
     private final Inbox inbox;
@@ -44,16 +44,16 @@ public final class Gossip {
     private long otherClusterMillis = Long.MIN_VALUE / 2;
 
     /** Creates a state machine that has not started yet. */
-    public Gossip(GossipConfig config, Self self, Secrets secrets, Chance chance) {
+    public Gossip(GossipConfig config, Self self, Secrets secrets, RandomSource chance) {
         local = new Local(config, self, chance);
         envelope = new Envelope(self.cluster(), secrets);
         members = new MemberTable(chance);
-        spreader = new Spreader(local, members, envelope);
+        spreader = new Disseminator(local, members, envelope);
         selfDefence = new Refutation(local, spreader);
         beliefs = new MemberStates(local, members, spreader, selfDefence, greatest);
         prober = new Prober(local, members, beliefs, spreader);
         helperPings = new IndirectProbes(local, spreader);
-        cloneWatch = new CloneWatch(local, members, prober, spreader);
+        cloneWatch = new CloneDetector(local, members, prober, spreader);
         stateMessages = new StateMessages(local, members, greatest, announcements, envelope);
         stateExchange = new StateExchange(local, members, stateMessages);
         inbox = new Inbox(new Inbox.Parts(
@@ -61,7 +61,7 @@ public final class Gossip {
     }
 
     /** Starts the timers and requests the state of the seeds and the remembered ring members. */
-    public Step onStart(long now, List<Address> seeds, List<Remembered> remembered) {
+    public Step onStart(long now, List<Address> seeds, List<RememberedMember> remembered) {
         remembered.forEach(one -> greatest.hear(one.greatest()));
         hearOwnMarks();
         local.heardMillis = now;
@@ -188,10 +188,11 @@ public final class Gossip {
         return step(now);
     }
 
-    /** Adopts the new, already durable identity after {@link Effect.ToldOfGreaterSelf} or a RESTORED refusal. */
+    /** Adopts the new, already durable identity after {@link Effect.RestoredDiskDetected} or a RESTORED refusal. */
     public Step onIdentityRaised(long now, long bootCounter, Marks marks) {
         begin(now);
-        Bounds.require(bootCounter > local.process.bootCounter(), "the new boot counter must be higher than the previous one");
+        Bounds.require(
+                bootCounter > local.process.bootCounter(), "the new boot counter must be higher than the previous one");
         local.process = new ProcessId(local.node(), bootCounter, local.process.nonce());
         local.incarnation = 0;
         local.marks = local.marks.max(marks);
@@ -239,7 +240,7 @@ public final class Gossip {
     }
 
     /** Each node's highest known boot counter and marks, by node id. The host persists those of ring members. */
-    public List<Greatest> greatest() {
+    public List<HighestMarks> greatest() {
         return greatest.all();
     }
 
@@ -302,7 +303,7 @@ public final class Gossip {
                 local.tally.otherCluster++;
                 if (now - otherClusterMillis >= ALARM_QUIET_MILLIS) {
                     otherClusterMillis = now;
-                    local.outbox.add(new Effect.OtherClusterMet(Envelope.clusterOf(bytes), from));
+                    local.outbox.add(new Effect.ForeignClusterDetected(Envelope.clusterOf(bytes), from));
                 }
                 return null;
             }
@@ -375,7 +376,7 @@ public final class Gossip {
                         claimed, entry.process(), entry.profile().meta().peer(), now);
             }
         }
-        for (Greatest one : state.greatest()) {
+        for (HighestMarks one : state.greatest()) {
             if (one.node().equals(local.node())) {
                 selfDefence.hear(one, teller);
             } else {
@@ -386,7 +387,7 @@ public final class Gossip {
     }
 
     private void hearOwnMarks() {
-        greatest.hear(new Greatest(local.node(), local.process.bootCounter(), local.marks));
+        greatest.hear(new HighestMarks(local.node(), local.process.bootCounter(), local.marks));
     }
 
     private void forgetTheLongDead(long now) {

@@ -42,7 +42,8 @@ public record GossipConfig(
         Bounds.require(indirectProbes >= 0, "the number of indirect probes must not be negative");
         Bounds.require(suspicionMult >= 1 && suspicionMaxMult >= 1, "suspicion multipliers must be at least 1");
         Bounds.require(retransmitMult >= 1, "the retransmit multiplier must be at least 1");
-        Bounds.require(gossipIntervalMillis > 0 && gossipFanout > 0, "the gossip interval and fan-out must be positive");
+        Bounds.require(
+                gossipIntervalMillis > 0 && gossipFanout > 0, "the gossip interval and fan-out must be positive");
         Bounds.require(gossipToDeadMillis >= 0, "gossipToDeadMillis must not be negative");
         Bounds.require(pushPullMillis > 0 && reconnectMillis > 0 && seedRetryMillis > 0, "intervals must be positive");
         Bounds.require(forgetMillis > 0 && stallMillis > 0, "forgetMillis and stallMillis must be positive");

@@ -7,24 +7,24 @@ final class Inbox {
     private final Local local;
     private final MemberTable members;
     private final MemberStates beliefs;
-    private final Spreader spreader;
+    private final Disseminator spreader;
     private final Prober prober;
     private final IndirectProbes helperPings;
-    private final CloneWatch cloneWatch;
+    private final CloneDetector cloneWatch;
     private final Announcements announcements;
-    private final GreatestTable greatest;
+    private final HighestMarksTable greatest;
 
     /** The components of the state machine that a packet can affect. */
     record Parts(
             Local local,
             MemberTable members,
             MemberStates beliefs,
-            Spreader spreader,
+            Disseminator spreader,
             Prober prober,
             IndirectProbes helperPings,
-            CloneWatch cloneWatch,
+            CloneDetector cloneWatch,
             Announcements announcements,
-            GreatestTable greatest) {}
+            HighestMarksTable greatest) {}
 
     Inbox(Parts parts) {
         local = parts.local();
@@ -58,7 +58,7 @@ final class Inbox {
                 cloneWatch.onClaim(claimed, delta.process(), profile.meta().peer(), now);
             }
         }
-        if (member != null && sender.equals(member.process) && isDoubted(member)) {
+        if (member != null && sender.equals(member.process) && isSuspectOrDead(member)) {
             correct(member, from, now);
         }
         packet.announcements().forEach(announcement -> hear(announcement, sender.node()));
@@ -91,13 +91,13 @@ final class Inbox {
             member.answers.onHeard(now);
             if (packet.marks().exceeds(member.marks)) {
                 member.marks = packet.marks();
-                greatest.hear(new Greatest(sender.node(), sender.bootCounter(), packet.marks()));
+                greatest.hear(new HighestMarks(sender.node(), sender.bootCounter(), packet.marks()));
             }
         }
         return true;
     }
 
-    private static boolean isDoubted(Member member) {
+    private static boolean isSuspectOrDead(Member member) {
         return member.state == MemberState.SUSPECT || member.state == MemberState.DEAD;
     }
 

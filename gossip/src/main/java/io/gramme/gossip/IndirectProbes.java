@@ -13,17 +13,17 @@ final class IndirectProbes {
     private static final int MOST = 1_024;
 
     private final Local local;
-    private final Spreader spreader;
-    private final Map<Long, Errand> errands = new LinkedHashMap<>();
+    private final Disseminator spreader;
+    private final Map<Long, RelayedProbe> errands = new LinkedHashMap<>();
 
-    private static final class Errand {
+    private static final class RelayedProbe {
         final Address asker;
         final long sequence;
         final long nackAtMillis;
         final long endsAtMillis;
         boolean nacked;
 
-        Errand(Address asker, long sequence, long nackAtMillis, long endsAtMillis) {
+        RelayedProbe(Address asker, long sequence, long nackAtMillis, long endsAtMillis) {
             this.asker = asker;
             this.sequence = sequence;
             this.nackAtMillis = nackAtMillis;
@@ -31,7 +31,7 @@ final class IndirectProbes {
         }
     }
 
-    IndirectProbes(Local local, Spreader spreader) {
+    IndirectProbes(Local local, Disseminator spreader) {
         this.local = local;
         this.spreader = spreader;
     }
@@ -42,13 +42,13 @@ final class IndirectProbes {
         }
         long own = local.nextSequence();
         long nackAt = now + local.config.probeTimeoutMillis() * 4L / 5;
-        errands.put(own, new Errand(asker, ask.sequence(), nackAt, now + local.config.probeIntervalMillis()));
+        errands.put(own, new RelayedProbe(asker, ask.sequence(), nackAt, now + local.config.probeIntervalMillis()));
         spreader.send(ask.address(), new Message.Ping(own, ask.target(), ask.bootCounter()), null);
     }
 
     /** Relays an ack. Returns false if the sequence number does not belong to an indirect probe. */
     boolean onAck(long sequence, ProcessId answered) {
-        Errand errand = errands.remove(sequence);
+        RelayedProbe errand = errands.remove(sequence);
         if (errand == null) {
             return false;
         }
@@ -57,8 +57,8 @@ final class IndirectProbes {
     }
 
     void onTick(long now) {
-        for (Map.Entry<Long, Errand> entry : new ArrayList<>(errands.entrySet())) {
-            Errand errand = entry.getValue();
+        for (Map.Entry<Long, RelayedProbe> entry : new ArrayList<>(errands.entrySet())) {
+            RelayedProbe errand = entry.getValue();
             if (!errand.nacked && errand.nackAtMillis <= now) {
                 errand.nacked = true;
                 spreader.send(errand.asker, new Message.Nack(errand.sequence), null);
@@ -71,7 +71,7 @@ final class IndirectProbes {
 
     long dueMillis() {
         long due = Long.MAX_VALUE;
-        for (Errand errand : errands.values()) {
+        for (RelayedProbe errand : errands.values()) {
             due = Math.min(due, errand.nacked ? errand.endsAtMillis : errand.nackAtMillis);
         }
         return due;

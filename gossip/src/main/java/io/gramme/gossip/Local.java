@@ -4,9 +4,9 @@ package io.gramme.gossip;
 final class Local {
     final GossipConfig config;
     final ClusterId cluster;
-    final Chance chance;
+    final RandomSource chance;
     final LocalHealth health = new LocalHealth();
-    final Tally tally = new Tally();
+    final MutableCounters tally = new MutableCounters();
     final Outbox outbox = new Outbox();
 
     ProcessId process;
@@ -21,7 +21,7 @@ final class Local {
 
     private long lastSequence;
 
-    Local(GossipConfig config, Self self, Chance chance) {
+    Local(GossipConfig config, Self self, RandomSource chance) {
         this.config = config;
         this.cluster = self.cluster();
         this.chance = chance;

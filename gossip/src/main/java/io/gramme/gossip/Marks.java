@@ -5,15 +5,15 @@ package io.gramme.gossip;
  * running on a restored disk. Every packet header carries them, and a change needs no new incarnation.
  *
  * @param generation raised after a restore, a clone or corruption
- * @param leaseEnd the end of the durable counter range of actor numbers
+ * @param counterRangeEnd the end of the durable counter range of actor numbers
  * @param logSequence the last fsynced sequence number of the value log
  */
-public record Marks(long generation, long leaseEnd, long logSequence) {
+public record Marks(long generation, long counterRangeEnd, long logSequence) {
     /** The marks of an empty directory. */
     public static final Marks NONE = new Marks(0, 0, 0);
 
     public Marks {
-        Bounds.require(generation >= 0 && leaseEnd >= 0 && logSequence >= 0, "marks must not be negative");
+        Bounds.require(generation >= 0 && counterRangeEnd >= 0 && logSequence >= 0, "marks must not be negative");
     }
 
     /** Merges marks: the higher generation wins, and within one generation each field takes its maximum. */
@@ -21,7 +21,8 @@ public record Marks(long generation, long leaseEnd, long logSequence) {
         if (generation != other.generation) {
             return generation > other.generation ? this : other;
         }
-        return new Marks(generation, Math.max(leaseEnd, other.leaseEnd), Math.max(logSequence, other.logSequence));
+        return new Marks(
+                generation, Math.max(counterRangeEnd, other.counterRangeEnd), Math.max(logSequence, other.logSequence));
     }
 
     /** Whether a directory with the other marks could not have announced these. */

@@ -18,7 +18,7 @@ final class Member {
      */
     boolean addressDisputed;
 
-    final Answers answers = new Answers();
+    final PingHistory answers = new PingHistory();
     /** The time when the member was last notified that it is considered suspect or dead. */
     long correctedMillis = Long.MIN_VALUE / 2;
 

@@ -20,13 +20,18 @@ import org.jspecify.annotations.Nullable;
 final class MemberStates {
     private final Local local;
     private final MemberTable members;
-    private final Spreader spreader;
+    private final Disseminator spreader;
     private final Refutation selfDefence;
-    private final GreatestTable greatest;
+    private final HighestMarksTable greatest;
     /** The suspects, in the order in which they were suspected. */
     private final Map<NodeId, Member> suspects = new LinkedHashMap<>();
 
-    MemberStates(Local local, MemberTable members, Spreader spreader, Refutation selfDefence, GreatestTable greatest) {
+    MemberStates(
+            Local local,
+            MemberTable members,
+            Disseminator spreader,
+            Refutation selfDefence,
+            HighestMarksTable greatest) {
         this.local = local;
         this.members = members;
         this.spreader = spreader;
@@ -76,7 +81,7 @@ final class MemberStates {
         }
         if (node.equals(local.node())) {
             selfDefence.hear(
-                    new Greatest(
+                    new HighestMarks(
                             node, entry.process().bootCounter(), entry.profile().marks()),
                     teller);
         } else {
@@ -142,7 +147,7 @@ final class MemberStates {
     }
 
     private void hearMarks(ProcessId process, Delta.Profile profile) {
-        greatest.hear(new Greatest(process.node(), process.bootCounter(), profile.marks()));
+        greatest.hear(new HighestMarks(process.node(), process.bootCounter(), profile.marks()));
     }
 
     /** Starts or confirms a suspicion. Ignores members and processes that are not known yet. */

@@ -18,13 +18,13 @@ final class MemberTable {
     private final Map<NodeId, Member> byNode = new LinkedHashMap<>();
     private final List<Member> list = new ArrayList<>();
     private final ProbeOrder probeOrder;
-    private final Chance chance;
+    private final RandomSource chance;
 
     private Set<NodeId> ringMembers = Set.of();
     private Set<NodeId> banned = Set.of();
     private int present;
 
-    MemberTable(Chance chance) {
+    MemberTable(RandomSource chance) {
         this.chance = chance;
         this.probeOrder = new ProbeOrder(chance);
     }

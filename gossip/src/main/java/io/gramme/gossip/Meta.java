@@ -21,7 +21,7 @@ public record Meta(
         Address admin,
         String zone,
         int weight,
-        RingStamp ring,
+        RingVersionId ring,
         long features,
         int flags) {
     public Meta {
@@ -44,7 +44,7 @@ public record Meta(
     }
 
     /** A copy with another ring version. */
-    public Meta withRing(RingStamp newest) {
+    public Meta withRing(RingVersionId newest) {
         return new Meta(name, peer, data, admin, zone, weight, newest, features, flags);
     }
 }

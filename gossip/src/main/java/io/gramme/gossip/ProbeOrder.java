@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 final class ProbeOrder {
     private static final int MOST_URGENT = 64;
 
-    private final Chance chance;
+    private final RandomSource chance;
     private final List<NodeId> order = new ArrayList<>();
     private final Deque<NodeId> urgent = new ArrayDeque<>();
     private int next;
     private boolean lastWasUrgent;
 
-    ProbeOrder(Chance chance) {
+    ProbeOrder(RandomSource chance) {
         this.chance = chance;
     }
 

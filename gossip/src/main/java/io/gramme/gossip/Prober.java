@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * suspects the member. The interval grows with the local health score.
  *
  * <p>A single lost ping may be random, so it triggers a series of link probes that can reveal a lossy link within
- * seconds. They only feed the link's classification ({@link Answers}) and affect neither the member's state nor the
+ * seconds. They only feed the link's classification ({@link PingHistory}) and affect neither the member's state nor the
  * local health score. They carry no piggybacked changes, because each change has only a few transmissions.
  */
 final class Prober {
@@ -22,11 +22,11 @@ final class Prober {
     private final Local local;
     private final MemberTable members;
     private final MemberStates beliefs;
-    private final Spreader spreader;
+    private final Disseminator spreader;
     private final Map<Long, Probe> probes = new LinkedHashMap<>();
     private long nextProbeMillis = Long.MAX_VALUE;
 
-    Prober(Local local, MemberTable members, MemberStates beliefs, Spreader spreader) {
+    Prober(Local local, MemberTable members, MemberStates beliefs, Disseminator spreader) {
         this.local = local;
         this.members = members;
         this.beliefs = beliefs;
@@ -233,7 +233,7 @@ final class Prober {
     private void follow(Probe before, Member member, long now) {
         int left = before.ofLink - 1;
         if (before.ofLink == 0 && member.answers.areTooFew() && !isFollowed(member)) {
-            left = Answers.KEPT - 1;
+            left = PingHistory.KEPT - 1;
         }
         if (left > 0) {
             pingLink(member, Math.max(now, before.startMillis + local.config.gossipIntervalMillis()), left);

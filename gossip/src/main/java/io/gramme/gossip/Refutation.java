@@ -8,13 +8,13 @@ final class Refutation {
     private static final long QUIET_MILLIS = 30_000;
 
     private final Local local;
-    private final Spreader spreader;
+    private final Disseminator spreader;
     /** The highest incarnation accused while this process was unhealthy, or -1. */
     private long accusedIncarnation = -1;
 
     private long lastConflictMillis = Long.MIN_VALUE / 2;
 
-    Refutation(Local local, Spreader spreader) {
+    Refutation(Local local, Disseminator spreader) {
         this.local = local;
         this.spreader = spreader;
     }
@@ -22,7 +22,7 @@ final class Refutation {
     void hear(Delta delta, NodeId teller, long now) {
         Delta.Profile profile = delta.profile();
         if (profile != null) {
-            hear(new Greatest(delta.node(), delta.process().bootCounter(), profile.marks()), teller);
+            hear(new HighestMarks(delta.node(), delta.process().bootCounter(), profile.marks()), teller);
         }
         if (delta.process().isCloneOf(local.process)) {
             conflict(delta.process(), now);
@@ -32,11 +32,11 @@ final class Refutation {
     }
 
     /** Checks a peer's highest known marks for this node, to detect a restored disk. */
-    void hear(Greatest known, NodeId teller) {
+    void hear(HighestMarks known, NodeId teller) {
         boolean restored = known.bootCounter() > local.process.bootCounter()
                 || known.marks().exceeds(local.marks);
         if (restored) {
-            local.outbox.add(new Effect.ToldOfGreaterSelf(known, teller));
+            local.outbox.add(new Effect.RestoredDiskDetected(known, teller));
         }
     }
 

@@ -30,7 +30,7 @@ final class StateCodec {
             for (int left = in.number(Bounds.MEMBERS + 1); left > 0; left--) {
                 entries.add(Fields.entry(in));
             }
-            List<Greatest> greatest = new ArrayList<>();
+            List<HighestMarks> greatest = new ArrayList<>();
             for (int left = in.number(Bounds.MEMBERS + 1); left > 0; left--) {
                 greatest.add(Fields.greatest(in));
             }

@@ -33,8 +33,8 @@ final class StateExchange {
         this.messages = messages;
     }
 
-    void onStart(long now, List<Remembered> known) {
-        for (Remembered one : known) {
+    void onStart(long now, List<RememberedMember> known) {
+        for (RememberedMember one : known) {
             if (remembered.size() < Bounds.MEMBERS && !one.greatest().node().equals(local.node())) {
                 remembered.put(one.greatest().node(), one.peer());
             }

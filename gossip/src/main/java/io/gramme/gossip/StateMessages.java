@@ -8,12 +8,16 @@ import org.jspecify.annotations.Nullable;
 final class StateMessages {
     private final Local local;
     private final MemberTable members;
-    private final GreatestTable greatest;
+    private final HighestMarksTable greatest;
     private final Announcements announcements;
     private final Envelope envelope;
 
     StateMessages(
-            Local local, MemberTable members, GreatestTable greatest, Announcements announcements, Envelope envelope) {
+            Local local,
+            MemberTable members,
+            HighestMarksTable greatest,
+            Announcements announcements,
+            Envelope envelope) {
         this.local = local;
         this.members = members;
         this.greatest = greatest;
@@ -31,7 +35,7 @@ final class StateMessages {
 
     /** Replies to a process whose identity is disputed, with only its own highest marks and no members. */
     void replyBare(NodeId to) {
-        List<Greatest> about = new ArrayList<>(greatest.all());
+        List<HighestMarks> about = new ArrayList<>(greatest.all());
         about.removeIf(one -> !one.node().equals(to));
         local.outbox.add(new Effect.ReplyState(encoded(new FullState(local.process, List.of(), about, List.of()))));
     }

@@ -84,7 +84,7 @@ class AdditionsTest {
         assertThat(counters.droppedOtherCluster()).isEqualTo(1);
         assertThat(counters.droppedMalformed()).isEqualTo(1);
         assertThat(solo.state(4)).isNull();
-        assertThat(solo.effects).anyMatch(effect -> effect instanceof Effect.OtherClusterMet);
+        assertThat(solo.effects).anyMatch(effect -> effect instanceof Effect.ForeignClusterDetected);
     }
 
     @Test
@@ -149,7 +149,7 @@ class AdditionsTest {
             assertThat(one.to()).isEqualTo(Solo.address(1));
             assertThat(one.packet().deltas()).anyMatch(delta -> delta.process().equals(old));
         });
-        assertThat(solo.gossip.greatest()).contains(new Greatest(old.node(), 9, new Marks(3, 70, 900)));
+        assertThat(solo.gossip.greatest()).contains(new HighestMarks(old.node(), 9, new Marks(3, 70, 900)));
     }
 
     @Test
@@ -159,8 +159,8 @@ class AdditionsTest {
         ProcessId later = new ProcessId(Solo.process(0).node(), 4, 5);
         solo.hear(1, Delta.alive(later, 0, new Delta.Profile(Solo.meta(0), Solo.marks())));
         assertThat(solo.effects.get(0))
-                .isEqualTo(new Effect.ToldOfGreaterSelf(
-                        new Greatest(later.node(), 4, Solo.marks()),
+                .isEqualTo(new Effect.RestoredDiskDetected(
+                        new HighestMarks(later.node(), 4, Solo.marks()),
                         Solo.process(1).node()));
         solo.did(solo.gossip.onIdentityRaised(solo.now, 5, new Marks(2, 0, 0)));
         assertThat(solo.gossip.self().process().bootCounter()).isEqualTo(5);

@@ -73,13 +73,13 @@ class CodecTest {
                 new Address("::1", 3),
                 "",
                 0,
-                new RingStamp(1, 2, -3),
+                new RingVersionId(1, 2, -3),
                 -1,
                 MemberFlag.DISK_FULL.mask());
         FullState state = new FullState(
                 Solo.process(1),
                 List.of(new FullState.Entry(Solo.process(2), 7, MemberState.DEAD, new Delta.Profile(meta, Marks.NONE))),
-                List.of(new Greatest(Solo.process(2).node(), 3, new Marks(1, 2, 3))),
+                List.of(new HighestMarks(Solo.process(2).node(), 3, new Marks(1, 2, 3))),
                 List.of(new Announcement(31, 0, new byte[0])));
         assertThat(HexFormat.of().formatHex(sealed(state))).isEqualTo(GOLDEN_STATE);
         assertThat(StateCodec.decode(HexFormat.of().parseHex(GOLDEN_STATE))).isEqualTo(state);
@@ -131,7 +131,7 @@ class CodecTest {
             FullState state = new FullState(
                     process(random),
                     entries,
-                    List.of(new Greatest(process(random).node(), 1 + random.nextInt(9), marks(random))),
+                    List.of(new HighestMarks(process(random).node(), 1 + random.nextInt(9), marks(random))),
                     List.of());
             byte[] bytes = sealed(state);
             assertThat(StateCodec.decode(bytes)).isEqualTo(state);
@@ -179,7 +179,7 @@ class CodecTest {
                 new Address(host + "c", 65_535),
                 "z".repeat(Bounds.NAME_BYTES),
                 Bounds.WEIGHT,
-                new RingStamp(Long.MAX_VALUE, Long.MAX_VALUE, -1),
+                new RingVersionId(Long.MAX_VALUE, Long.MAX_VALUE, -1),
                 -1,
                 Integer.MAX_VALUE);
         Marks marks = new Marks(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
@@ -266,7 +266,7 @@ class CodecTest {
                         address(random),
                         "z".repeat(random.nextInt(9)),
                         random.nextInt(Bounds.WEIGHT + 1),
-                        new RingStamp(number(random), number(random), random.nextLong()),
+                        new RingVersionId(number(random), number(random), random.nextLong()),
                         random.nextLong(),
                         random.nextInt(1 << 20)),
                 marks(random));

@@ -117,7 +117,7 @@ final class Conversation {
                 "forgets " + name(((Effect.MemberForgotten) effect).last().node());
             case ANNOUNCEMENT_CHANGED -> "hears " + ((Effect.AnnouncementChanged) effect).announcement();
             case TOLD_OF_GREATER_SELF ->
-                "is told of a greater self by " + name(((Effect.ToldOfGreaterSelf) effect).by());
+                "is told of a greater self by " + name(((Effect.RestoredDiskDetected) effect).by());
             case REFUSED ->
                 "is refused by " + name(((Effect.Refused) effect).by()) + ": " + ((Effect.Refused) effect).verdict();
             case IDENTITY_CONFLICT ->

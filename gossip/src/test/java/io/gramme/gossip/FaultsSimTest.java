@@ -220,7 +220,7 @@ class FaultsSimTest {
                     assertThat(refused.verdict()).isEqualTo(Effect.Verdict.REFUSED);
                 }));
         assertThat(original.identityEffects)
-                .noneMatch(effect -> effect instanceof Effect.Refused || effect instanceof Effect.ToldOfGreaterSelf);
+                .noneMatch(effect -> effect instanceof Effect.Refused || effect instanceof Effect.RestoredDiskDetected);
         assertThat(cluster.nodes)
                 .filteredOn(node -> node != original && node != copy)
                 .allMatch(node -> node.seesRun(original));
@@ -285,7 +285,7 @@ class FaultsSimTest {
         assertThat(node.identityEffects)
                 .anySatisfy(effect -> assertThat(effect)
                         .isInstanceOfSatisfying(
-                                Effect.ToldOfGreaterSelf.class,
+                                Effect.RestoredDiskDetected.class,
                                 outdated -> assertThat(outdated.told().marks().logSequence())
                                         .isEqualTo(5_000)));
         FIGURES.row("a disk put back from a backup", 3, 1, "told of its greater log sequence at the first exchange");

@@ -44,7 +44,7 @@ final class SimNode {
                 new Address(address.host(), 8081),
                 "z" + number % 3,
                 100,
-                RingStamp.NONE,
+                RingVersionId.NONE,
                 1,
                 0);
     }
@@ -56,7 +56,7 @@ final class SimNode {
     }
 
     /** A new run with this boot counter as it stands and the given nonce. */
-    void startAs(long nonce, List<Address> seeds, List<Remembered> remembered) {
+    void startAs(long nonce, List<Address> seeds, List<RememberedMember> remembered) {
         run++;
         running = true;
         stalledUntil = 0;

@@ -48,7 +48,7 @@ final class Solo {
                 new Address(peer.host(), 8081),
                 "z",
                 100,
-                RingStamp.NONE,
+                RingVersionId.NONE,
                 1,
                 0);
     }

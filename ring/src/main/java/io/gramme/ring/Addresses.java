@@ -14,6 +14,6 @@ public record Addresses(String data, String admin, String peer) {
     public static final int MAX_LENGTH = 261;
 
     public Addresses {
-        Stream.of(data, admin, peer).forEach(address -> Texts.check("address", address, MAX_LENGTH));
+        Stream.of(data, admin, peer).forEach(address -> PrintableText.check("address", address, MAX_LENGTH));
     }
 }

@@ -21,7 +21,7 @@ final class Fallbacks {
 
     /** The node indices in order of preference. Computes a logarithm per member, so cache the result. */
     static int[] of(Ring ring, int partition) {
-        Row current = ring.current(partition);
+        ReplicaSet current = ring.current(partition);
         Set<String> ownerZones = new HashSet<>();
         for (int slot = 0; slot < current.size(); slot++) {
             Member owner = ring.member(current.owner(slot));
@@ -30,7 +30,7 @@ final class Fallbacks {
             }
         }
         List<Candidate> candidates = new ArrayList<>();
-        for (Member member : ring.members().seated()) {
+        for (Member member : ring.members().activeInRing()) {
             if (current.contains(member.index())) {
                 continue;
             }

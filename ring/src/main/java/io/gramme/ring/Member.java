@@ -27,11 +27,11 @@ public record Member(
         if (weight < 1 || weight > MAX_WEIGHT) {
             throw new IllegalArgumentException("weight " + weight + " of " + name + ", allowed 1.." + MAX_WEIGHT);
         }
-        Texts.check("name", name, MAX_NAME);
-        Texts.check("zone", zone, MAX_ZONE);
+        PrintableText.check("name", name, MAX_NAME);
+        PrintableText.check("zone", zone, MAX_ZONE);
     }
 
-    public boolean seated() {
+    public boolean activeInRing() {
         return state == MemberState.SEATED;
     }
 

@@ -62,7 +62,8 @@ public final class Members {
             throw new IllegalArgumentException(identity + " occurs twice among the members");
         }
         if (identity instanceof Integer index && (index < 0 || index >= nextIndex)) {
-            throw new IllegalArgumentException("node index " + index + " is not below the next free index, " + nextIndex);
+            throw new IllegalArgumentException(
+                    "node index " + index + " is not below the next free index, " + nextIndex);
         }
     }
 
@@ -72,8 +73,8 @@ public final class Members {
     }
 
     /** The active members, which may own partitions, by ascending index. */
-    public List<Member> seated() {
-        return all.stream().filter(Member::seated).toList();
+    public List<Member> activeInRing() {
+        return all.stream().filter(Member::activeInRing).toList();
     }
 
     /** The nodes that have left, by ascending index. */

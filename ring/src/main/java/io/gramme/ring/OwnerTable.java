@@ -9,22 +9,22 @@ import java.util.function.IntFunction;
  * needs about Q references on the heap.
  */
 public final class OwnerTable {
-    private final Row[] rows;
+    private final ReplicaSet[] rows;
 
-    private OwnerTable(Row[] rows) {
+    private OwnerTable(ReplicaSet[] rows) {
         this.rows = rows;
     }
 
     /** Builds a table for the given number of partitions. */
-    public static OwnerTable of(int partitions, IntFunction<Row> rowOf) {
-        Row[] rows = new Row[partitions];
+    public static OwnerTable of(int partitions, IntFunction<ReplicaSet> rowOf) {
+        ReplicaSet[] rows = new ReplicaSet[partitions];
         Arrays.setAll(rows, rowOf);
         return new OwnerTable(rows);
     }
 
     /** A table in which every replica set is empty. */
     public static OwnerTable empty(int partitions) {
-        return of(partitions, partition -> Row.EMPTY);
+        return of(partitions, partition -> ReplicaSet.EMPTY);
     }
 
     public int partitions() {
@@ -32,13 +32,13 @@ public final class OwnerTable {
     }
 
     /** The owners of a partition. Allocates nothing. */
-    public Row row(int partition) {
+    public ReplicaSet row(int partition) {
         return rows[partition];
     }
 
     /** A copy with the replica sets of some partitions replaced. */
-    public OwnerTable with(Map<Integer, Row> changed) {
-        Row[] copy = rows.clone();
+    public OwnerTable with(Map<Integer, ReplicaSet> changed) {
+        ReplicaSet[] copy = rows.clone();
         changed.forEach((partition, row) -> copy[partition] = row);
         return new OwnerTable(copy);
     }
@@ -46,7 +46,7 @@ public final class OwnerTable {
     /** The number of partitions that each node owns, as an array of length {@code indices}. */
     public int[] loads(int indices) {
         int[] loads = new int[indices];
-        for (Row row : rows) {
+        for (ReplicaSet row : rows) {
             for (int slot = 0; slot < row.size(); slot++) {
                 loads[row.owner(slot)]++;
             }

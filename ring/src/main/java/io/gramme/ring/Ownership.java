@@ -10,7 +10,7 @@ import java.util.TreeMap;
  */
 public final class Ownership {
     /** The replica sets of one partition. An empty target means that the partition is not moving. */
-    public record Rows(Row current, Row target) {}
+    public record ReplicaSets(ReplicaSet current, ReplicaSet target) {}
 
     private final OwnerTable current;
     private final OwnerTable targets;
@@ -64,15 +64,15 @@ public final class Ownership {
     }
 
     /** The partition's target replica set if it has one, or else its current one. Allocates nothing. */
-    public Row intended(int partition) {
-        Row target = targets.row(partition);
+    public ReplicaSet intended(int partition) {
+        ReplicaSet target = targets.row(partition);
         return target.isEmpty() ? current.row(partition) : target;
     }
 
     /** A copy with the changes applied at the given epoch. Unchanged partitions keep their previous epoch. */
-    public Ownership with(Map<Integer, Rows> changes, Epoch epoch) {
-        Map<Integer, Row> newCurrent = new TreeMap<>();
-        Map<Integer, Row> newTargets = new TreeMap<>();
+    public Ownership with(Map<Integer, ReplicaSets> changes, Epoch epoch) {
+        Map<Integer, ReplicaSet> newCurrent = new TreeMap<>();
+        Map<Integer, ReplicaSet> newTargets = new TreeMap<>();
         long[] changed = changedAt.clone();
         changes.forEach((partition, rows) -> {
             if (current.row(partition).equals(rows.current())

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param level the feature level that all members use
  */
 public record Ring(
-        RingShape shape, Epoch epoch, Members members, Ownership ownership, DeciderGroup group, FeatureLevel level) {
+        RingShape shape, Epoch epoch, Members members, Ownership ownership, VoterGroup group, FeatureLevel level) {
 
     /** Throws {@link IllegalArgumentException} if the parts are inconsistent. */
     public Ring {
@@ -42,7 +42,7 @@ public record Ring(
         }
     }
 
-    private static void checkRow(RingShape shape, Members members, int partition, Row row) {
+    private static void checkRow(RingShape shape, Members members, int partition, ReplicaSet row) {
         if (row.size() > shape.replicas()) {
             throw new IllegalArgumentException(
                     "partition " + partition + " has " + row.size() + " owners, N is " + shape.replicas());
@@ -66,17 +66,17 @@ public record Ring(
     }
 
     /** The current owners of a key. Allocates nothing. */
-    public Row lookup(Key key) {
+    public ReplicaSet lookup(Key key) {
         return ownership.current().row(partition(key));
     }
 
     /** The current owners of a partition. Allocates nothing. */
-    public Row current(int partition) {
+    public ReplicaSet current(int partition) {
         return ownership.current().row(partition);
     }
 
     /** The target replica set of a partition; empty if it is not moving. Allocates nothing. */
-    public Row target(int partition) {
+    public ReplicaSet target(int partition) {
         return ownership.targets().row(partition);
     }
 

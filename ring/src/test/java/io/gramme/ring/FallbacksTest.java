@@ -5,9 +5,9 @@ import static io.gramme.ring.RingFixture.node;
 import static io.gramme.ring.RingFixture.ring;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.ring.change.Founding;
+import io.gramme.ring.change.InitialRing;
 import io.gramme.ring.plan.Edit;
-import io.gramme.ring.plan.Newcomer;
+import io.gramme.ring.plan.JoiningNode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -67,11 +67,11 @@ class FallbacksTest {
     /** First choices among ten nodes, one of them of triple weight: expected by weight, within five deviations. */
     @Test
     void firstChoicesSpreadByWeight() {
-        List<Newcomer> founders = new ArrayList<>();
+        List<JoiningNode> initialMembers = new ArrayList<>();
         for (int i = 0; i < 11; i++) {
-            founders.add(node(i, "z", i == 4 ? 300 : 100));
+            initialMembers.add(node(i, "z", i == 4 ? 300 : 100));
         }
-        Ring ring = changed(Founding.found(RingShape.of(RingFixture.CLUSTER, 4096, 1), founders));
+        Ring ring = changed(InitialRing.found(RingShape.of(RingFixture.CLUSTER, 4096, 1), initialMembers));
         int heavy = ring.members().byName("n4").orElseThrow().index();
         double expected = 0;
         double variance = 0;

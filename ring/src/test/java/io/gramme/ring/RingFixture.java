@@ -1,10 +1,10 @@
 package io.gramme.ring;
 
 import io.gramme.ring.change.Change;
-import io.gramme.ring.change.Founding;
+import io.gramme.ring.change.InitialRing;
 import io.gramme.ring.change.RingChanges;
 import io.gramme.ring.plan.Edit;
-import io.gramme.ring.plan.Newcomer;
+import io.gramme.ring.plan.JoiningNode;
 import io.gramme.ring.plan.Plan;
 import io.gramme.ring.plan.PlanRequest;
 import io.gramme.ring.plan.Planner;
@@ -19,9 +19,9 @@ public final class RingFixture {
 
     private RingFixture() {}
 
-    public static Newcomer node(int number, String zone, int weight) {
+    public static JoiningNode node(int number, String zone, int weight) {
         NodeId id = new NodeId(Mix.of(number, 1), Mix.of(number, 2));
-        return new Newcomer(id, "n" + number, zone, weight, addresses(number));
+        return new JoiningNode(id, "n" + number, zone, weight, addresses(number));
     }
 
     public static Addresses addresses(int number) {
@@ -30,11 +30,11 @@ public final class RingFixture {
 
     /** A founded ring of {@code nodes} nodes of weight 100, node i in zone {@code i mod zones}. */
     public static Ring ring(int partitions, int replicas, int nodes, int zones) {
-        List<Newcomer> founders = new ArrayList<>();
+        List<JoiningNode> initialMembers = new ArrayList<>();
         for (int i = 0; i < nodes; i++) {
-            founders.add(node(i, "z" + i % zones, 100));
+            initialMembers.add(node(i, "z" + i % zones, 100));
         }
-        return changed(Founding.found(RingShape.of(CLUSTER, partitions, replicas), founders));
+        return changed(InitialRing.found(RingShape.of(CLUSTER, partitions, replicas), initialMembers));
     }
 
     public static Edit join(int number, String zone) {

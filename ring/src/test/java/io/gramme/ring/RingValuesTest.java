@@ -50,12 +50,12 @@ class RingValuesTest {
 
     @Test
     void aRowNeverHoldsANodeTwice() {
-        assertThatThrownBy(() -> Row.of(1, 2, 1)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> Row.of(4096)).isInstanceOf(IllegalArgumentException.class);
-        assertThat(Row.of(1, 2).sameOwners(Row.of(2, 1))).isTrue();
-        assertThat(Row.of(1, 2).sameOwners(Row.of(1, 3))).isFalse();
-        assertThat(Row.of(5, 3).slotOf(3)).isEqualTo(1);
-        assertThat(Row.of(5, 3).slotOf(4)).isEqualTo(-1);
+        assertThatThrownBy(() -> ReplicaSet.of(1, 2, 1)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> ReplicaSet.of(4096)).isInstanceOf(IllegalArgumentException.class);
+        assertThat(ReplicaSet.of(1, 2).sameOwners(ReplicaSet.of(2, 1))).isTrue();
+        assertThat(ReplicaSet.of(1, 2).sameOwners(ReplicaSet.of(1, 3))).isFalse();
+        assertThat(ReplicaSet.of(5, 3).slotOf(3)).isEqualTo(1);
+        assertThat(ReplicaSet.of(5, 3).slotOf(4)).isEqualTo(-1);
     }
 
     @Test
@@ -84,23 +84,23 @@ class RingValuesTest {
     @Test
     void aRingRefusesRowsThatDoNotFitIt() {
         Ring ring = ring(8, 3, 4, 2);
-        assertBroken(ring, Row.of(0, 1, 9));
-        assertBroken(ring, Row.of(0, 1, 2, 3));
-        assertBroken(ring, Row.EMPTY);
+        assertBroken(ring, ReplicaSet.of(0, 1, 9));
+        assertBroken(ring, ReplicaSet.of(0, 1, 2, 3));
+        assertBroken(ring, ReplicaSet.EMPTY);
         assertThatThrownBy(() -> new Ring(
                         ring.shape(),
                         ring.epoch(),
                         ring.members(),
                         ring.ownership(),
-                        new DeciderGroup(List.of(9)),
+                        new VoterGroup(List.of(9)),
                         ring.level()))
                 .hasMessageContaining("voter 9");
     }
 
-    private static void assertBroken(Ring ring, Row row) {
+    private static void assertBroken(Ring ring, ReplicaSet row) {
         Ownership broken = ring.ownership()
                 .with(
-                        Map.of(3, new Ownership.Rows(row, Row.EMPTY)),
+                        Map.of(3, new Ownership.ReplicaSets(row, ReplicaSet.EMPTY)),
                         ring.epoch().next());
         assertThatThrownBy(() ->
                         new Ring(ring.shape(), ring.epoch().next(), ring.members(), broken, ring.group(), ring.level()))

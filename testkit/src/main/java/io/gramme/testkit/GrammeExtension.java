@@ -50,7 +50,8 @@ public final class GrammeExtension
     public RealCluster cluster() {
         RealCluster running = cluster;
         if (running == null) {
-            throw new IllegalStateException("the cluster is only available while the class's tests run: make the field static");
+            throw new IllegalStateException(
+                    "the cluster is only available while the class's tests run: make the field static");
         }
         return running;
     }

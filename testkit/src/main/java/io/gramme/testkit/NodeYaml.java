@@ -18,7 +18,8 @@ final class NodeYaml {
         for (Map.Entry<String, String> setting : new TreeMap<>(settings).entrySet()) {
             String[] name = setting.getKey().split("\\.", 2);
             if (name.length != 2) {
-                throw new IllegalArgumentException(setting.getKey() + " is not a valid setting name: use the form section.key, as in node.name");
+                throw new IllegalArgumentException(
+                        setting.getKey() + " is not a valid setting name: use the form section.key, as in node.name");
             }
             if (!name[0].equals(section)) {
                 section = name[0];

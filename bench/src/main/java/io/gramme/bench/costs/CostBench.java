@@ -67,7 +67,7 @@ public final class CostBench {
     }
 
     private static String row(String name, int part, List<List<Pair>> processes) {
-        int more = name.contains("/") ? 1 : Turns.MORE;
+        int more = name.contains("/") ? 1 : TimeSlices.MORE;
         double[] cpu = new double[processes.size()];
         double[] rate = new double[processes.size()];
         for (int i = 0; i < cpu.length; i++) {
@@ -111,7 +111,7 @@ public final class CostBench {
     private List<Pair> oneNode(String classes) throws IOException {
         HttpServer collector = collector();
         String traces = "traces: {exporter: zipkin, endpoint: 'http://127.0.0.1:" + (PORT + 9) + "', ratio: 0.01}\n";
-        boolean traced = Turns.PARTS >= 3;
+        boolean traced = TimeSlices.PARTS >= 3;
         try (MeasuredNode node = new MeasuredNode(classes, lib, folder.resolve("one"), PORT, traced ? traces : "");
                 SteadyLoad load = new SteadyLoad(List.of(node))) {
             return pairs(measure(List.of(node), load));
@@ -140,16 +140,16 @@ public final class CostBench {
         List<Turn> turns = new ArrayList<>();
         long begun = System.currentTimeMillis();
         while (System.currentTimeMillis() < begun + warmMillis + measuredMillis) {
-            Turns.awaitNext(0);
-            long turn = System.currentTimeMillis() / Turns.MILLIS;
-            int part = Turns.at(turn);
+            TimeSlices.awaitNext(0);
+            long turn = System.currentTimeMillis() / TimeSlices.MILLIS;
+            int part = TimeSlices.at(turn);
             int which = nodes.size() == 1 ? 0 : part;
             load.target(which);
-            Turns.await(turn * Turns.MILLIS + GUARD_MILLIS);
+            TimeSlices.await(turn * TimeSlices.MILLIS + GUARD_MILLIS);
             long cpu = nodes.get(which).cpuNanos();
             long done = load.done();
             long from = System.nanoTime();
-            Turns.await((turn + 1) * Turns.MILLIS - GUARD_MILLIS / 2);
+            TimeSlices.await((turn + 1) * TimeSlices.MILLIS - GUARD_MILLIS / 2);
             long operations = load.done() - done;
             long spent = nodes.get(which).cpuNanos() - cpu;
             if (System.currentTimeMillis() > begun + warmMillis && operations > 0) {

@@ -39,8 +39,8 @@ final class MeasuredNode implements AutoCloseable {
         List<String> command =
                 new ArrayList<>(List.of(ProcessHandle.current().info().command().orElse("java")));
         command.addAll(Arrays.asList(OPTIONS.split(" ", -1)));
-        command.add("-Dcosts.turn=" + Turns.MILLIS);
-        command.add("-Dcosts.parts=" + Turns.PARTS);
+        command.add("-Dcosts.turn=" + TimeSlices.MILLIS);
+        command.add("-Dcosts.parts=" + TimeSlices.PARTS);
         command.addAll(List.of("-cp", classes + File.pathSeparator + lib + "/*", "io.gramme.node.app.Main", "server"));
         command.addAll(List.of("-c", config.toString()));
         process = new ProcessBuilder(command)
@@ -67,7 +67,7 @@ final class MeasuredNode implements AutoCloseable {
             } catch (IOException notYet) {
                 // The node is not listening yet.
             }
-            Turns.await(System.currentTimeMillis() + 100);
+            TimeSlices.await(System.currentTimeMillis() + 100);
         }
         throw new IOException("the node did not start: " + Files.readString(folder.resolve("node.log")));
     }

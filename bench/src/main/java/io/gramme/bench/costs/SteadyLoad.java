@@ -72,7 +72,7 @@ final class SteadyLoad implements AutoCloseable {
     @Override
     public void close() {
         over = true;
-        Turns.await(System.currentTimeMillis() + 200);
+        TimeSlices.await(System.currentTimeMillis() + 200);
         clients.forEach(GrammeClient::close);
     }
 }

@@ -56,10 +56,12 @@ public final class EngineBench {
         double plain = bench.plainLoop();
         System.out.printf(Locale.ROOT, "plain append+fsync loop, %d per batch: %,.0f puts/s%n", OUTSTANDING, plain);
         System.out.printf(
-                Locale.ROOT, "MapDB B-tree with transactions, %d per commit: %,.0f puts/s%n", OUTSTANDING, bench.mapDb());
-        System.out.println(
-                "| keys | puts/s | ratio to plain | p50 ms | p99 ms | gets/s | sorted runs | restart s |"
- + " heap B/key | write amp |");
+                Locale.ROOT,
+                "MapDB B-tree with transactions, %d per commit: %,.0f puts/s%n",
+                OUTSTANDING,
+                bench.mapDb());
+        System.out.println("| keys | puts/s | ratio to plain | p50 ms | p99 ms | gets/s | sorted runs | restart s |"
+                + " heap B/key | write amp |");
         System.out.println("|---|---|---|---|---|---|---|---|---|---|");
         for (int i = 2; i < Math.max(3, args.length); i++) {
             long keys = args.length > 2 ? Long.parseLong(args[i]) * 1_000 : 1_000_000;

@@ -7,13 +7,13 @@ import io.gramme.node.runtime.nio.SystemClock;
 import io.gramme.node.runtime.nio.ThreadExecutor;
 import io.gramme.node.storage.Space;
 import io.gramme.node.storage.Storage;
+import io.gramme.node.storage.engine.BackgroundThrottle;
 import io.gramme.node.storage.engine.Engine;
 import io.gramme.node.storage.engine.EngineEvents;
 import io.gramme.node.storage.engine.EngineMeter;
 import io.gramme.node.storage.engine.EnginePorts;
 import io.gramme.node.storage.engine.EngineSettings;
 import io.gramme.node.storage.engine.Groups;
-import io.gramme.node.storage.engine.Pace;
 import io.gramme.node.storage.mapdb.MapDbRuns;
 import io.gramme.node.tree.TreeKey;
 import io.gramme.ring.Key;
@@ -36,7 +36,7 @@ final class EngineUnderTest implements AutoCloseable {
     final Engine engine;
     final int shards;
     final List<ThreadExecutor> loops = new ArrayList<>();
-    final BackgroundCount backgroundDone = new BackgroundCount();
+    final BackgroundWorkCounter backgroundDone = new BackgroundWorkCounter();
     private final ThreadExecutor writer = executor("log-writer");
     private final ThreadExecutor background = executor("background");
     private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(task -> {
@@ -68,7 +68,7 @@ final class EngineUnderTest implements AutoCloseable {
                 timers,
                 background,
                 path -> new MapDbRuns(files, path),
-                Pace.UNLIMITED,
+                BackgroundThrottle.UNLIMITED,
                 EngineEvents.NONE,
                 (message, cause) -> {
                     cause.printStackTrace();

@@ -121,8 +121,7 @@ public final class IndexBench {
             }
         }
         SortedTableMap<byte[], byte[]> table = out.create();
-        System.out.printf(
-                "building the bare table from a scan of the group: %,.0f entries/s%n", keys / seconds(start));
+        System.out.printf("building the bare table from a scan of the group: %,.0f entries/s%n", keys / seconds(start));
         return table;
     }
 

@@ -1,14 +1,14 @@
 package io.gramme.bench.micro;
 
 import io.gramme.node.causality.ActorIdentity;
-import io.gramme.node.causality.ActorLease;
 import io.gramme.node.causality.CausalContext;
 import io.gramme.node.causality.Content;
 import io.gramme.node.causality.Coordination;
-import io.gramme.node.causality.EpochRange;
+import io.gramme.node.causality.CounterRangeAllocator;
 import io.gramme.node.causality.KeyRecord;
 import io.gramme.node.causality.MalformedRecordException;
 import io.gramme.node.causality.RecordCodec;
+import io.gramme.node.causality.ShardActorNumbers;
 import io.gramme.node.causality.SiblingsMode;
 import io.gramme.node.causality.SipHash;
 import io.gramme.node.causality.StoredRecord;
@@ -54,8 +54,8 @@ public class RecordBenchmark {
     public void write() {
         Coordination[] coordinators = new Coordination[COORDINATORS];
         for (int node = 0; node < COORDINATORS; node++) {
-            EpochRange epochs = new EpochRange();
-            epochs.refill(new ActorLease.Granted(1, 1_000));
+            ShardActorNumbers epochs = new ShardActorNumbers();
+            epochs.refill(new CounterRangeAllocator.Granted(1, 1_000));
             coordinators[node] = new Coordination(new ActorIdentity(node, 1, 0), epochs);
         }
         KeyRecord record = KeyRecord.empty(SiblingsMode.KEEP);

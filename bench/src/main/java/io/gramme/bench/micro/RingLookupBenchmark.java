@@ -3,8 +3,8 @@ package io.gramme.bench.micro;
 import io.gramme.ring.ClusterId;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
+import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
-import io.gramme.ring.Row;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -50,7 +50,7 @@ public class RingLookupBenchmark {
 
     /** Looks up the replica set of a key that is already hashed. */
     @Benchmark
-    public Row lookup() {
+    public ReplicaSet lookup() {
         return ring.lookup(nextKey());
     }
 
@@ -58,7 +58,7 @@ public class RingLookupBenchmark {
     @Benchmark
     public Member hashAndFirstOwner() {
         Key known = nextKey();
-        Row row = ring.lookup(Key.of(known.bucket(), known.name()));
+        ReplicaSet row = ring.lookup(Key.of(known.bucket(), known.name()));
         Member owner = ring.member(row.owner(0));
         if (owner == null) {
             throw new IllegalStateException("the first owner of the replica set is not a ring member");

@@ -30,14 +30,14 @@ public final class HttpDb extends PutGetDb {
     private String path = "/";
     private String token = "";
     private SocketFactory sockets = SocketFactory.getDefault();
-    private @Nullable KeptAlive[] nodes = {};
+    private @Nullable KeepAliveConnection[] nodes = {};
     private String[] addresses = {};
 
     @Override
     public void init() throws DBException {
         path = getProperties().getProperty("path", "/v1/kv/ycsb/");
         addresses = getProperties().getProperty("urls", "127.0.0.1:7070").split(",", -1);
-        nodes = new KeptAlive[addresses.length];
+        nodes = new KeepAliveConnection[addresses.length];
         token = getProperties().getProperty("token", "");
         String authority = getProperties().getProperty("ca", "");
         try {
@@ -63,7 +63,7 @@ public final class HttpDb extends PutGetDb {
 
     @Override
     public void cleanup() throws DBException {
-        for (KeptAlive node : nodes) {
+        for (KeepAliveConnection node : nodes) {
             try {
                 if (node != null) {
                     node.close();
@@ -75,20 +75,20 @@ public final class HttpDb extends PutGetDb {
     }
 
     private interface Exchange {
-        Status with(KeptAlive node) throws IOException;
+        Status with(KeepAliveConnection node) throws IOException;
     }
 
     /** Runs one exchange. If the connection fails, the operation counts as an error and the next one reconnects. */
     private Status ask(String key, Exchange exchange) {
         int index = Math.floorMod(key.hashCode(), addresses.length);
         try {
-            KeptAlive node = nodes[index];
+            KeepAliveConnection node = nodes[index];
             if (node != null && !node.isOpen()) {
                 node.close();
                 node = null;
             }
             if (node == null) {
-                node = new KeptAlive(addresses[index], sockets, token);
+                node = new KeepAliveConnection(addresses[index], sockets, token);
                 nodes[index] = node;
             }
             return exchange.with(node);

@@ -67,14 +67,14 @@ final class Load {
                 .orElse(0L);
     }
 
-    Standstill.Totals totals() throws IOException {
+    WarmUpDetector.Totals totals() throws IOException {
         long own = ProcessHandle.current().pid();
         long compilerNanos = CompilerTime.nanos(own);
         for (long pid : pids) {
             compilerNanos += CompilerTime.nanos(pid);
         }
         long done = threads.stream().mapToLong(LoadThread::done).sum();
-        return new Standstill.Totals(done, cpuNanos(own) + serversNanos(), compilerNanos);
+        return new WarmUpDetector.Totals(done, cpuNanos(own) + serversNanos(), compilerNanos);
     }
 
     /** Waits until all planned operations have completed. */

@@ -27,7 +27,7 @@ import site.ycsb.workloads.CoreWorkload;
  * <ul>
  *   <li>{@code first}: connects and reads once. Prints the milliseconds from the first call to the response.
  *   <li>{@code load}: inserts each record once.
- *   <li>{@code warm READ_SHARE SECONDS}: runs until {@link Standstill} is reached, for at most SECONDS. Prints the
+ *   <li>{@code warm READ_SHARE SECONDS}: runs until {@link WarmUpDetector} is reached, for at most SECONDS. Prints the
  *       elapsed seconds and the JIT compilers' remaining percentage of CPU time.
  *   <li>{@code run READ_SHARE SECONDS RATE}: runs at RATE operations per second, or without a limit if RATE is 0.
  * </ul>
@@ -95,7 +95,7 @@ public final class LoadClient {
 
     private String warm(String readShare, int mostSeconds) throws Exception {
         Load load = start(workload(readShare), false, 0);
-        Standstill standstill = new Standstill();
+        WarmUpDetector standstill = new WarmUpDetector();
         standstill.add(load.totals());
         int seconds = 0;
         while (seconds < mostSeconds && !standstill.isReached()) {

@@ -51,8 +51,8 @@ public final class Cluster {
 
     /** Creates stopped machines with the disks of a bootstrapped cluster. */
     public static Cluster founded(
-            Simulation simulation, ClusterShape shape, FoundedDisks founded, NodeMetrics metrics) {
-        FoundedDisks.Founded ready = founded.of(shape);
+            Simulation simulation, ClusterShape shape, BootstrappedDisks founded, NodeMetrics metrics) {
+        BootstrappedDisks.BootstrappedCluster ready = founded.of(shape);
         Cluster cluster = new Cluster(simulation, shape, metrics);
         long ahead = ready.nanos() - simulation.loop().nowNanos();
         if (ahead > 0) {
@@ -65,7 +65,8 @@ public final class Cluster {
     }
 
     /** Creates a bootstrapped cluster and runs it until all nodes are serving. */
-    public static Cluster ready(Simulation simulation, ClusterShape shape, FoundedDisks founded) throws IOException {
+    public static Cluster ready(Simulation simulation, ClusterShape shape, BootstrappedDisks founded)
+            throws IOException {
         Cluster cluster = founded(simulation, shape, founded, NodeMetrics.NONE);
         cluster.startAll();
         if (!cluster.runUntil(START_PATIENCE, cluster::allServe)) {

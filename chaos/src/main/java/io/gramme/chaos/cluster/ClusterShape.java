@@ -24,7 +24,7 @@ public record ClusterShape(
         int segmentBytes,
         long deltaBytes,
         SortedMap<String, String> flags,
-        @Nullable Ages ages,
+        @Nullable RetentionPeriods ages,
         int speaks) {
     private static final int PARTITIONS = 16;
     /** The cluster secret, which makes nodes encrypt their traffic. */
@@ -64,7 +64,7 @@ public record ClusterShape(
     }
 
     /** Returns a copy with other retention periods. */
-    public ClusterShape with(Ages newAges) {
+    public ClusterShape with(RetentionPeriods newAges) {
         return new ClusterShape(nodes, shards, segmentBytes, deltaBytes, flags, newAges, speaks);
     }
 

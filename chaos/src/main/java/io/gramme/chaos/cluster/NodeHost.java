@@ -76,7 +76,7 @@ final class NodeHost implements NodeProgram<RunningNode> {
             throw new IOException("no file " + path);
         }));
         if (result instanceof ConfigResult.Loaded loaded) {
-            Ages ages = shape.ages();
+            RetentionPeriods ages = shape.ages();
             return ages == null ? loaded.config() : ages.in(loaded.config());
         }
         throw new IllegalArgumentException(result.toString());
@@ -132,7 +132,7 @@ final class NodeHost implements NodeProgram<RunningNode> {
                 process.clock(),
                 process.randomness().fork("transport"),
                 loops,
-                new WireWatch(tap));
+                new TransportTap(tap));
     }
 
     /** Scales the store down, including the reserve for deletes and repair, so that a disk can be nearly full. */

@@ -3,7 +3,7 @@ package io.gramme.chaos.cluster;
 import io.gramme.node.app.LoopPorts;
 import io.gramme.node.app.Node;
 import io.gramme.node.app.NodePorts;
-import io.gramme.node.causality.ContextTokens;
+import io.gramme.node.causality.EncodedContexts;
 import io.gramme.node.coordinator.Coordinator;
 import io.gramme.node.coordinator.Explanation;
 import io.gramme.node.coordinator.ListRequest;
@@ -16,7 +16,7 @@ import io.gramme.node.http.audit.AuditTrail;
 import io.gramme.node.http.data.BucketRoutes;
 import io.gramme.node.http.data.DataApi;
 import io.gramme.node.http.data.DataServices;
-import io.gramme.node.http.data.Shown;
+import io.gramme.node.http.data.ValueResponses;
 import io.gramme.node.http.exchange.Access;
 import io.gramme.node.http.exchange.HttpSettings;
 import io.gramme.node.http.stream.StreamClient;
@@ -41,14 +41,14 @@ final class StreamService {
 
     private final NodePorts ports;
     private final Streams streams;
-    private final Map<String, Heard> heard = new HashMap<>();
+    private final Map<String, ObservedRequest> heard = new HashMap<>();
 
     /**
      * One request and its result, as seen at the coordinator.
      *
      * @param wallMillis the node's clock when it responded
      */
-    record Heard(Object request, Object result, long wallMillis) {}
+    record ObservedRequest(Object request, Object result, long wallMillis) {}
 
     StreamService(Node node, NodePorts ports, Ring ring) {
         this.ports = ports;
@@ -58,7 +58,7 @@ final class StreamService {
                 new Listening(node.coordinator(0)),
                 node.views(0),
                 node.bucketViews(0),
-                new Shown(new ContextTokens(keys)),
+                new ValueResponses(new EncodedContexts(keys)),
                 keys,
                 new HttpSettings("sim", TIMEOUT_MILLIS, HttpSettings.HARD_VALUE_BYTES, "sim", List.of()),
                 ports.clock(),
@@ -80,7 +80,7 @@ final class StreamService {
 
     /** Removes and returns the record of a request, or {@code null} if it never reached the coordinator. */
     @Nullable
-    Heard heard(String requestId) {
+    ObservedRequest heard(String requestId) {
         return heard.remove(requestId);
     }
 
@@ -92,7 +92,7 @@ final class StreamService {
         }
 
         private void note(String id, Object request, Object result) {
-            heard.put(id, new Heard(request, result, ports.clock().wallMillis()));
+            heard.put(id, new ObservedRequest(request, result, ports.clock().wallMillis()));
         }
 
         @Override

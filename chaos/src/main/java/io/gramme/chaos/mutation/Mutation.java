@@ -31,7 +31,7 @@ record Mutation(
         String rule,
         String written,
         String removed,
-        List<Hunt> hunts,
+        List<Detector> hunts,
         UnifiedDiff diff,
         String fingerprint) {
     private static final String ENDING = ".patch";
@@ -64,9 +64,9 @@ record Mutation(
                 header.put(line.substring(0, colon), line.substring(colon + 2).trim());
             }
         }
-        List<Hunt> hunts = new ArrayList<>();
+        List<Detector> hunts = new ArrayList<>();
         for (String hunt : field(name, header, "Seen by").split(", *", -1)) {
-            hunts.add(Hunt.parse(hunt));
+            hunts.add(Detector.parse(hunt));
         }
         return new Mutation(
                 name,

@@ -33,7 +33,8 @@ record MutationOptions(long seeds, @Nullable String results, boolean resume, boo
             }
         }
         if (seeds < 1 || (resume && results == null) || (table && arguments.size() > 1)) {
-            throw new IllegalArgumentException("--seeds must be at least 1; --resume needs --results; --table takes no other arguments");
+            throw new IllegalArgumentException(
+                    "--seeds must be at least 1; --resume needs --results; --table takes no other arguments");
         }
         return new MutationOptions(seeds, results, resume, table, List.copyOf(names));
     }

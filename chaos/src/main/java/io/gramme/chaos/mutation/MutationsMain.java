@@ -63,16 +63,17 @@ public final class MutationsMain {
         Path scratch = Files.createTempDirectory("gramme-mutations");
         String commit = System.getProperty("gramme.commit", "unknown");
         try {
-            Bench bench = new Bench(Path.of(""), scratch, System.getProperty("java.class.path"), PATIENCE_MINUTES);
-            Campaign campaign = new Campaign(bench, new Bench.Seeds(1, options.seeds(), OPERATIONS), commit);
+            MutationHarness bench =
+                    new MutationHarness(Path.of(""), scratch, System.getProperty("java.class.path"), PATIENCE_MINUTES);
+            Campaign campaign = new Campaign(bench, new MutationHarness.Seeds(1, options.seeds(), OPERATIONS), commit);
             String file = options.results();
             Results results = file == null ? null : Results.open(Path.of(file));
-            List<Row> rows = new ArrayList<>();
+            List<MutationResult> rows = new ArrayList<>();
             for (Mutation mutation : chosen) {
-                Row known = results != null && options.resume() && results.isDone(mutation, commit)
+                MutationResult known = results != null && options.resume() && results.isDone(mutation, commit)
                         ? results.of(mutation)
                         : null;
-                Row row = known != null ? known : campaign.hunt(mutation);
+                MutationResult row = known != null ? known : campaign.hunt(mutation);
                 rows.add(row);
                 if (known == null) {
                     out.println(row.progress());
@@ -90,8 +91,9 @@ public final class MutationsMain {
         }
     }
 
-    private static int tell(List<Row> rows, PrintStream out) {
-        List<Row> unnoticed = rows.stream().filter(row -> !row.noticed()).toList();
+    private static int tell(List<MutationResult> rows, PrintStream out) {
+        List<MutationResult> unnoticed =
+                rows.stream().filter(row -> !row.noticed()).toList();
         unnoticed.forEach(row -> out.println(row.progress()));
         out.printf("%d mutations, %d not detected%n", rows.size(), unnoticed.size());
         return unnoticed.isEmpty() ? 0 : 1;

@@ -15,7 +15,7 @@ final class Results {
     private static final String HEAD = "# mutation, patch, commit, state, hunt, runs, seed, cpu-ms, said";
 
     private final Path file;
-    private final SortedMap<String, Row> rows = new TreeMap<>();
+    private final SortedMap<String, MutationResult> rows = new TreeMap<>();
 
     private Results(Path file) {
         this.file = file;
@@ -27,7 +27,7 @@ final class Results {
         if (Files.exists(file)) {
             for (String line : Files.readAllLines(file)) {
                 if (!line.startsWith("#") && !line.isBlank()) {
-                    Row row = Row.ofLine(line);
+                    MutationResult row = MutationResult.ofLine(line);
                     results.rows.put(row.name(), row);
                 }
             }
@@ -36,20 +36,20 @@ final class Results {
     }
 
     @Nullable
-    Row of(Mutation mutation) {
+    MutationResult of(Mutation mutation) {
         return rows.get(mutation.name());
     }
 
     /** Whether this version of the patch already has a verdict for this commit. */
     boolean isDone(Mutation mutation, String commit) {
-        Row row = rows.get(mutation.name());
+        MutationResult row = rows.get(mutation.name());
         return row != null
-                && row.state() != Row.State.BROKEN
+                && row.state() != MutationResult.State.BROKEN
                 && row.commit().equals(commit)
                 && row.patch().equals(mutation.fingerprint());
     }
 
-    void put(Row row) throws IOException {
+    void put(MutationResult row) throws IOException {
         rows.put(row.name(), row);
         write();
     }

@@ -35,20 +35,22 @@ final class Table {
         lines.add("| rule | patch |");
         lines.add("|---|---|");
         for (Mutation mutation : mutations) {
-            Row row = results.of(mutation);
+            MutationResult row = results.of(mutation);
             boolean hunted = row != null && row.patch().equals(mutation.fingerprint());
             String verdict = ": not tested in its current form";
             if (row != null && hunted) {
                 commits.add(row.commit());
                 noticed += row.noticed() ? 1 : 0;
-                verdict = row.noticed() ? "" : row.state() == Row.State.BROKEN ? ": no verdict" : ": not detected";
+                verdict = row.noticed()
+                        ? ""
+                        : row.state() == MutationResult.State.BROKEN ? ": no verdict" : ": not detected";
             }
             lines.add("| " + mutation.rule() + " | " + mutation.name() + verdict + " |");
         }
         lines.add(
                 0,
-                mutations.size() + " rules; mutation testing detected the removal of " + noticed + ". Last run on commit "
-                        + String.join(", ", commits) + ".");
+                mutations.size() + " rules; mutation testing detected the removal of " + noticed
+                        + ". Last run on commit " + String.join(", ", commits) + ".");
         lines.add(1, "");
         return lines;
     }

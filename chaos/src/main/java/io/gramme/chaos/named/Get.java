@@ -2,7 +2,7 @@ package io.gramme.chaos.named;
 
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.node.causality.CausalContext;
-import io.gramme.node.coordinator.Achieved;
+import io.gramme.node.coordinator.AchievedQuorum;
 import io.gramme.node.coordinator.ReadRequest;
 import io.gramme.node.coordinator.ReadResult;
 import io.gramme.node.coordinator.RequestFailure;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds and executes a scenario's read. */
 final class Get {
-    private final Stage stage;
+    private final ScenarioFixture stage;
     private final int machine;
     private Key key;
     private @Nullable Integer r;
@@ -20,7 +20,7 @@ final class Get {
     private boolean consistent;
     private @Nullable CausalContext readAfter;
 
-    Get(Stage stage, int machine) {
+    Get(ScenarioFixture stage, int machine) {
         this.stage = stage;
         this.machine = machine;
         this.key = stage.key();
@@ -32,7 +32,7 @@ final class Get {
      * @param values the siblings' values, sorted; empty if the key is absent
      * @param context {@code null} if no replica has a record of the key
      */
-    record Seen(List<String> values, @Nullable CausalContext context, Achieved achieved) {}
+    record Seen(List<String> values, @Nullable CausalContext context, AchievedQuorum achieved) {}
 
     Get of(Key other) {
         key = other;
@@ -68,7 +68,8 @@ final class Get {
     Seen must() {
         ReadResult result = ask();
         if (result instanceof ReadResult.Found found) {
-            return new Seen(Stage.texts(found.view().siblings()), found.view().context(), found.achieved());
+            return new Seen(
+                    ScenarioFixture.texts(found.view().siblings()), found.view().context(), found.achieved());
         }
         stage.check(result instanceof ReadResult.NotFound, "get at n%s ended with %s", machine + 1, result);
         ReadResult.NotFound nothing = (ReadResult.NotFound) result;

@@ -1,7 +1,7 @@
 package io.gramme.chaos.named;
 
+import io.gramme.chaos.cluster.BootstrappedDisks;
 import io.gramme.chaos.cluster.ClusterShape;
-import io.gramme.chaos.cluster.FoundedDisks;
 import io.gramme.chaos.sim.Scenario;
 import io.gramme.chaos.sim.Trace;
 import io.gramme.chaos.sim.Verdict;
@@ -15,22 +15,24 @@ import org.jspecify.annotations.Nullable;
  * @param founded {@code null} if the scenario starts with empty disks and stopped machines
  */
 record NamedScenario(
-        String name, ClusterShape shape, @Nullable FoundedDisks founded, Play play) implements Scenario {
+        String name, ClusterShape shape, @Nullable BootstrappedDisks founded, ScenarioScript play) implements Scenario {
     /** The scenario's script, which ends at the first failed expectation. */
     @FunctionalInterface
-    interface Play {
-        void on(Stage stage) throws IOException;
+    interface ScenarioScript {
+        void on(ScenarioFixture stage) throws IOException;
     }
 
     @Override
     public Verdict run(long seed, int operations, Trace trace) {
-        Stage stage = null;
+        ScenarioFixture stage = null;
         List<String> problems = List.of();
         try {
-            stage = founded == null ? Stage.empty(seed, trace, shape) : Stage.open(seed, trace, shape, founded);
+            stage = founded == null
+                    ? ScenarioFixture.empty(seed, trace, shape)
+                    : ScenarioFixture.open(seed, trace, shape, founded);
             play.on(stage);
             stage.checkDots();
-        } catch (Stage.Unexpected | IOException broken) {
+        } catch (ScenarioFixture.Unexpected | IOException broken) {
             problems = List.of(name + ": " + broken.getMessage());
         }
         long steps = stage == null ? 0 : stage.cluster().simulation().loop().steps();

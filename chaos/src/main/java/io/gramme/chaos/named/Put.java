@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds and executes a scenario's write. By default it has no context and uses the default options. */
 final class Put {
-    private final Stage stage;
+    private final ScenarioFixture stage;
     private final int machine;
     private final @Nullable String value;
     private Key key;
@@ -28,7 +28,7 @@ final class Put {
     private long ttlMillis;
     private int budgetMillis = Cluster.BUDGET_MILLIS;
 
-    Put(Stage stage, int machine, @Nullable String value) {
+    Put(ScenarioFixture stage, int machine, @Nullable String value) {
         this.stage = stage;
         this.machine = machine;
         this.value = value;

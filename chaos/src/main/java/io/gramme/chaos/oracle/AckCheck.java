@@ -4,7 +4,7 @@ import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.sim.SimNode;
 import io.gramme.node.causality.Dot;
-import io.gramme.node.coordinator.Achieved;
+import io.gramme.node.coordinator.AchievedQuorum;
 import io.gramme.node.coordinator.WriteRequest;
 import io.gramme.node.coordinator.WriteResult;
 import io.gramme.node.storage.RecordStore;
@@ -41,7 +41,7 @@ public final class AckCheck {
     }
 
     public void check(LogicalWrite write, WriteResult.Written written, WriteRequest.Options options, Before before) {
-        Achieved achieved = written.achieved();
+        AchievedQuorum achieved = written.achieved();
         int w = options.w() == null ? 1 : options.w();
         int pw = options.pw() == null ? 0 : options.pw();
         boolean short1 = achieved.replies() < w || (durable && achieved.durable() < w) || achieved.owners() < pw;

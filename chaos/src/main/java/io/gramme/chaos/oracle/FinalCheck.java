@@ -3,7 +3,7 @@ package io.gramme.chaos.oracle;
 import io.gramme.node.causality.Dot;
 import io.gramme.node.causality.KeyRecord;
 import io.gramme.node.causality.Sibling;
-import io.gramme.node.coordinator.Achieved;
+import io.gramme.node.coordinator.AchievedQuorum;
 import io.gramme.ring.Key;
 import org.jspecify.annotations.Nullable;
 
@@ -82,7 +82,7 @@ public final class FinalCheck {
         return write.tries().stream().anyMatch(one -> one.dot() != null && isSafe(one.achieved()));
     }
 
-    private boolean isSafe(@Nullable Achieved achieved) {
+    private boolean isSafe(@Nullable AchievedQuorum achieved) {
         return achieved != null && achieved.durable() >= durableNeeded;
     }
 }

@@ -72,7 +72,7 @@ final class KeyHistory {
         return dots.values();
     }
 
-    LogicalWrite add(int number, LogicalWrite.Wish wish) {
+    LogicalWrite add(int number, LogicalWrite.WriteSpec wish) {
         LogicalWrite write = new LogicalWrite(number, wish);
         writes.add(write);
         if (!wish.content().tombstone()) {
@@ -142,7 +142,8 @@ final class KeyHistory {
                     && dot.sibling().hlc() < sibling.hlc()
                     && newer.beganNanos() - settled + nanosBetween(dot.sibling(), sibling) > PAUSE_NANOS) {
                 problems.accept(where + ": a late attempt of " + write + " of " + key + " created " + text(sibling)
-                        + ", later than " + text(dot.sibling()) + " of " + newer + ", which began after it had completed");
+                        + ", later than " + text(dot.sibling()) + " of " + newer
+                        + ", which began after it had completed");
                 return;
             }
         }

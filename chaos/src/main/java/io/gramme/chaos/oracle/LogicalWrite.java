@@ -4,7 +4,7 @@ import io.gramme.node.causality.CausalContext;
 import io.gramme.node.causality.Content;
 import io.gramme.node.causality.Dot;
 import io.gramme.node.causality.RequestId;
-import io.gramme.node.coordinator.Achieved;
+import io.gramme.node.coordinator.AchievedQuorum;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +27,7 @@ public final class LogicalWrite {
      * @param judged whether it is conditional on a quorum read finding no value; it then replaces the tombstones and
      *     expired versions that this read returned
      */
-    public record Wish(
+    public record WriteSpec(
             Key key,
             Content content,
             @Nullable CausalContext context,
@@ -52,7 +52,7 @@ public final class LogicalWrite {
         private final long budgetNanos;
         private State state = State.OPEN;
         private @Nullable Dot dot;
-        private @Nullable Achieved achieved;
+        private @Nullable AchievedQuorum achieved;
         private long ackedNanos;
 
         Try(long beganNanos, int budgetMillis) {
@@ -69,7 +69,7 @@ public final class LogicalWrite {
             return dot;
         }
 
-        public @Nullable Achieved achieved() {
+        public @Nullable AchievedQuorum achieved() {
             return achieved;
         }
 
@@ -82,7 +82,7 @@ public final class LogicalWrite {
             return ackedNanos;
         }
 
-        void ack(Dot named, Achieved reached, long nowNanos) {
+        void ack(Dot named, AchievedQuorum reached, long nowNanos) {
             state = State.ACKED;
             dot = named;
             achieved = reached;
@@ -94,7 +94,7 @@ public final class LogicalWrite {
         }
     }
 
-    LogicalWrite(int number, Wish wish) {
+    LogicalWrite(int number, WriteSpec wish) {
         this.number = number;
         this.key = wish.key;
         this.content = wish.content;

@@ -80,7 +80,7 @@ public final class Oracle {
     }
 
     /** Registers a new logical write. */
-    public LogicalWrite begin(LogicalWrite.Wish wish) {
+    public LogicalWrite begin(LogicalWrite.WriteSpec wish) {
         return history(wish.key()).add(++writes, wish);
     }
 
@@ -111,8 +111,8 @@ public final class Oracle {
         for (Sibling sibling : view.siblings()) {
             history(write.key()).see(sibling, write);
             if (!view.context().covers(sibling.dot())) {
-                problem(write + ": the body contains " + KeyHistory.text(sibling) + ", but its context " + view.context()
-                        + " does not cover it");
+                problem(write + ": the body contains " + KeyHistory.text(sibling) + ", but its context "
+                        + view.context() + " does not cover it");
             }
         }
     }

@@ -3,7 +3,7 @@ package io.gramme.chaos.oracle;
 import io.gramme.node.causality.CausalContext;
 import io.gramme.node.causality.Dot;
 import io.gramme.node.causality.Sibling;
-import io.gramme.node.coordinator.Achieved;
+import io.gramme.node.coordinator.AchievedQuorum;
 import io.gramme.node.coordinator.ReadResult;
 import io.gramme.ring.Key;
 import java.util.List;
@@ -49,7 +49,7 @@ public final class ReadCheck {
 
     /** Checks a successful read. */
     public void check(Asked asked, ReadResult result, Object where) {
-        Achieved achieved;
+        AchievedQuorum achieved;
         List<Sibling> shown;
         CausalContext context;
         if (result instanceof ReadResult.Found found) {
@@ -88,10 +88,12 @@ public final class ReadCheck {
         for (Sibling sibling : shown) {
             long expiry = sibling.content().expiryMillis();
             if (!context.covers(sibling.dot())) {
-                oracle.problem(where + ": " + KeyHistory.text(sibling) + " was returned, but the context does not cover it");
+                oracle.problem(
+                        where + ": " + KeyHistory.text(sibling) + " was returned, but the context does not cover it");
             }
             if (sibling.content().tombstone() || (expiry != 0 && expiry + 1_000 <= asked.wallMillis())) {
-                oracle.problem(where + ": " + KeyHistory.text(sibling) + " was returned although it is deleted or expired");
+                oracle.problem(
+                        where + ": " + KeyHistory.text(sibling) + " was returned although it is deleted or expired");
             }
         }
         long expired = asked.wallMillis() + 1_000;
@@ -107,14 +109,15 @@ public final class ReadCheck {
     }
 
     /** If the owners that acknowledged an earlier write must intersect the read quorum, the read must cover it. */
-    private void checkFresh(Asked asked, KeyHistory history, Achieved achieved, CausalContext context, Object where) {
+    private void checkFresh(
+            Asked asked, KeyHistory history, AchievedQuorum achieved, CausalContext context, Object where) {
         if (overlap == Overlap.NOWHERE) {
             return;
         }
         for (LogicalWrite write : history.writes()) {
             for (LogicalWrite.Try one : write.tries()) {
                 Dot dot = one.dot();
-                Achieved reached = one.achieved();
+                AchievedQuorum reached = one.achieved();
                 if (dot == null || reached == null || one.ackedNanos() >= asked.beganNanos()) {
                     continue;
                 }
@@ -128,13 +131,13 @@ public final class ReadCheck {
         }
     }
 
-    private boolean follows(Achieved read, Achieved written) {
+    private boolean follows(AchievedQuorum read, AchievedQuorum written) {
         return overlap == Overlap.MOVES
                 ? !written.epoch().isAfter(read.epoch())
                 : written.epoch().equals(read.epoch());
     }
 
-    private void checkCounts(Asked asked, Achieved achieved, Object where) {
+    private void checkCounts(Asked asked, AchievedQuorum achieved, Object where) {
         if (achieved.replies() < asked.r() || achieved.owners() > replicas || achieved.replies() > achieved.asked()) {
             oracle.problem(where + ": a read with r=" + asked.r() + " completed with " + achieved);
         }

@@ -25,8 +25,8 @@ public final class RecordTap implements MessageTap {
         try {
             oracle.see(write.key(), RecordCodec.decode(last), machine);
         } catch (MalformedRecordException malformed) {
-            oracle.problem(
-                    machine + " sent a record of " + write.key() + " that cannot be decoded: " + malformed.getMessage());
+            oracle.problem(machine + " sent a record of " + write.key() + " that cannot be decoded: "
+                    + malformed.getMessage());
         }
     }
 }

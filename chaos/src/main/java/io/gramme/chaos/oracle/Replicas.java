@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 /** Inspects the running owners' stores directly, bypassing all protocols. Use only between simulation steps. */
 public final class Replicas {
     private final Cluster cluster;
-    private final Apart apart;
+    private final ReplicaExclusion apart;
 
     /** Selects the replicas to exclude from inspection. */
     @FunctionalInterface
-    public interface Apart {
+    public interface ReplicaExclusion {
         boolean is(RunningNode node, Ring ring, int partition);
     }
 
@@ -33,7 +33,7 @@ public final class Replicas {
         this(cluster, (node, ring, partition) -> false);
     }
 
-    public Replicas(Cluster cluster, Apart apart) {
+    public Replicas(Cluster cluster, ReplicaExclusion apart) {
         this.cluster = cluster;
         this.apart = apart;
     }

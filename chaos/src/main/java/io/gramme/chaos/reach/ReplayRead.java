@@ -10,10 +10,10 @@ import java.nio.ByteBuffer;
 final class ReplayRead implements ReadFile {
     private final ReadFile file;
     private final int segment;
-    private final Reached reached;
+    private final CoverageCounts reached;
     private boolean looked;
 
-    ReplayRead(ReadFile file, int segment, Reached reached) {
+    ReplayRead(ReadFile file, int segment, CoverageCounts reached) {
         this.file = file;
         this.segment = segment;
         this.reached = reached;
@@ -38,7 +38,7 @@ final class ReplayRead implements ReadFile {
         Frame frame = scan.next();
         while (frame != null) {
             if (frame.type().isMoved()) {
-                reached.count(Event.RELOCATION_REPLAYED);
+                reached.count(CoverageEvent.RELOCATION_REPLAYED);
                 return;
             }
             frame = scan.next();

@@ -2,7 +2,7 @@ package io.gramme.chaos.run;
 
 import io.gramme.chaos.sim.Trace;
 import io.gramme.chaos.sim.Verdict;
-import io.gramme.chaos.swarm.Figures;
+import io.gramme.chaos.swarm.RunStatistics;
 import io.gramme.chaos.swarm.SwarmPlan;
 import io.gramme.chaos.swarm.SwarmScenario;
 import java.io.PrintStream;
@@ -31,7 +31,7 @@ final class LongRun {
             return 2;
         }
         SwarmPlan plan = SwarmPlan.drawLong(seed, hours);
-        Figures figures = new Figures();
+        RunStatistics figures = new RunStatistics();
         Verdict verdict = new SwarmScenario().run(plan, Trace.hashOnly(), figures);
         out.printf(
                 "seed %d: 5 nodes, %d steps of which %d are requests, %.1f virtual hours, %d events: %s%n",

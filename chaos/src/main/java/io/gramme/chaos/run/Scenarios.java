@@ -1,6 +1,6 @@
 package io.gramme.chaos.run;
 
-import io.gramme.chaos.cluster.FoundedDisks;
+import io.gramme.chaos.cluster.BootstrappedDisks;
 import io.gramme.chaos.named.NamedScenarios;
 import io.gramme.chaos.sim.Scenario;
 import io.gramme.chaos.swarm.SwarmScenario;
@@ -15,7 +15,7 @@ public final class Scenarios {
 
     public static SortedMap<String, Scenario> all() {
         SortedMap<String, Scenario> scenarios = new TreeMap<>();
-        FoundedDisks founded = new FoundedDisks();
+        BootstrappedDisks founded = new BootstrappedDisks();
         List<Scenario> all = new ArrayList<>(NamedScenarios.all(founded));
         all.add(NamedScenarios.together(founded));
         all.add(new SwarmScenario(founded, false));

@@ -1,6 +1,6 @@
 package io.gramme.chaos.run;
 
-import io.gramme.chaos.reach.Reached;
+import io.gramme.chaos.reach.CoverageCounts;
 import io.gramme.chaos.sim.Scenario;
 import io.gramme.chaos.sim.Trace;
 import io.gramme.chaos.sim.Verdict;
@@ -61,7 +61,7 @@ final class SimRunner {
 
     /** Counts insufficient coverage as a failure. */
     private void judgeReach() {
-        Reached reached = scenario.reached();
+        CoverageCounts reached = scenario.reached();
         if (reached == null) {
             return;
         }

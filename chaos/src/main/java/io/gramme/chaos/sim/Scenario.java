@@ -1,6 +1,6 @@
 package io.gramme.chaos.sim;
 
-import io.gramme.chaos.reach.Reached;
+import io.gramme.chaos.reach.CoverageCounts;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +17,7 @@ public interface Scenario {
     Verdict run(long seed, int operations, Trace trace);
 
     /** The coverage of this instance's runs so far, or {@code null} if it has no coverage requirements. */
-    default @Nullable Reached reached() {
+    default @Nullable CoverageCounts reached() {
         return null;
     }
 

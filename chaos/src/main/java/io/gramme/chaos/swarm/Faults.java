@@ -23,7 +23,7 @@ final class Faults {
     private final Cluster cluster;
     private final SimNetwork network;
     private final Duration longestDelay;
-    private final DiskAccidents disks;
+    private final DiskFaultInjector disks;
     private final long[] disturbedNanos;
     private final BitSet stopAsked = new BitSet();
     private final BitSet paused = new BitSet();
@@ -34,7 +34,7 @@ final class Faults {
         this.cluster = cluster;
         this.network = cluster.simulation().network();
         this.longestDelay = longestDelay;
-        this.disks = new DiskAccidents(cluster, this);
+        this.disks = new DiskFaultInjector(cluster, this);
         this.disturbedNanos = new long[cluster.machines().size()];
     }
 
@@ -165,7 +165,7 @@ final class Faults {
         }
     }
 
-    DiskAccidents disks() {
+    DiskFaultInjector disks() {
         return disks;
     }
 

@@ -2,12 +2,12 @@ package io.gramme.chaos.swarm;
 
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
-import io.gramme.chaos.reach.Event;
-import io.gramme.chaos.reach.Watch;
+import io.gramme.chaos.reach.CoverageCollector;
+import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.chaos.sim.SimNode;
 import io.gramme.node.runtime.Randomness;
-import io.gramme.node.topology.PlanAnswer;
 import io.gramme.node.topology.PlanEdit;
+import io.gramme.node.topology.PlanResult;
 import io.gramme.node.topology.PlanService;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Member;
@@ -25,26 +25,26 @@ import org.jspecify.annotations.Nullable;
  * forcibly removed member is not guaranteed to survive.
  */
 final class Operators {
-    private static final int LEAST_SEATED = 3;
+    private static final int MIN_RING_MEMBERS = 3;
     private static final Duration HIRING = Duration.ofSeconds(3);
     private static final int[] WEIGHTS = {50, 100, 150, 200};
 
     private final Cluster cluster;
     private final Faults machines;
-    private final Watch watch;
-    private final int founders;
+    private final CoverageCollector watch;
+    private final int initialMembers;
     private int crippled;
-    private @Nullable PlanAnswer lastAnswer;
+    private @Nullable PlanResult lastAnswer;
 
     /**
-     * @param founders the number of initial members; the other machines are spares
+     * @param initialMembers the number of initial members; the other machines are spares
      * @param crippled a machine that will stay dead and must not be removed, or -1
      */
-    Operators(Cluster cluster, Faults machines, Watch watch, int founders, int crippled) {
+    Operators(Cluster cluster, Faults machines, CoverageCollector watch, int initialMembers, int crippled) {
         this.cluster = cluster;
         this.machines = machines;
         this.watch = watch;
-        this.founders = founders;
+        this.initialMembers = initialMembers;
         this.crippled = crippled;
     }
 
@@ -77,7 +77,7 @@ final class Operators {
             List<PlanEdit> wishes = new ArrayList<>();
             add(wishes, wish(ring, draw, random));
             if (random.nextInt(4) == 0) {
-                add(wishes, new PlanEdit.Weight(anySeated(ring, random).name(), weight(random)));
+                add(wishes, new PlanEdit.Weight(anyRingMember(ring, random).name(), weight(random)));
             }
             if (!wishes.isEmpty()) {
                 commit(desk, wishes);
@@ -109,24 +109,24 @@ final class Operators {
     private @Nullable PlanEdit wish(Ring ring, int draw, Randomness random) {
         Member leaver = removable(ring, random);
         if (draw == 2) {
-            return new PlanEdit.Weight(anySeated(ring, random).name(), weight(random));
+            return new PlanEdit.Weight(anyRingMember(ring, random).name(), weight(random));
         } else if (draw < 5) {
-            return leaver == null || ring.members().seated().size() <= LEAST_SEATED
+            return leaver == null || ring.members().activeInRing().size() <= MIN_RING_MEMBERS
                     ? null
                     : new PlanEdit.Leave(leaver.name());
         }
-        NodeId newcomer = newcomer(ring, random);
-        if (newcomer == null) {
+        NodeId joiningNode = joiningNode(ring, random);
+        if (joiningNode == null) {
             return null;
         } else if (draw < 7 && leaver != null) {
-            return new PlanEdit.Replace(leaver.name(), newcomer.toString());
+            return new PlanEdit.Replace(leaver.name(), joiningNode.toString());
         }
-        return new PlanEdit.Join(newcomer.toString());
+        return new PlanEdit.Join(joiningNode.toString());
     }
 
-    private static Member anySeated(Ring ring, Randomness random) {
-        List<Member> seated = ring.members().seated();
-        return seated.get(random.nextInt(seated.size()));
+    private static Member anyRingMember(Ring ring, Randomness random) {
+        List<Member> activeInRing = ring.members().activeInRing();
+        return activeInRing.get(random.nextInt(activeInRing.size()));
     }
 
     /** Picks a serving ring member to send the operator's commands to. */
@@ -142,7 +142,7 @@ final class Operators {
     }
 
     private @Nullable Member removable(Ring ring, Randomness random) {
-        List<Member> all = ring.members().seated().stream()
+        List<Member> all = ring.members().activeInRing().stream()
                 .filter(member ->
                         cluster.running().stream().anyMatch(node -> node.id().equals(member.id()) && isToStay(node)))
                 .toList();
@@ -162,12 +162,12 @@ final class Operators {
     }
 
     /** Picks a running node that has not joined the ring. */
-    private @Nullable NodeId newcomer(Ring ring, Randomness random) {
-        List<NodeId> all = newcomers(ring);
+    private @Nullable NodeId joiningNode(Ring ring, Randomness random) {
+        List<NodeId> all = incomingNodes(ring);
         return all.isEmpty() ? null : all.get(random.nextInt(all.size()));
     }
 
-    private List<NodeId> newcomers(Ring ring) {
+    private List<NodeId> incomingNodes(Ring ring) {
         return cluster.running().stream()
                 .filter(this::isToStay)
                 .map(RunningNode::id)
@@ -185,7 +185,7 @@ final class Operators {
         List<Integer> idle = new ArrayList<>();
         for (int i = 0; i < cluster.machines().size(); i++) {
             SimNode<RunningNode> machine = cluster.machine(i);
-            boolean fresh = i >= founders && machine.starts() == 0;
+            boolean fresh = i >= initialMembers && machine.starts() == 0;
             boolean removed = machine.isRunning()
                     && ring.members().hasDeparted(cluster.node(i).id());
             if ((fresh || removed) && i != crippled) {
@@ -211,7 +211,7 @@ final class Operators {
         plans.stage(wishes.get(at), answer -> {
             if (at + 1 < wishes.size()) {
                 stage(plans, wishes, at + 1);
-            } else if (answer instanceof PlanAnswer.Staged staged) {
+            } else if (answer instanceof PlanResult.Staged staged) {
                 plans.commit(staged.plan().etag(), false, this::onCommitted);
             } else {
                 lastAnswer = answer;
@@ -219,12 +219,12 @@ final class Operators {
         });
     }
 
-    private void onCommitted(PlanAnswer answer) {
+    private void onCommitted(PlanResult answer) {
         lastAnswer = answer;
-        if (answer instanceof PlanAnswer.Decided) {
-            watch.count(Event.PLAN_DECIDED);
-        } else if (answer instanceof PlanAnswer.Lost) {
-            watch.count(Event.PLAN_LOST);
+        if (answer instanceof PlanResult.Decided) {
+            watch.count(CoverageEvent.PLAN_DECIDED);
+        } else if (answer instanceof PlanResult.Lost) {
+            watch.count(CoverageEvent.PLAN_LOST);
         }
     }
 
@@ -232,8 +232,8 @@ final class Operators {
         desk.loops()
                 .get(0)
                 .execute(() -> desk.node().moves().plans().cancelMoves(answer -> {
-                    if (answer instanceof PlanAnswer.Decided) {
-                        watch.count(Event.MOVES_CANCELLED);
+                    if (answer instanceof PlanResult.Decided) {
+                        watch.count(CoverageEvent.MOVES_CANCELLED);
                     }
                 }));
     }
@@ -244,11 +244,11 @@ final class Operators {
      * A leaving node is not eligible, and may be waiting to deliver hints to the lost member.
      */
     private @Nullable PlanEdit ofLostDisk(Ring ring) {
-        boolean mayLeave = ring.members().seated().size() > LEAST_SEATED;
+        boolean mayLeave = ring.members().activeInRing().size() > MIN_RING_MEMBERS;
         for (RunningNode node : cluster.running()) {
-            Member lost = seatOfLostDisk(ring, node);
+            Member lost = memberOfLostDisk(ring, node);
             boolean member = ring.members().byId(node.id()).isPresent();
-            NodeId other = lost != null && member && !mayLeave ? firstOf(newcomers(ring)) : null;
+            NodeId other = lost != null && member && !mayLeave ? firstOf(incomingNodes(ring)) : null;
             if (lost != null && member && mayLeave) {
                 return new PlanEdit.Leave(lost.name());
             } else if (lost != null && other != null) {
@@ -261,16 +261,16 @@ final class Operators {
     }
 
     /** Whether a member with a lost disk can neither leave nor be replaced by a running node. */
-    private boolean lacksNewcomer(Ring ring) {
+    private boolean lacksJoinCandidate(Ring ring) {
         return ofLostDisk(ring) == null
                 && cluster.running().stream()
                         .anyMatch(node ->
-                                ring.members().byId(node.id()).isPresent() && seatOfLostDisk(ring, node) != null);
+                                ring.members().byId(node.id()).isPresent() && memberOfLostDisk(ring, node) != null);
     }
 
     /** Returns the member that was on a machine's previous, lost disk, or {@code null}. */
-    private @Nullable Member seatOfLostDisk(Ring ring, RunningNode node) {
-        for (Member member : ring.members().seated()) {
+    private @Nullable Member memberOfLostDisk(Ring ring, RunningNode node) {
+        for (Member member : ring.members().activeInRing()) {
             boolean itsMachine = machines.disks().home(member).equals(node.machine());
             boolean elsewhere =
                     cluster.running().stream().anyMatch(other -> other.id().equals(member.id()) && !isCopy(other));
@@ -286,7 +286,7 @@ final class Operators {
         for (int i = 0; i < cluster.machines().size(); i++) {
             if (cluster.machine(i).isRunning()
                     && ring.members().hasDeparted(cluster.node(i).id())
-                    && seatOfLostDisk(ring, cluster.node(i)) != null) {
+                    && memberOfLostDisk(ring, cluster.node(i)) != null) {
                 return i;
             }
         }
@@ -310,7 +310,7 @@ final class Operators {
             commit(desk, List.of(lost));
         } else if (removed >= 0) {
             machines.startAfresh(removed);
-        } else if (lacksNewcomer(ring)) {
+        } else if (lacksJoinCandidate(ring)) {
             hire(ring, random);
         } else if (impatient && ring.ownership().pending() > 0) {
             cancel(desk);
@@ -330,12 +330,12 @@ final class Operators {
             found.add(newest.ownership().pending() + " partitions are moving");
         }
         newest.members().all().stream()
-                .filter(member -> !member.seated() && !isHeldUp(member))
+                .filter(member -> !member.activeInRing() && !isHeldUp(member))
                 .forEach(member -> found.add(member.name() + " is " + member.state() + doings(member)));
         for (RunningNode node : cluster.running()) {
             Ring ring = node.ring();
-            boolean seated = newest.members().byId(node.id()).isPresent();
-            if (seated && (ring == null || !ring.epoch().equals(newest.epoch()))) {
+            boolean activeInRing = newest.members().byId(node.id()).isPresent();
+            if (activeInRing && (ring == null || !ring.epoch().equals(newest.epoch()))) {
                 found.add(node.machine() + " has " + (ring == null ? "no ring" : ring.epoch()) + ", not "
                         + newest.epoch());
             }
@@ -388,7 +388,7 @@ final class Operators {
     }
 
     /** Whether a machine's node is a ring member. */
-    boolean isSeated(int machine) {
+    boolean isInRing(int machine) {
         Ring newest = newest();
         if (newest == null) {
             return true;

@@ -2,20 +2,20 @@ package io.gramme.chaos.swarm;
 
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
-import io.gramme.chaos.reach.Event;
-import io.gramme.chaos.reach.Watch;
+import io.gramme.chaos.reach.CoverageCollector;
+import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
-import io.gramme.ring.Row;
 import org.jspecify.annotations.Nullable;
 
 /** Counts coverage events for moves by comparing successive rings. */
 final class RingWatch {
     private final Cluster cluster;
-    private final Watch watch;
+    private final CoverageCollector watch;
     private @Nullable Ring last;
     private boolean ran;
 
-    RingWatch(Cluster cluster, Watch watch) {
+    RingWatch(Cluster cluster, CoverageCollector watch) {
         this.cluster = cluster;
         this.watch = watch;
     }
@@ -37,18 +37,18 @@ final class RingWatch {
 
     private void compare(Ring before, Ring now) {
         for (int p = 0; p < before.shape().partitions().count(); p++) {
-            Row target = before.target(p);
+            ReplicaSet target = before.target(p);
             if (!target.isEmpty() && now.current(p).equals(target)) {
-                watch.count(Event.PARTITION_SWITCHED);
+                watch.count(CoverageEvent.PARTITION_SWITCHED);
             } else if (!target.isEmpty() && !now.target(p).equals(target)) {
-                watch.count(Event.MOVE_REPLACED);
+                watch.count(CoverageEvent.MOVE_REPLACED);
             }
         }
         if (now.level().number() > before.level().number()) {
-            watch.count(Event.LEVEL_RAISED);
+            watch.count(CoverageEvent.LEVEL_RAISED);
         }
         if (now.members().departed().size() > before.members().departed().size()) {
-            watch.count(Event.MEMBER_REMOVED);
+            watch.count(CoverageEvent.MEMBER_REMOVED);
         }
     }
 
@@ -60,7 +60,7 @@ final class RingWatch {
         Ring now = last;
         boolean moving = now != null && now.ownership().pending() > 0;
         if (moving && ran && !cluster.machine(machine).isRunning()) {
-            watch.count(Event.DIED_IN_MID_MOVE);
+            watch.count(CoverageEvent.DIED_IN_MID_MOVE);
         }
     }
 }

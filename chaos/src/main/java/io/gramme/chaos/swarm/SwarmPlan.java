@@ -1,7 +1,7 @@
 package io.gramme.chaos.swarm;
 
-import io.gramme.chaos.cluster.Ages;
 import io.gramme.chaos.cluster.ClusterShape;
+import io.gramme.chaos.cluster.RetentionPeriods;
 import java.time.Duration;
 import java.util.List;
 
@@ -37,7 +37,7 @@ public record SwarmPlan(
 
     /** Generates a plan with the given number of client operations, interleaved with faults. */
     public static SwarmPlan draw(long seed, int operations) {
-        return new PlanDrawing(seed, operations).plan();
+        return new PlanGenerator(seed, operations).plan();
     }
 
     /**
@@ -45,7 +45,7 @@ public record SwarmPlan(
      * last equally long.
      */
     public static SwarmPlan drawLong(long seed, int hours) {
-        return PlanDrawing.ofHours(seed, hours).plan();
+        return PlanGenerator.ofHours(seed, hours).plan();
     }
 
     /** Returns a copy with other steps. */
@@ -60,8 +60,7 @@ public record SwarmPlan(
 
     /** Describes the plan, excluding its steps. */
     String summary() {
-        return shape + ", " + spares + " spare, disk faults on " + name(victim) + ", stays dead: "
-                + name(crippled);
+        return shape + ", " + spares + " spare, disk faults on " + name(victim) + ", stays dead: " + name(crippled);
     }
 
     private static String name(int machine) {
@@ -70,7 +69,7 @@ public record SwarmPlan(
 
     /** Whether tombstones are purged within the run. */
     boolean purges() {
-        Ages ages = shape.ages();
+        RetentionPeriods ages = shape.ages();
         return ages != null && ages.purges();
     }
 
@@ -99,7 +98,7 @@ public record SwarmPlan(
 
     /** The maximum message delay, which is shorter than the purge ledger's retention. */
     Duration longestDelay() {
-        Ages ages = shape.ages();
+        RetentionPeriods ages = shape.ages();
         return ages != null && ages.ledgerKeep().compareTo(LONG_MEMORY) < 0 ? SHORT_DELAY : LONGEST_DELAY;
     }
 

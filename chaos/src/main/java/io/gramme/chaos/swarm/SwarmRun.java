@@ -1,15 +1,15 @@
 package io.gramme.chaos.swarm;
 
+import io.gramme.chaos.cluster.BootstrappedDisks;
 import io.gramme.chaos.cluster.Call;
 import io.gramme.chaos.cluster.Cluster;
-import io.gramme.chaos.cluster.FoundedDisks;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.FinalCheck;
 import io.gramme.chaos.oracle.Oracle;
 import io.gramme.chaos.oracle.RecordTap;
 import io.gramme.chaos.oracle.Replicas;
-import io.gramme.chaos.reach.Event;
-import io.gramme.chaos.reach.Watch;
+import io.gramme.chaos.reach.CoverageCollector;
+import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.chaos.sim.SimNode;
 import io.gramme.chaos.sim.Simulation;
 import io.gramme.chaos.sim.Trace;
@@ -50,11 +50,11 @@ final class SwarmRun {
     private final Operators operators;
     private final RingWatch rings;
     private final Workload workload;
-    private final Watch watch;
+    private final CoverageCollector watch;
     private int dead;
     private Object phase = "start";
 
-    SwarmRun(SwarmPlan plan, FoundedDisks founded, Trace trace, NodeMetrics metrics, Watch watch) {
+    SwarmRun(SwarmPlan plan, BootstrappedDisks founded, Trace trace, NodeMetrics metrics, CoverageCollector watch) {
         this.plan = plan;
         this.watch = watch;
         this.dead = plan.crippled();
@@ -94,7 +94,7 @@ final class SwarmRun {
 
     /** Without injected bit rot, no data may become unreadable, even after power failures. */
     private void checkDisks() {
-        long unreadable = watch.of(Event.UNREADABLE_MET);
+        long unreadable = watch.of(CoverageEvent.UNREADABLE_MET);
         if (unreadable > 0 && !plan.rots()) {
             oracle.problem(unreadable + " lookups encountered unreadable data although no bit rot was injected");
         }
@@ -129,12 +129,12 @@ final class SwarmRun {
         } catch (IOException fault) {
             oracle.problem("a node failed to start on a bootstrapped disk: " + fault.getMessage());
         }
-        if (!cluster.runUntil(START, this::foundersServe)) {
+        if (!cluster.runUntil(START, this::initialMembersServe)) {
             oracle.problem("not all nodes are serving " + START + " after the start");
         }
     }
 
-    private boolean foundersServe() {
+    private boolean initialMembersServe() {
         return cluster.running().size() == plan.shape().nodes()
                 && cluster.running().stream().allMatch(RunningNode::serves);
     }
@@ -180,7 +180,8 @@ final class SwarmRun {
                     && ring != null
                     && ring.level().number() > plan.shape().speaks()
                     && ring.members().byId(cluster.node(i).id()).isPresent()) {
-                oracle.problem(cluster.machine(i).name() + " is a member but does not support feature level " + ring.level());
+                oracle.problem(
+                        cluster.machine(i).name() + " is a member but does not support feature level " + ring.level());
             }
         }
     }
@@ -280,7 +281,7 @@ final class SwarmRun {
     private boolean coreServes() {
         for (int i = 0; i < cluster.machines().size(); i++) {
             boolean up = cluster.machine(i).isRunning() && cluster.node(i).serves();
-            if (i != dead && !up && operators.isSeated(i) && !faults.disks().isCopy(i)) {
+            if (i != dead && !up && operators.isInRing(i) && !faults.disks().isCopy(i)) {
                 return false;
             }
         }

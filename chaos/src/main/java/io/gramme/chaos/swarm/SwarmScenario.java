@@ -1,9 +1,9 @@
 package io.gramme.chaos.swarm;
 
-import io.gramme.chaos.cluster.FoundedDisks;
-import io.gramme.chaos.reach.Event;
-import io.gramme.chaos.reach.Reached;
-import io.gramme.chaos.reach.Watch;
+import io.gramme.chaos.cluster.BootstrappedDisks;
+import io.gramme.chaos.reach.CoverageCollector;
+import io.gramme.chaos.reach.CoverageCounts;
+import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.chaos.sim.Scenario;
 import io.gramme.chaos.sim.Trace;
 import io.gramme.chaos.sim.Verdict;
@@ -21,32 +21,33 @@ public final class SwarmScenario implements Scenario {
     public static final String STREAMS = "streams";
 
     private static final int MOST_SHRINKING_RUNS = 400;
-    private static final List<Event> RING_FIGURES = List.of(
-            Event.PLAN_DECIDED,
-            Event.PLAN_LOST,
-            Event.PARTITION_SWITCHED,
-            Event.MOVE_REPLACED,
-            Event.MOVES_CANCELLED,
-            Event.MEMBER_REMOVED,
-            Event.DIED_IN_MID_MOVE);
+    private static final List<CoverageEvent> RING_FIGURES = List.of(
+            CoverageEvent.PLAN_DECIDED,
+            CoverageEvent.PLAN_LOST,
+            CoverageEvent.PARTITION_SWITCHED,
+            CoverageEvent.MOVE_REPLACED,
+            CoverageEvent.MOVES_CANCELLED,
+            CoverageEvent.MEMBER_REMOVED,
+            CoverageEvent.DIED_IN_MID_MOVE);
 
-    private final FoundedDisks founded;
+    private final BootstrappedDisks founded;
 
     private final boolean streams;
-    private final Reached reached;
+    private final CoverageCounts reached;
 
     public SwarmScenario() {
-        this(new FoundedDisks(), false);
+        this(new BootstrappedDisks(), false);
     }
 
     /**
      * @param founded the shared cache of bootstrapped disks
      * @param streams whether half of the clients use client streams; a seed runs the same steps either way
      */
-    public SwarmScenario(FoundedDisks founded, boolean streams) {
+    public SwarmScenario(BootstrappedDisks founded, boolean streams) {
         this.founded = founded;
         this.streams = streams;
-        this.reached = new Reached(streams ? Set.of() : Set.of(Event.STREAM_ANSWERED, Event.STREAM_CALL_LOST));
+        this.reached = new CoverageCounts(
+                streams ? Set.of() : Set.of(CoverageEvent.STREAM_ANSWERED, CoverageEvent.STREAM_CALL_LOST));
     }
 
     private SwarmPlan draw(long seed, int operations) {
@@ -55,7 +56,7 @@ public final class SwarmScenario implements Scenario {
     }
 
     @Override
-    public Reached reached() {
+    public CoverageCounts reached() {
         return reached;
     }
 
@@ -86,8 +87,8 @@ public final class SwarmScenario implements Scenario {
     }
 
     /** Like {@link #run(SwarmPlan, Trace)}, and collects statistics. */
-    public Verdict run(SwarmPlan plan, Trace trace, @Nullable Figures figures) {
-        Watch watch = new Watch();
+    public Verdict run(SwarmPlan plan, Trace trace, @Nullable RunStatistics figures) {
+        CoverageCollector watch = new CoverageCollector();
         NodeMetrics metrics = figures == null ? watch.metrics() : figures.metrics();
         SwarmRun run = new SwarmRun(plan, founded, trace, metrics, watch);
         List<String> problems = new ArrayList<>();
@@ -105,7 +106,8 @@ public final class SwarmScenario implements Scenario {
             figures.add(
                     "datagrams and writes to connections",
                     run.simulation().network().packets());
-            figures.add("bytes sent over the network", run.simulation().network().bytes());
+            figures.add(
+                    "bytes sent over the network", run.simulation().network().bytes());
             figures.add("writes acknowledged to clients", run.counts().acked);
             figures.add("writes that failed", run.counts().failed);
             figures.add("reads returned to clients", run.counts().read);

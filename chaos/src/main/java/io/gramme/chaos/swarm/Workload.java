@@ -1,16 +1,16 @@
 package io.gramme.chaos.swarm;
 
 import io.gramme.chaos.cluster.Call;
-import io.gramme.chaos.cluster.ClientWay;
+import io.gramme.chaos.cluster.ClientTransport;
 import io.gramme.chaos.cluster.Cluster;
-import io.gramme.chaos.cluster.StreamWay;
+import io.gramme.chaos.cluster.StreamClientTransport;
 import io.gramme.chaos.oracle.AckCheck;
 import io.gramme.chaos.oracle.LogicalWrite;
 import io.gramme.chaos.oracle.Oracle;
 import io.gramme.chaos.oracle.ReadCheck;
 import io.gramme.chaos.oracle.Replicas;
-import io.gramme.chaos.reach.Event;
-import io.gramme.chaos.reach.Watch;
+import io.gramme.chaos.reach.CoverageCollector;
+import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.causality.CausalContext;
 import io.gramme.node.causality.Content;
 import io.gramme.node.causality.RequestId;
@@ -45,8 +45,8 @@ final class Workload {
     private final List<ClientMemory> clients = new ArrayList<>();
     private final Map<Call<?>, Integer> open = new LinkedHashMap<>();
     private final Counts counts = new Counts();
-    private final ClientWay direct;
-    private final ClientWay streams;
+    private final ClientTransport direct;
+    private final ClientTransport streams;
 
     /** Request counts by result. */
     static final class Counts {
@@ -58,14 +58,16 @@ final class Workload {
         long skipped;
     }
 
-    Workload(Cluster cluster, SwarmPlan plan, Oracle oracle, int replicas, Watch watch) {
+    Workload(Cluster cluster, SwarmPlan plan, Oracle oracle, int replicas, CoverageCollector watch) {
         this.cluster = cluster;
         this.plan = plan;
         this.oracle = oracle;
-        this.direct = ClientWay.direct(cluster);
+        this.direct = ClientTransport.direct(cluster);
         this.streams = plan.streams()
-                ? new StreamWay(
-                        cluster, () -> watch.count(Event.STREAM_ANSWERED), () -> watch.count(Event.STREAM_CALL_LOST))
+                ? new StreamClientTransport(
+                        cluster,
+                        () -> watch.count(CoverageEvent.STREAM_ANSWERED),
+                        () -> watch.count(CoverageEvent.STREAM_CALL_LOST))
                 : direct;
         Replicas copies = new Replicas(cluster);
         this.reads = new ReadCheck(oracle, replicas, overlap(plan), key -> copies.show(key, oracle));
@@ -92,7 +94,7 @@ final class Workload {
     }
 
     /** One client operation with its client, transport and key. */
-    private record Turn(Step step, ClientMemory client, ClientWay way, Key key, Randomness random) {
+    private record Turn(Step step, ClientMemory client, ClientTransport way, Key key, Randomness random) {
         int machine() {
             return step.machine();
         }
@@ -197,14 +199,14 @@ final class Workload {
         send(turn, write, turn.machine(), options, result -> {});
     }
 
-    private static LogicalWrite.Wish wish(
+    private static LogicalWrite.WriteSpec wish(
             Turn turn,
             Content content,
             @Nullable CausalContext context,
             @Nullable RequestId id,
             WriteRequest.Options options) {
         boolean judged = options.ifNoneMatchAny() || options.rejectSiblings();
-        return new LogicalWrite.Wish(turn.key, content, turn.way.carried(turn.key, context), id, judged);
+        return new LogicalWrite.WriteSpec(turn.key, content, turn.way.carried(turn.key, context), id, judged);
     }
 
     /** Sends the same write to a second node, as if the first response had been lost. */

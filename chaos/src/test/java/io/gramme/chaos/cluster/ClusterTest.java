@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** Whole nodes serve in the simulated world, and every fault of it reaches them. */
 class ClusterTest {
-    private static final FoundedDisks FOUNDED = new FoundedDisks();
+    private static final BootstrappedDisks FOUNDED = new BootstrappedDisks();
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
     private static Cluster three(long seed) throws Exception {

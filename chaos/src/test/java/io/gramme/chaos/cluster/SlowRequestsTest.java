@@ -24,8 +24,9 @@ class SlowRequestsTest {
 
     @Test
     void aReplicaWithASlowDiskIsNamed() throws Exception {
-        Cluster cluster = Cluster.ready(new Simulation(8, Trace.hashOnly()), ClusterShape.of(3), new FoundedDisks());
-        ClientWay clients = new StreamWay(cluster, () -> {}, () -> {});
+        Cluster cluster =
+                Cluster.ready(new Simulation(8, Trace.hashOnly()), ClusterShape.of(3), new BootstrappedDisks());
+        ClientTransport clients = new StreamClientTransport(cluster, () -> {}, () -> {});
         cluster.machine(2).disk(new DiskSpeed(Duration.ofMillis(300), 1));
         for (int i = 0; i < 5; i++) {
             Content content = Content.value(ValueBytes.of("v"), "text/plain", 1);

@@ -27,8 +27,8 @@ class CampaignTest {
 
     @BeforeEach
     void open() {
-        Bench bench = new Bench(ROOT, scratch, TestClassPath.get(), 5);
-        campaign = new Campaign(bench, new Bench.Seeds(1, 1, 20), "this");
+        MutationHarness bench = new MutationHarness(ROOT, scratch, TestClassPath.get(), 5);
+        campaign = new Campaign(bench, new MutationHarness.Seeds(1, 1, 20), "this");
     }
 
     private static Mutation mutation(String hunts, String file, String... hunk) throws DoesNotApply {
@@ -46,9 +46,9 @@ class CampaignTest {
     }
 
     private static Mutation huntedBy(Mutation mutation, String... hunts) throws DoesNotApply {
-        List<Hunt> parsed = new ArrayList<>();
+        List<Detector> parsed = new ArrayList<>();
         for (String hunt : hunts) {
-            parsed.add(Hunt.parse(hunt));
+            parsed.add(Detector.parse(hunt));
         }
         return new Mutation(
                 mutation.name(),
@@ -63,66 +63,67 @@ class CampaignTest {
     @Test
     void aRuleTakenOutIsNoticedByAScenario() throws Exception {
         Mutation mutation = named("fallback-counts-as-owner");
-        Row row = campaign.hunt(huntedBy(mutation, "scenario owners-not-found", "scenario a-hint-is-a-vote"));
-        assertThat(row.state()).as(row.progress()).isEqualTo(Row.State.NOTICED);
+        MutationResult row =
+                campaign.hunt(huntedBy(mutation, "scenario owners-not-found", "scenario a-hint-is-a-vote"));
+        assertThat(row.state()).as(row.progress()).isEqualTo(MutationResult.State.NOTICED);
         assertThat(row.hunt()).isEqualTo("a-hint-is-a-vote");
         assertThat(row.caught().seed()).isEqualTo(1);
         assertThat(row.said()).startsWith("a-hint-is-a-vote: ");
-        assertThat(Row.ofLine(row.toLine()).toLine()).isEqualTo(row.toLine());
+        assertThat(MutationResult.ofLine(row.toLine()).toLine()).isEqualTo(row.toLine());
     }
 
     @Test
     void aRuleTakenOutIsNoticedByATestOfItsModule() throws Exception {
         Mutation mutation = named("proposal-passes-over-a-vote");
-        Row row = campaign.hunt(huntedBy(mutation, "test chaos/io.gramme.chaos.linear.RingRegisterSimTest"));
-        assertThat(row.state()).as(row.progress()).isEqualTo(Row.State.NOTICED);
+        MutationResult row = campaign.hunt(huntedBy(mutation, "test chaos/io.gramme.chaos.linear.RingRegisterSimTest"));
+        assertThat(row.state()).as(row.progress()).isEqualTo(MutationResult.State.NOTICED);
         assertThat(row.hunt()).isEqualTo("RingRegisterSimTest");
     }
 
     @Test
     void whatChangesNothingSurvives() throws Exception {
-        Row row = campaign.hunt(mutation(
+        MutationResult row = campaign.hunt(mutation(
                 "scenario owners-not-found",
                 TALLY,
                 "@@ -1,1 +1,1 @@",
                 "-        count = 0;",
                 "+        count = 1 - 1;"));
-        assertThat(row.state()).as(row.progress()).isEqualTo(Row.State.SURVIVED);
+        assertThat(row.state()).as(row.progress()).isEqualTo(MutationResult.State.SURVIVED);
     }
 
     @Test
     void aClassThatTheHuntNeverLoadsGivesNoVerdict() throws Exception {
-        Row row = campaign.hunt(mutation(
+        MutationResult row = campaign.hunt(mutation(
                 "scenario owners-not-found",
                 ROUND,
                 "@@ -1,1 +1,1 @@",
                 "-        open.set(0, items.size());",
                 "+        open.set(0, items.size() + 0);"));
-        assertThat(row.state()).isEqualTo(Row.State.BROKEN);
+        assertThat(row.state()).isEqualTo(MutationResult.State.BROKEN);
         assertThat(row.said()).contains("did not load [io.gramme.node.purge.PurgeRound]");
     }
 
     @Test
     void aPatchThatDoesNotCompileGivesNoVerdict() throws Exception {
-        Row row = campaign.hunt(mutation(
+        MutationResult row = campaign.hunt(mutation(
                 "scenario owners-not-found",
                 TALLY,
                 "@@ -1,1 +1,1 @@",
                 "-        count = 0;",
                 "+        count = none;"));
-        assertThat(row.state()).isEqualTo(Row.State.BROKEN);
+        assertThat(row.state()).isEqualTo(MutationResult.State.BROKEN);
         assertThat(row.said()).contains("does not compile");
     }
 
     @Test
     void aHuntThatIsRedOnTheRealCodeGivesNoVerdict() throws Exception {
-        Row row = campaign.hunt(mutation(
+        MutationResult row = campaign.hunt(mutation(
                 "test chaos/io.gramme.chaos.mutation.AlwaysRed",
                 OUTCOME,
                 "@@ -1,1 +1,1 @@",
                 " package io.gramme.node.coordinator;",
                 "+// the same"));
-        assertThat(row.state()).isEqualTo(Row.State.BROKEN);
+        assertThat(row.state()).isEqualTo(MutationResult.State.BROKEN);
         assertThat(row.said()).contains("also fails without the mutation");
     }
 }

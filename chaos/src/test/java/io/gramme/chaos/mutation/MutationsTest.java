@@ -31,8 +31,8 @@ class MutationsTest {
     @Test
     void eachIsHuntedByAScenarioThatExists() throws IOException, DoesNotApply {
         for (Mutation mutation : mutations()) {
-            for (Hunt hunt : mutation.hunts()) {
-                if (hunt.kind() == Hunt.Kind.SCENARIO) {
+            for (Detector hunt : mutation.hunts()) {
+                if (hunt.kind() == Detector.Kind.SCENARIO) {
                     assertThat(Scenarios.all()).as(mutation.name()).containsKey(hunt.what());
                 } else {
                     assertThat(ROOT.resolve(hunt.sourceOfTest()))
@@ -46,7 +46,7 @@ class MutationsTest {
     /** As many as change different files are compiled at once. */
     @Test
     void eachStillFitsTheSourcesAndCompiles(@TempDir Path scratch) throws IOException, DoesNotApply {
-        Bench bench = new Bench(ROOT, scratch, TestClassPath.get(), 1);
+        MutationHarness bench = new MutationHarness(ROOT, scratch, TestClassPath.get(), 1);
         List<Map<String, List<String>>> batches = new ArrayList<>();
         for (Mutation mutation : mutations()) {
             Map<String, List<String>> files = mutation.apply(ROOT);

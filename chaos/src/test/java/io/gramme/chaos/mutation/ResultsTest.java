@@ -29,9 +29,10 @@ class ResultsTest {
                         "+" + line));
     }
 
-    private static Row row(Mutation mutation, Row.State state) {
-        Catch caught = new Catch(state == Row.State.NOTICED, 7, 7, 1_250, "");
-        return new Row(mutation.name(), mutation.fingerprint(), "c1", state, "plays", caught, "a | b <c>\nwas lost");
+    private static MutationResult row(Mutation mutation, MutationResult.State state) {
+        MutationRunResult caught = new MutationRunResult(state == MutationResult.State.NOTICED, 7, 7, 1_250, "");
+        return new MutationResult(
+                mutation.name(), mutation.fingerprint(), "c1", state, "plays", caught, "a | b <c>\nwas lost");
     }
 
     private Results open() throws IOException {
@@ -41,7 +42,7 @@ class ResultsTest {
     @Test
     void aVerdictIsOfOnePatchInOneCommit() throws Exception {
         Mutation one = mutation("one", "new");
-        open().put(row(one, Row.State.SURVIVED));
+        open().put(row(one, MutationResult.State.SURVIVED));
         assertThat(open().isDone(one, "c1")).isTrue();
         assertThat(open().isDone(one, "c2")).isFalse();
         assertThat(open().isDone(mutation("one", "newer"), "c1")).isFalse();
@@ -51,7 +52,7 @@ class ResultsTest {
     @Test
     void whatHasNoVerdictIsHuntedAgain() throws Exception {
         Mutation one = mutation("one", "new");
-        open().put(row(one, Row.State.BROKEN));
+        open().put(row(one, MutationResult.State.BROKEN));
         assertThat(open().isDone(one, "c1")).isFalse();
     }
 
@@ -60,8 +61,8 @@ class ResultsTest {
         Mutation one = mutation("one", "new");
         Mutation other = mutation("other", "new");
         Results results = open();
-        results.put(row(one, Row.State.NOTICED));
-        results.put(row(other, Row.State.NOTICED));
+        results.put(row(one, MutationResult.State.NOTICED));
+        results.put(row(other, MutationResult.State.NOTICED));
         results.keepOnly(List.of(other));
         assertThat(open().of(one)).isNull();
         assertThat(open().of(other)).isNotNull();
@@ -73,9 +74,9 @@ class ResultsTest {
         Mutation two = mutation("two", "new");
         Mutation three = mutation("three", "new");
         Results results = open();
-        results.put(row(one, Row.State.NOTICED));
-        results.put(row(two, Row.State.SURVIVED));
-        results.put(row(mutation("three", "as it was"), Row.State.NOTICED));
+        results.put(row(one, MutationResult.State.NOTICED));
+        results.put(row(two, MutationResult.State.SURVIVED));
+        results.put(row(mutation("three", "as it was"), MutationResult.State.NOTICED));
         List<String> document = List.of(
                 "above",
                 "<!-- made by ./chaos/run mutations --table -->",

@@ -3,7 +3,7 @@ package io.gramme.chaos.named;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import io.gramme.chaos.cluster.FoundedDisks;
+import io.gramme.chaos.cluster.BootstrappedDisks;
 import io.gramme.chaos.sim.Scenario;
 import io.gramme.chaos.sim.Trace;
 import java.util.Objects;
@@ -30,7 +30,7 @@ class NamedScenariosTest {
     }
 
     private static Stream<DynamicTest> onSeeds(long first, long last) {
-        return NamedScenarios.all(new FoundedDisks()).stream()
+        return NamedScenarios.all(new BootstrappedDisks()).stream()
                 .filter(scenario -> ONLY.isEmpty() || scenario.name().equals(ONLY))
                 .map(scenario ->
                         dynamicTest(Objects.requireNonNull(scenario.name()), () -> play(scenario, first, last)));

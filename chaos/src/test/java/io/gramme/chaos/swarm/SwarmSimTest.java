@@ -2,7 +2,7 @@ package io.gramme.chaos.swarm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.chaos.cluster.FoundedDisks;
+import io.gramme.chaos.cluster.BootstrappedDisks;
 import io.gramme.chaos.sim.Trace;
 import io.gramme.chaos.sim.Verdict;
 import java.util.Objects;
@@ -21,7 +21,7 @@ class SwarmSimTest {
 
     private static final int OPERATIONS = 500;
 
-    private static final FoundedDisks FOUNDED = new FoundedDisks();
+    private static final BootstrappedDisks FOUNDED = new BootstrappedDisks();
 
     private final SwarmScenario swarm = new SwarmScenario(FOUNDED, false);
     private final SwarmScenario streams = new SwarmScenario(FOUNDED, true);

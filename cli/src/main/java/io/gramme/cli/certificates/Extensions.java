@@ -1,6 +1,6 @@
 package io.gramme.cli.certificates;
 
-import io.gramme.ring.names.NameBook;
+import io.gramme.ring.names.DnsCache;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.IDN;
@@ -90,7 +90,7 @@ final class Extensions {
     }
 
     private static GeneralName host(String host) {
-        if (!NameBook.isAddress(host)) {
+        if (!DnsCache.isAddress(host)) {
             return new GeneralName(GeneralName.dNSName, IDN.toASCII(host));
         }
         if (host.indexOf(':') < 0 && !IPV4.matcher(host).matches()) {

@@ -1,7 +1,7 @@
 package io.gramme.client.tls;
 
-import io.gramme.ring.text.FileFaults;
-import io.gramme.ring.text.SavedText;
+import io.gramme.ring.text.FileErrors;
+import io.gramme.ring.text.TextDecoding;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,13 +46,13 @@ public record PemFile(String name, List<Block> blocks) {
         try {
             bytes = Files.readAllBytes(file);
         } catch (IOException unreadable) {
-            throw new IOException(FileFaults.words(name, unreadable), unreadable);
+            throw new IOException(FileErrors.words(name, unreadable), unreadable);
         }
         if (bytes.length > 1 && bytes[0] == DER_SEQUENCE && bytes[1] < 0) {
             // A binary DER certificate (.cer, .der), as browsers export it.
             return new PemFile(name, List.of(new Block("CERTIFICATE", bytes)));
         }
-        return of(name, SavedText.of(bytes));
+        return of(name, TextDecoding.of(bytes));
     }
 
     static PemFile of(String name, String text) throws IOException {
@@ -93,7 +93,8 @@ public record PemFile(String name, List<Block> blocks) {
             return (X509Certificate)
                     CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
         } catch (CertificateException damaged) {
-            throw new IOException(name + " contains a certificate that cannot be read: " + damaged.getMessage(), damaged);
+            throw new IOException(
+                    name + " contains a certificate that cannot be read: " + damaged.getMessage(), damaged);
         }
     }
 
@@ -110,8 +111,8 @@ public record PemFile(String name, List<Block> blocks) {
     private PrivateKey key(Block block) throws IOException {
         byte[] der = switch (block.type()) {
             case "PRIVATE KEY" -> block.der();
-            case "RSA PRIVATE KEY" -> OldKeys.ofRsa(block.der());
-            case "EC PRIVATE KEY" -> OldKeys.ofCurve(block.der());
+            case "RSA PRIVATE KEY" -> LegacyKeys.ofRsa(block.der());
+            case "EC PRIVATE KEY" -> LegacyKeys.ofCurve(block.der());
             default -> null;
         };
         for (String algorithm : List.of("EC", "RSA", "EdDSA")) {

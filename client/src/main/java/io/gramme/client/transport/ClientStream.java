@@ -55,7 +55,7 @@ final class ClientStream implements Exchange.Carrier {
     private volatile long quietSince;
 
     /** The result of submitting a request. */
-    enum Fate {
+    enum SubmitResult {
         TAKEN,
         /** The stream is closed or closing. */
         CLOSED,
@@ -71,28 +71,28 @@ final class ClientStream implements Exchange.Carrier {
         this.out = new StreamWriter(link.links(), connection);
     }
 
-    Fate send(Exchange exchange) {
+    SubmitResult send(Exchange exchange) {
         RawRequest request = exchange.request;
         synchronized (this) {
             if (!open || retired) {
-                return Fate.CLOSED;
+                return SubmitResult.CLOSED;
             }
             // Long polls must not starve other requests.
             if (isTooLong(request) || (isPoll(exchange) && polls >= mostRequests / 2)) {
-                return Fate.UNFIT;
+                return SubmitResult.UNFIT;
             }
             if (underWay.size() >= mostRequests) {
                 held.add(exchange);
-                return Fate.TAKEN;
+                return SubmitResult.TAKEN;
             }
             try {
                 add(exchange);
             } catch (IllegalArgumentException unfit) {
-                return Fate.UNFIT;
+                return SubmitResult.UNFIT;
             }
         }
         out.flushAsCaller();
-        return Fate.TAKEN;
+        return SubmitResult.TAKEN;
     }
 
     private static boolean isPoll(Exchange exchange) {
@@ -145,7 +145,7 @@ final class ClientStream implements Exchange.Carrier {
         }
         if (!hasPulse && !isPoll(exchange)) {
             hasPulse = true;
-            link.links().timers().after(LOOK_NANOS, new Pulse());
+            link.links().timers().after(LOOK_NANOS, new LivenessCheck());
         }
         if (!exchange.carriedBy(this)) {
             forget(exchange);
@@ -192,7 +192,7 @@ final class ClientStream implements Exchange.Carrier {
     }
 
     private void onFrame(Frame frame) throws IOException {
-        if (frame instanceof Frame.Answer answer) {
+        if (frame instanceof Frame.Response answer) {
             onAnswer(answer);
         } else if (frame instanceof Frame.Limits limits) {
             synchronized (this) {
@@ -212,7 +212,7 @@ final class ClientStream implements Exchange.Carrier {
         }
     }
 
-    private void onAnswer(Frame.Answer answer) {
+    private void onAnswer(Frame.Response answer) {
         Exchange exchange;
         boolean isLast;
         boolean wereHeld;
@@ -229,7 +229,7 @@ final class ClientStream implements Exchange.Carrier {
             // For example, too many headers for a frame. The idempotency key makes resending a write safe.
             link.sendPlain(exchange);
         } else if (exchange != null) {
-            exchange.answer(new RawAnswer(answer.status(), new AnswerFields(answer.fields()), answer.body()));
+            exchange.answer(new RawAnswer(answer.status(), new ResponseHeaderMap(answer.fields()), answer.body()));
         }
         if (isLast) {
             close(new EOFException("the stream has ended"));
@@ -294,7 +294,7 @@ final class ClientStream implements Exchange.Carrier {
      * connection so that the requests can be retried elsewhere. The check is skipped while a large upload is in flight,
      * which may explain the delay, and while received data is still unread.
      */
-    private final class Pulse implements Runnable {
+    private final class LivenessCheck implements Runnable {
         private int pings;
 
         @Override

@@ -78,7 +78,8 @@ final class Exchange extends CompletableFuture<RawAnswer> implements Runnable {
         if (now != null && !isDone()) {
             now.onLate(this);
         }
-        if (completeExceptionally(new WireException("no response from " + node + " within the timeout", settleSent(), true))) {
+        if (completeExceptionally(
+                new WireException("no response from " + node + " within the timeout", settleSent(), true))) {
             forgotten();
         }
     }

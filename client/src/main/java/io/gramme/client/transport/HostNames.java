@@ -1,6 +1,6 @@
 package io.gramme.client.transport;
 
-import io.gramme.ring.names.NameBook;
+import io.gramme.ring.names.DnsCache;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -11,13 +11,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Resolves the nodes' host names by the rules of {@link NameBook}. The JDK performs the lookups and caches their
+ * Resolves the nodes' host names by the rules of {@link DnsCache}. The JDK performs the lookups and caches their
  * results for {@code networkaddress.cache.ttl} (30 s). Thread-safe.
  */
 final class HostNames {
     private final Executor threads;
     private final Lookup lookup;
-    private final NameBook book = new NameBook();
+    private final DnsCache book = new DnsCache();
     private final Map<String, CompletableFuture<List<String>>> lookups = new HashMap<>();
 
     /** A DNS lookup, which may block. */
@@ -34,7 +34,7 @@ final class HostNames {
 
     /** Returns a host's addresses, best first; empty if it is unknown. Blocks only if none are cached. */
     List<String> addresses(String host) {
-        if (NameBook.isAddress(host)) {
+        if (DnsCache.isAddress(host)) {
             return List.of(host);
         }
         List<String> known;
@@ -80,14 +80,14 @@ final class HostNames {
 
     /** Records that an address of the host accepted a connection. */
     synchronized void reached(String host, String address) {
-        if (!NameBook.isAddress(host)) {
+        if (!DnsCache.isAddress(host)) {
             book.reached(host, address);
         }
     }
 
     /** Records that a connection to an address of the host was refused or broke. */
     synchronized void doubt(String host, String address) {
-        if (!NameBook.isAddress(host)) {
+        if (!DnsCache.isAddress(host)) {
             book.doubt(host, address);
         }
     }

@@ -74,7 +74,7 @@ final class NodeLink {
 
     /** @return false if that stream has ended */
     private boolean giveTo(ClientStream stream, Exchange exchange) {
-        ClientStream.Fate fate = stream.send(exchange);
+        ClientStream.SubmitResult fate = stream.send(exchange);
         switch (fate) {
             case TAKEN -> {
                 if (streams.length < MOST_STREAMS && stream.isCrowded() && claimOpening(false)) {
@@ -84,7 +84,7 @@ final class NodeLink {
             case UNFIT -> sendPlain(exchange);
             case CLOSED -> drop(stream);
         }
-        return fate != ClientStream.Fate.CLOSED;
+        return fate != ClientStream.SubmitResult.CLOSED;
     }
 
     /** @return false if a stream has opened since the caller checked */
@@ -180,7 +180,7 @@ final class NodeLink {
             settle(refused);
             return;
         }
-        Patience patience = new Patience(connection);
+        UpgradeTimeout patience = new UpgradeTimeout(connection);
         Runnable cancel = links.timers().after(PATIENCE_NANOS, patience);
         try {
             HttpReader in = new HttpReader(connection.in());
@@ -212,11 +212,11 @@ final class NodeLink {
     }
 
     /** Times out the upgrade request, because a paused node still accepts connections. */
-    private static final class Patience implements Runnable {
+    private static final class UpgradeTimeout implements Runnable {
         private final Connection connection;
         volatile boolean isOver;
 
-        Patience(Connection connection) {
+        UpgradeTimeout(Connection connection) {
             this.connection = connection;
         }
 

@@ -63,7 +63,7 @@ class SlowNodeTest {
         slow.getOutputStream().write(YES.getBytes(StandardCharsets.US_ASCII));
         slow.getInputStream().read();
         FrameWriter answer = new FrameWriter();
-        answer.write(new Frame.Answer(1, 204, new Fields(), new byte[0]));
+        answer.write(new Frame.Response(1, 204, new Fields(), new byte[0]));
         slow.getOutputStream().write(answer.take());
     }
 }

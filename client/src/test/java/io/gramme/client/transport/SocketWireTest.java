@@ -238,7 +238,7 @@ class SocketWireTest {
                 .thenAccept(answer -> LockSupport.parkNanos(2_300_000_000L));
         CompletableFuture<RawAnswer> next = get(wire, node.address(), "/silent", PATIENCE);
         for (int id = 2; id <= 3; id++) {
-            node.streams.get(0).send(new Frame.Answer(id, 200, new Fields(), new byte[0]));
+            node.streams.get(0).send(new Frame.Response(id, 200, new Fields(), new byte[0]));
         }
         assertThat(next.join().status()).isEqualTo(200);
         assertThat(slow).isCompleted();

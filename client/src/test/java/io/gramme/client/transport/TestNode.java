@@ -37,17 +37,17 @@ public final class TestNode implements AutoCloseable {
 
     volatile Frame.Limits limits = new Frame.Limits(1_000, 1 << 20);
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
-    private final Function<Frame.Request, Frame.Answer> answers;
+    private final Function<Frame.Request, Frame.Response> answers;
     private final ServerSocket server;
 
     /** @param answers gives {@code null} to say nothing; on the connection's thread */
-    public TestNode(Offers offers, Function<Frame.Request, Frame.Answer> answers) throws IOException {
+    public TestNode(Offers offers, Function<Frame.Request, Frame.Response> answers) throws IOException {
         this(offers, answers, ServerSocketFactory.getDefault(), "127.0.0.1", 0);
     }
 
     TestNode(
             Offers offers,
-            Function<Frame.Request, Frame.Answer> answers,
+            Function<Frame.Request, Frame.Response> answers,
             ServerSocketFactory sockets,
             String address,
             int port)
@@ -58,8 +58,8 @@ public final class TestNode implements AutoCloseable {
         start(this::accept);
     }
 
-    static Frame.Answer answer(Frame.Request request, int status, String body) {
-        return new Frame.Answer(request.id(), status, new Fields(), body.getBytes(StandardCharsets.UTF_8));
+    static Frame.Response answer(Frame.Request request, int status, String body) {
+        return new Frame.Response(request.id(), status, new Fields(), body.getBytes(StandardCharsets.UTF_8));
     }
 
     private static void start(Runnable task) {
@@ -122,20 +122,20 @@ public final class TestNode implements AutoCloseable {
                     new Stream(socket).serve(in);
                     return;
                 }
-                write(socket, new Frame.Answer(0, 404, new Fields(), new byte[0]));
+                write(socket, new Frame.Response(0, 404, new Fields(), new byte[0]));
                 continue;
             }
             String length = fields.get("content-length");
             byte[] body = in.readNBytes(length == null ? 0 : Integer.parseInt(length));
             plain.incrementAndGet();
-            Frame.Answer answer = answers.apply(new Frame.Request(0, words[0], words[1], fields, body));
+            Frame.Response answer = answers.apply(new Frame.Request(0, words[0], words[1], fields, body));
             if (answer != null) {
                 write(socket, answer);
             }
         }
     }
 
-    private static void write(Socket socket, Frame.Answer answer) throws IOException {
+    private static void write(Socket socket, Frame.Response answer) throws IOException {
         StringBuilder head = new StringBuilder("HTTP/1.1 " + answer.status() + " So\r\n");
         answer.fields()
                 .forEach((name, value) ->
@@ -189,7 +189,7 @@ public final class TestNode implements AutoCloseable {
             if (frame instanceof Frame.Ping ping) {
                 send(new Frame.Pong(ping.id()));
             } else if (frame instanceof Frame.Request request) {
-                Frame.Answer answer = answers.apply(request);
+                Frame.Response answer = answers.apply(request);
                 if (answer != null) {
                     send(answer);
                 }

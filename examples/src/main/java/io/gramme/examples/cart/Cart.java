@@ -27,7 +27,8 @@ public record Cart(Map<String, Line> added, Set<String> removed) {
     public record Line(String article, int quantity) {
         public Line {
             if (quantity < 1) {
-                throw new IllegalArgumentException("quantity must be at least 1, but was " + quantity + " for " + article + quantity + " x " + article);
+                throw new IllegalArgumentException("quantity must be at least 1, but was " + quantity + " for "
+                        + article + quantity + " x " + article);
             }
         }
     }

@@ -4,7 +4,7 @@
  *
  * <p>Invariant: every admitted request is released exactly once.
  *
- * <p>Thread rule: each shard has one {@link io.gramme.node.admission.Gate}, confined to its event loop.
+ * <p>Thread rule: each shard has one {@link io.gramme.node.admission.AdmissionGate}, confined to its event loop.
  */
 @NullMarked
 package io.gramme.node.admission;

@@ -18,7 +18,8 @@ record ClusterKeys(TreeKey trees, SipHash versions) {
     /** @throws IOException if the stored keys are corrupt */
     static ClusterKeys of(byte[] bytes) throws IOException {
         if (bytes.length != ClusterMessage.KEYS_BYTES) {
-            throw new IOException("the cluster's keys in this data directory are corrupt: they have " + bytes.length + " bytes");
+            throw new IOException(
+                    "the cluster's keys in this data directory are corrupt: they have " + bytes.length + " bytes");
         }
         ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
         return new ClusterKeys(new TreeKey(in.getLong(), in.getLong()), SipHash.withKey(in.getLong(), in.getLong()));

@@ -87,8 +87,8 @@ final class ClusterSettings {
     }
 
     /** Returns this node's configured values for the settings that are fixed at bootstrap. */
-    static RingStore.Wish wish(GrammeConfig config) {
-        return new RingStore.Wish(
+    static RingStore.ConfiguredShape wish(GrammeConfig config) {
+        return new RingStore.ConfiguredShape(
                 config.replication().partitions(), config.replication().n());
     }
 

@@ -4,7 +4,7 @@ import io.gramme.node.background.BackgroundBudget;
 import io.gramme.node.config.GrammeConfig;
 import io.gramme.node.repair.DamageReports;
 import io.gramme.node.requests.SlowSyncs;
-import io.gramme.node.storage.engine.Pace;
+import io.gramme.node.storage.engine.BackgroundThrottle;
 
 /**
  * The services that the engine needs before the node exists: corruption reporting, the background budget and slow fsync
@@ -24,8 +24,8 @@ record EngineHooks(DamageReports damage, BackgroundBudget budget, SlowSyncs sync
     }
 
     /** Paces the engine's background work with the node's background budget. */
-    Pace pace() {
-        return new Pace() {
+    BackgroundThrottle pace() {
+        return new BackgroundThrottle() {
             @Override
             public void next(long bytes, Runnable next) {
                 budget.compaction(bytes, next);

@@ -14,8 +14,8 @@ import io.gramme.node.config.GrammeConfig.LogFormat;
 import io.gramme.node.config.GrammeConfig.LogLevel;
 import io.gramme.node.logging.Logging;
 import io.gramme.node.runtime.nio.SystemClock;
-import io.gramme.ring.text.FileFaults;
-import io.gramme.ring.text.SavedText;
+import io.gramme.ring.text.FileErrors;
+import io.gramme.ring.text.TextDecoding;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -112,7 +112,7 @@ public final class Main {
             NodeProcess.run(loaded);
             return OK;
         } catch (IOException fault) {
-            System.err.println("gramme: " + FileFaults.words(fault));
+            System.err.println("gramme: " + FileErrors.words(fault));
             return FAILED;
         } catch (InvalidPathException unreadable) {
             System.err.println("gramme: node.dataDir " + loaded.config().node().dataDir()
@@ -162,7 +162,7 @@ public final class Main {
             file = file(name, parsed.file().isPresent());
         } catch (IOException fault) {
             return new Rejected(
-                    List.of(new Fault("configuration", name, "command line", FileFaults.words(name, fault))));
+                    List.of(new Fault("configuration", name, "command line", FileErrors.words(name, fault))));
         }
         return ConfigLoader.load(new ConfigSources(
                 file,
@@ -189,8 +189,8 @@ public final class Main {
         }
     }
 
-    /** Reads a text file in any encoding that {@link SavedText} recognises. */
+    /** Reads a text file in any encoding that {@link TextDecoding} recognises. */
     static String text(String path) throws IOException {
-        return SavedText.of(Files.readAllBytes(Path.of(path)));
+        return TextDecoding.of(Files.readAllBytes(Path.of(path)));
     }
 }

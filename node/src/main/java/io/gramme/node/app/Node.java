@@ -1,7 +1,7 @@
 package io.gramme.node.app;
 
 import io.gramme.gossip.Announcement;
-import io.gramme.node.access.TokenBook;
+import io.gramme.node.access.AccessTokenTable;
 import io.gramme.node.audit.AuditLog;
 import io.gramme.node.background.Tasks;
 import io.gramme.node.buckets.BucketEditor;
@@ -10,22 +10,22 @@ import io.gramme.node.causality.ActorIdentity;
 import io.gramme.node.config.GrammeConfig;
 import io.gramme.node.coordinator.Coordinator;
 import io.gramme.node.handoff.HintTarget;
-import io.gramme.node.membership.Bar;
 import io.gramme.node.membership.ClusterEvents;
+import io.gramme.node.membership.ClusterViewPublisher;
 import io.gramme.node.membership.ClusterViews;
+import io.gramme.node.membership.CounterRangeReserver;
 import io.gramme.node.membership.DiskIdentity;
-import io.gramme.node.membership.EpochLease;
-import io.gramme.node.membership.Greeting;
-import io.gramme.node.membership.HelloJudge;
+import io.gramme.node.membership.HelloFactory;
 import io.gramme.node.membership.KnownRing;
 import io.gramme.node.membership.LocalIdentity;
+import io.gramme.node.membership.MemberHandshakePolicy;
 import io.gramme.node.membership.Membership;
 import io.gramme.node.membership.NodeProfile;
 import io.gramme.node.membership.SharedKeys;
-import io.gramme.node.membership.ViewBoard;
-import io.gramme.node.purge.PurgeFences;
+import io.gramme.node.membership.WriteBlock;
+import io.gramme.node.purge.PurgeHorizonStore;
 import io.gramme.node.rebalance.Rebalancer;
-import io.gramme.node.repair.DiskWatch;
+import io.gramme.node.repair.DiskMonitor;
 import io.gramme.node.requests.NodeRequests;
 import io.gramme.node.requests.RecentRequests;
 import io.gramme.node.restore.QuarantineFiles;
@@ -66,16 +66,16 @@ public final class Node {
     private final NodePorts ports;
     private final NodeDisk disk;
     private final EngineHooks hooks;
-    private final NodeSeating seating;
+    private final NodeActivation activation;
     private final ClusterSecret secret;
     private final LocalIdentity identity;
     private final ClusterEvents events;
-    private final ViewBoard board;
+    private final ClusterViewPublisher board;
     private final NodeTransport transport;
     private final Membership membership;
     private final SharedKeys keys;
     private final RingService rings;
-    private final EpochLease lease;
+    private final CounterRangeReserver counterRange;
     private final Rebalancer moves;
     private final AuditLog audit;
     private final Tasks tasks;
@@ -91,30 +91,31 @@ public final class Node {
         this.disk = disk;
         this.hooks = hooks;
         this.secret = ClusterSettings.secret(config);
-        this.seating = new NodeSeating(config, ports, hooks, disk.store());
+        this.activation = new NodeActivation(config, ports, hooks, disk.store());
         this.identity = new LocalIdentity(
                 disk.identity(), ports.randomness().fork("nonce").nextLong(), NodeDisk.Cell.IDENTITY.writer(ports));
         this.events = new ClusterEvents(ports.clock());
-        ViewBoard.Ports view =
-                new ViewBoard.Ports(ports.clock(), ports.control().timers(), ports.loops());
+        ClusterViewPublisher.Ports view =
+                new ClusterViewPublisher.Ports(ports.clock(), ports.control().timers(), ports.loops());
         NodeId self = disk.identity().node();
-        this.board = new ViewBoard(view, self, disk.identity().bootCounter() == 1);
-        HelloJudge judge = new HelloJudge(self);
-        this.transport = ports.transport().make(secret, Greeting.first(disk.ring(), identity), judge);
+        this.board = new ClusterViewPublisher(view, self, disk.identity().bootCounter() == 1);
+        MemberHandshakePolicy judge = new MemberHandshakePolicy(self);
+        this.transport = ports.transport().make(secret, HelloFactory.first(disk.ring(), identity), judge);
         this.membership = new Membership(
                 new Membership.Ports(
                         view,
                         watched(),
                         transport,
                         ports.randomness().fork("membership"),
-                        seating::openedEnd,
-                        seating::syncedEnd,
+                        activation::openedEnd,
+                        activation::syncedEnd,
                         ports.metrics().membership(),
                         ports.fatal()),
                 new Membership.Parts(identity, judge, board, events, NodeDisk.Cell.PEERS.writer(ports)));
         this.keys = new SharedKeys(secret, transport.shard(0), ports.control().timers(), self, disk.keys());
         this.rings = rings();
-        this.lease = new EpochLease(identity, board, ports.randomness().fork("lease"), membership::onMarks);
+        this.counterRange =
+                new CounterRangeReserver(identity, board, ports.randomness().fork("lease"), membership::onMarks);
         this.maps =
                 new NodeMaps(config, ports, disk, new NodeMaps.Shared(membership, transport.shard(0), events, board));
         this.audit = new AuditLog(ports.files(), ports.cells());
@@ -149,14 +150,14 @@ public final class Node {
                 transport,
                 board,
                 maps.buckets(),
-                lease,
+                counterRange,
                 hooks.budget(),
                 new QuarantineFiles(
                         new QuarantineFiles.Ports(ports.files(), ports.clock(), ports.cells(), ports.fatal())),
-                new PurgeFences(
+                new PurgeHorizonStore(
                         config.replication().partitions(),
-                        disk.fences(),
-                        NodeDisk.Cell.FENCES.writer(ports),
+                        disk.horizons(),
+                        NodeDisk.Cell.PURGE_HORIZONS.writer(ports),
                         ports.control().loop()),
                 events,
                 hooks.syncs());
@@ -171,7 +172,7 @@ public final class Node {
         ports.control().loop().execute(() -> {
             NodeProfile card = ClusterSettings.card(config, advertised, ports.speaks());
             membership.start(card);
-            lease.start();
+            counterRange.start();
             moves.listensAt(advertised);
             KnownRing known = rings.keeper().known();
             if (known != null) {
@@ -199,7 +200,7 @@ public final class Node {
                         events,
                         NodeDisk.Cell.REGISTER.writer(ports),
                         NodeDisk.Cell.FOUNDING.writer(ports),
-                        NodeDisk.Cell.FOUNDERS.writer(ports)),
+                        NodeDisk.Cell.INITIAL_MEMBERS.writer(ports)),
                 disk.register());
     }
 
@@ -220,19 +221,19 @@ public final class Node {
             @Override
             public void onIdentityRaised(DiskIdentity raised) {
                 moves.onIdentityRaised();
-                lease.onIdentityRaised();
+                counterRange.onIdentityRaised();
                 shards.trust().onIdentityRaised(engine());
                 announceHello();
-                seating.seat(() -> board.bar(Bar.RESTORED, false));
+                activation.seat(() -> board.bar(WriteBlock.RESTORED, false));
             }
         });
         // The event loops are already running. This may raise the identity, so the listener must be set first.
         shards.trust().begin();
-        seating.over(shards.all(), this::actors, open -> {
+        activation.over(shards.all(), this::actors, open -> {
             fromSnapshot = open.wasRestored();
             shards.onStore(open);
         });
-        hooks.damage().reportTo(shards.trust()::onLogDamage, new DiskWatch(board, events));
+        hooks.damage().reportTo(shards.trust()::onLogDamage, new DiskMonitor(board, events));
     }
 
     private void onRing(KnownRing ring) {
@@ -251,14 +252,14 @@ public final class Node {
             maps.start();
         }
         shards.trust().onRing(ring.ring(), identity.current());
-        seating.onRing(ring.ring(), keys);
-        onReady(this::lookForSeatlessData);
+        activation.onRing(ring.ring(), keys);
+        onReady(this::checkForUnjoinedKeys);
     }
 
-    private void lookForSeatlessData() {
+    private void checkForUnjoinedKeys() {
         KnownRing known = rings.keeper().known();
         Engine open = engine();
-        if (known != null && open != null && seating.isReady()) {
+        if (known != null && open != null && activation.isReady()) {
             shards.seatless().look(known.ring(), open);
         }
     }
@@ -270,16 +271,16 @@ public final class Node {
 
     /** Runs a task on the control loop once the store is open and a ring is known. Thread-safe. */
     public void onReady(Runnable task) {
-        ports.control().loop().execute(() -> seating.whenReady(task));
+        ports.control().loop().execute(() -> activation.whenReady(task));
     }
 
     /** Whether the node is ready. Control loop only. */
     public boolean isReady() {
-        return seating.isReady();
+        return activation.isReady();
     }
 
     /** Whether coordination is blocked for the given reason. Control loop only. */
-    boolean isBarred(Bar bar) {
+    boolean isBarred(WriteBlock bar) {
         return board.bars().contains(bar);
     }
 
@@ -289,7 +290,7 @@ public final class Node {
     }
 
     private void drainNow() {
-        board.bar(Bar.DRAINING, true);
+        board.bar(WriteBlock.DRAINING, true);
         transport.drain();
         shards.all().forEach(shard -> shard.loop().loop().execute(shard::drain));
     }
@@ -304,7 +305,7 @@ public final class Node {
                 return;
             }
             stopping = true;
-            seating.stop();
+            activation.stop();
             drainNow();
             membership.leave();
             membership.remember();
@@ -366,7 +367,7 @@ public final class Node {
     }
 
     /** Returns a shard's view of the access tokens, for use on its event loop. */
-    public Supplier<TokenBook> tokens(int shard) {
+    public Supplier<AccessTokenTable> tokens(int shard) {
         return maps.tokens().books(shard);
     }
 
@@ -434,7 +435,7 @@ public final class Node {
     }
 
     /** Returns the cluster state that is published to the shards. Control loop only. */
-    public ViewBoard board() {
+    public ClusterViewPublisher board() {
         return board;
     }
 
@@ -446,13 +447,13 @@ public final class Node {
     /** Returns the store, or {@code null} until it is open. Control loop only. */
     @Nullable
     NodeStore store() {
-        return seating.store();
+        return activation.store();
     }
 
     /** Returns the storage engine, or {@code null} until it is open. Control loop only. */
     @Nullable
     Engine engine() {
-        NodeStore open = seating.store();
+        NodeStore open = activation.store();
         return open == null ? null : open.engine();
     }
 
@@ -490,7 +491,7 @@ public final class Node {
     private void announceHello() {
         KnownRing known = rings.keeper().known();
         if (known != null) {
-            transport.announce(Greeting.under(known, identity, membership));
+            transport.announce(HelloFactory.under(known, identity, membership));
         }
     }
 }

@@ -49,7 +49,7 @@ record NodeDisk(
         Optional<byte[]> peers,
         Optional<byte[]> buckets,
         Optional<byte[]> tokens,
-        Optional<byte[]> fences,
+        Optional<byte[]> horizons,
         Optional<byte[]> doubts,
         Saved tenures) {
     static final String META = "meta";
@@ -62,13 +62,13 @@ record NodeDisk(
         RING("ring", "the ring"),
         REGISTER("register", "the state of the ring register"),
         FOUNDING("founding", "the state of the bootstrap register"),
-        FOUNDERS("founders", "the list of initial members"),
+        INITIAL_MEMBERS("founders", "the list of initial members"),
         PEERS("peers", "the list of known peers"),
         BUCKETS("buckets", "the bucket settings"),
         TOKENS("tokens", "the access tokens"),
-        FENCES("fences", "the purge horizons"),
+        PURGE_HORIZONS("fences", "the purge horizons"),
         TENURES("tenures", "this node's partition roles"),
-        DOUBTS("doubts", "the list of untrusted partitions"),
+        UNTRUSTED_PARTITIONS("doubts", "the list of untrusted partitions"),
         KEYS("keys", "the cluster's keys");
 
         private final String file;
@@ -157,12 +157,13 @@ record NodeDisk(
                 keys,
                 LocalIdentity.open(Cell.IDENTITY.in(files), ids),
                 ring,
-                RingService.Stored.read(Cell.REGISTER.in(files), Cell.FOUNDING.in(files), Cell.FOUNDERS.in(files)),
+                RingService.Stored.read(
+                        Cell.REGISTER.in(files), Cell.FOUNDING.in(files), Cell.INITIAL_MEMBERS.in(files)),
                 Cell.PEERS.in(files).read(),
                 Cell.BUCKETS.in(files).read(),
                 Cell.TOKENS.in(files).read(),
-                Cell.FENCES.in(files).read(),
-                Cell.DOUBTS.in(files).read(),
+                Cell.PURGE_HORIZONS.in(files).read(),
+                Cell.UNTRUSTED_PARTITIONS.in(files).read(),
                 Saved.read(Cell.TENURES.in(files)));
     }
 

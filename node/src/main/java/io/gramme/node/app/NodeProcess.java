@@ -6,11 +6,11 @@ import io.gramme.node.config.Address;
 import io.gramme.node.config.ConfigResult.Loaded;
 import io.gramme.node.config.GrammeConfig;
 import io.gramme.node.http.CertificateWatch;
-import io.gramme.node.http.HttpFront;
+import io.gramme.node.http.HttpAssembly;
 import io.gramme.node.http.HttpServers;
 import io.gramme.node.http.HttpTls;
 import io.gramme.node.http.admin.AdminServices;
-import io.gramme.node.http.admin.ClusterStanding;
+import io.gramme.node.http.admin.ClusterHealthGauges;
 import io.gramme.node.http.admin.OperatorRoutes;
 import io.gramme.node.http.exchange.HttpSettings;
 import io.gramme.node.logging.Logging;
@@ -27,8 +27,8 @@ import io.gramme.node.snapshot.Snapshots;
 import io.gramme.node.storage.mapdb.MapDbRuns;
 import io.gramme.node.traces.Spans;
 import io.gramme.node.transport.ClusterSecret;
+import io.gramme.node.transport.HandshakePolicy;
 import io.gramme.node.transport.Hello;
-import io.gramme.node.transport.HelloPolicy;
 import io.gramme.node.transport.NodeTransport;
 import io.gramme.node.transport.PeerAddress;
 import io.gramme.node.transport.Shards;
@@ -121,7 +121,8 @@ final class NodeProcess {
     }
 
     private ThreadExecutor thread(String name) {
-        return new ThreadExecutor(name, QUEUE, broken -> fatal.onFatal("a task on thread " + name + " threw an exception", broken));
+        return new ThreadExecutor(
+                name, QUEUE, broken -> fatal.onFatal("a task on thread " + name + " threw an exception", broken));
     }
 
     private static void onFatal(String message, Throwable cause) {
@@ -182,12 +183,12 @@ final class NodeProcess {
     /** A running node. */
     final class Running {
         private final Node node;
-        private final HttpFront front;
+        private final HttpAssembly front;
         private final HttpServers servers;
         private final Address data;
         private final Address admin;
 
-        Running(Node node, HttpFront front, HttpServers servers, Address data, Address admin) {
+        Running(Node node, HttpAssembly front, HttpServers servers, Address data, Address admin) {
             this.node = node;
             this.front = front;
             this.servers = servers;
@@ -224,7 +225,7 @@ final class NodeProcess {
 
     private Running open(UnaryOperator<Files> disk) throws IOException, InterruptedException {
         Path directory = Path.of(config.node().dataDir());
-        LeftOvers.clear(directory);
+        ObsoleteFiles.clear(directory);
         shares = shares(directory);
         Node node = Node.open(config, ports(disk.apply(new NioFiles(directory))));
         WireTransport transport = (WireTransport) node.transport();
@@ -237,7 +238,7 @@ final class NodeProcess {
                         contexts,
                         peerAddress(config.listen().peer()),
                         config.listen().peer().port() == 0));
-        HttpFront front = front(node);
+        HttpAssembly front = front(node);
         HttpServers servers = new HttpServers(vertx, contexts, front, shares.operators(), tls(node));
         Address data = bound(
                 config.listen().data(),
@@ -318,7 +319,7 @@ final class NodeProcess {
         return Math.max(1, connections / loops.size());
     }
 
-    private HttpFront front(Node node) {
+    private HttpAssembly front(Node node) {
         GrammeConfig.Replication replication = config.replication();
         HttpSettings settings = new HttpSettings(
                 config.cluster().name(),
@@ -326,7 +327,7 @@ final class NodeProcess {
                 (int) config.limits().maxValueBytes(),
                 Version.TEXT,
                 config.listen().allowedOrigins());
-        HttpFront.Offers offers = new HttpFront.Offers(
+        HttpAssembly.StaticServices offers = new HttpAssembly.StaticServices(
                 config.node().name(),
                 settings,
                 new AdminServices.Quorum(replication.n(), replication.r(), replication.w()),
@@ -341,9 +342,10 @@ final class NodeProcess {
                 SnapshotCells.ALL);
         OperatorRoutes.Settings settingsInForce =
                 new OperatorRoutes.Settings(loaded.shown(), Logging::level, Logging::newest);
-        NodeFront source = new NodeFront(node, snapshots, settingsInForce);
-        metrics.standing(() -> ClusterStanding.of(source.views().current(), source.seatlessData(), source.hints()));
-        return new HttpFront(source, offers);
+        NodeHttpSource source = new NodeHttpSource(node, snapshots, settingsInForce);
+        metrics.standing(
+                () -> ClusterHealthGauges.of(source.views().current(), source.unjoinedWithKeys(), source.hints()));
+        return new HttpAssembly(source, offers);
     }
 
     private static PeerAddress peerAddress(Address address) {
@@ -413,7 +415,7 @@ final class NodeProcess {
                 metrics.objectives());
     }
 
-    private NodeTransport transport(ClusterSecret secret, Hello hello, HelloPolicy policy) {
+    private NodeTransport transport(ClusterSecret secret, Hello hello, HandshakePolicy policy) {
         List<ShardPorts> shards = new ArrayList<>();
         List<HostNames> names = new ArrayList<>();
         for (EventLoop loop : loops) {
@@ -458,7 +460,10 @@ final class NodeProcess {
                     config.node().name());
             sockets.close();
         } catch (InterruptedException | ExecutionException | TimeoutException late) {
-            LOG.warn("{} is stopping without marking its data directory clean: {}", config.node().name(), late.toString());
+            LOG.warn(
+                    "{} is stopping without marking its data directory clean: {}",
+                    config.node().name(),
+                    late.toString());
         }
         return clean;
     }

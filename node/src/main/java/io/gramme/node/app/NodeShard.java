@@ -1,13 +1,13 @@
 package io.gramme.node.app;
 
-import io.gramme.node.admission.Gate;
+import io.gramme.node.admission.AdmissionGate;
 import io.gramme.node.background.Background;
 import io.gramme.node.background.BackgroundBudget;
 import io.gramme.node.buckets.BucketRegistry;
 import io.gramme.node.buckets.BucketViews;
 import io.gramme.node.causality.ActorIdentity;
-import io.gramme.node.causality.ActorLease.Granted;
-import io.gramme.node.causality.EpochRange;
+import io.gramme.node.causality.CounterRangeAllocator.Granted;
+import io.gramme.node.causality.ShardActorNumbers;
 import io.gramme.node.causality.SipHash;
 import io.gramme.node.clocks.PeerClocks;
 import io.gramme.node.config.GrammeConfig;
@@ -20,11 +20,11 @@ import io.gramme.node.handoff.HandoffSettings;
 import io.gramme.node.handoff.HintDelivery;
 import io.gramme.node.handoff.Hints;
 import io.gramme.node.membership.ClusterEvents;
+import io.gramme.node.membership.ClusterViewPublisher;
 import io.gramme.node.membership.ClusterViews;
-import io.gramme.node.membership.EpochLease;
-import io.gramme.node.membership.ReturnWatch;
-import io.gramme.node.membership.ViewBoard;
-import io.gramme.node.purge.PurgeFences;
+import io.gramme.node.membership.CounterRangeReserver;
+import io.gramme.node.membership.ReconnectTrigger;
+import io.gramme.node.purge.PurgeHorizonStore;
 import io.gramme.node.purge.PurgeSettings;
 import io.gramme.node.purge.ShardPurge;
 import io.gramme.node.rebalance.ShardRebalancer;
@@ -70,7 +70,7 @@ final class NodeShard {
     private final ClusterViews views;
     private final Partitions partitions;
     private final int[] own;
-    private final Gate gate;
+    private final AdmissionGate gate;
     private final PeerClocks clocks;
     private final RecentRequests recent;
     private final Tracer tracer;
@@ -78,7 +78,7 @@ final class NodeShard {
     private final ShardPurge purge;
     private final ShardTrust trust;
     private final ShardRepair repair;
-    private EpochRange epochs = new EpochRange();
+    private ShardActorNumbers epochs = new ShardActorNumbers();
     private @Nullable ActorIdentity identity;
     private @Nullable RecordStore records;
     private @Nullable Hints hints;
@@ -91,12 +91,12 @@ final class NodeShard {
     record Shared(
             NodePorts ports,
             NodeTransport transport,
-            ViewBoard board,
+            ClusterViewPublisher board,
             BucketRegistry buckets,
-            EpochLease lease,
+            CounterRangeReserver counterRange,
             BackgroundBudget budget,
             QuarantineFiles quarantine,
-            PurgeFences fences,
+            PurgeHorizonStore horizons,
             ClusterEvents events,
             SlowSyncs syncs) {}
 
@@ -117,7 +117,7 @@ final class NodeShard {
                 .toArray();
         Randomness randomness = ports.randomness().fork("shard " + number);
         int inflight = Math.max(1, config.limits().inflight() / division.count());
-        this.gate = new Gate(
+        this.gate = new AdmissionGate(
                 inflight,
                 inflight * REPLICA_SHARE,
                 node.budget().watching(ports.metrics().admission()));
@@ -141,7 +141,7 @@ final class NodeShard {
                         recent,
                         tracer),
                 settings(config));
-        views.onChange(new ReturnWatch(transport));
+        views.onChange(new ReconnectTrigger(transport));
         this.purge = newPurge();
         this.trust = new ShardTrust(
                 new ShardTrust.Ports(
@@ -181,7 +181,7 @@ final class NodeShard {
                         transport,
                         views,
                         budget(),
-                        node.fences().port(loop.loop()),
+                        node.horizons().port(loop.loop()),
                         ports.metrics().purge()),
                 new ShardPurge.Settings(
                         PurgeSettings.after(settings.purgeAfter().toMillis()),
@@ -306,9 +306,10 @@ final class NodeShard {
         }
         boolean first = identity == null;
         identity = now;
-        epochs = new EpochRange();
+        epochs = new ShardActorNumbers();
         asking = false;
-        ShardRebalancer moves = Invariants.present(rebalancer, "the rebalancer must be set before the shard is activated");
+        ShardRebalancer moves =
+                Invariants.present(rebalancer, "the rebalancer must be set before the shard is activated");
         RecordStore mine = new RecordStore(store.storage(), now, store.versions(), purge.ledger(store.storage()));
         mine.onMarkerEnded(ports.metrics().coordinator()::markerEnded);
         mine.takesLive(key -> moves.takesRecords(partitions.of(key.hash())));
@@ -385,16 +386,16 @@ final class NodeShard {
     private void refill() {
         if (!asking && epochs.isLow()) {
             asking = true;
-            EpochRange filling = epochs;
+            ShardActorNumbers filling = epochs;
             ports.control()
                     .loop()
-                    .execute(() ->
-                            node.lease().take(granted -> loop.loop().execute(() -> onGranted(filling, granted))));
+                    .execute(() -> node.counterRange()
+                            .take(granted -> loop.loop().execute(() -> onGranted(filling, granted))));
         }
     }
 
     @SuppressWarnings("ReferenceEquality") // a counter range granted to a replaced identity is void
-    private void onGranted(EpochRange filling, Granted granted) {
+    private void onGranted(ShardActorNumbers filling, Granted granted) {
         if (filling == epochs) {
             asking = false;
             filling.refill(granted);

@@ -1,7 +1,7 @@
 package io.gramme.node.app;
 
 import io.gramme.node.background.Tasks;
-import io.gramme.node.clocks.ClockWatch;
+import io.gramme.node.clocks.ClockSkewMonitor;
 import io.gramme.node.config.GrammeConfig;
 import io.gramme.node.coordinator.Coordinator;
 import io.gramme.node.coordinator.service.Coordinators;
@@ -14,7 +14,7 @@ import io.gramme.node.membership.Membership;
 import io.gramme.node.repair.NodeRepair;
 import io.gramme.node.requests.NodeRequests;
 import io.gramme.node.restore.NodeTrust;
-import io.gramme.node.restore.SeatlessData;
+import io.gramme.node.restore.UnjoinedDataDetector;
 import io.gramme.node.storage.engine.Engine;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,7 @@ final class NodeShards {
     private final NodeRepair repair;
     private final HintTotals hints;
     private final Drain drain;
-    private final SeatlessData seatless;
+    private final UnjoinedDataDetector seatless;
     private final NodeRequests requests;
 
     /** @param doubts the untrusted partitions that an earlier process saved */
@@ -47,7 +47,7 @@ final class NodeShards {
         for (int shard = 0; shard < all.size(); shard++) {
             coordinators.add(new Coordinators(shard, node.board().views(shard), ports.loops(), own));
         }
-        new ClockWatch(
+        new ClockSkewMonitor(
                         ports.agreed(),
                         all.get(0).clocks(),
                         node.board(),
@@ -58,7 +58,7 @@ final class NodeShards {
                 new NodeTrust.Ports(
                         ports.control().loop(),
                         ports.control().timers(),
-                        NodeDisk.Cell.DOUBTS.writer(ports),
+                        NodeDisk.Cell.UNTRUSTED_PARTITIONS.writer(ports),
                         ports.cells(),
                         ports.fatal()),
                 membership,
@@ -78,7 +78,7 @@ final class NodeShards {
         this.hints = new HintTotals(ports.loops(), this::hints);
         this.drain = new Drain(
                 new Drain.Ports(tasks, node.board(), ports.control().timers(), hints::view, this::turnClientsAway));
-        this.seatless = new SeatlessData(ports.loops(), membership, node.events());
+        this.seatless = new UnjoinedDataDetector(ports.loops(), membership, node.events());
         this.requests = new NodeRequests(
                 ports.clock(),
                 ports.control().timers(),
@@ -141,7 +141,7 @@ final class NodeShards {
     }
 
     /** Returns the check for data held by a node that is not a ring member. */
-    SeatlessData seatless() {
+    UnjoinedDataDetector seatless() {
         return seatless;
     }
 }

@@ -1,7 +1,7 @@
 package io.gramme.node.app;
 
-import io.gramme.node.membership.Bar;
 import io.gramme.node.membership.ClusterView;
+import io.gramme.node.membership.WriteBlock;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -22,7 +22,7 @@ final class Readiness {
             waiting.add("peers to confirm that this data directory is not an old copy");
         } else if (node.shards.drain().isDrained()) {
             waiting.add("gramme node undrain");
-        } else if (node.isBarred(Bar.UNANSWERED) || node.isBarred(Bar.SETTINGS)) {
+        } else if (node.isBarred(WriteBlock.UNANSWERED) || node.isBarred(WriteBlock.SETTINGS)) {
             // Until then it forwards writes, and right after bootstrap no node would accept them.
             waiting.add("a first response from other nodes, with the bucket settings");
         }

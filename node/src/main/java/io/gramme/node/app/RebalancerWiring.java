@@ -3,9 +3,9 @@ package io.gramme.node.app;
 import io.gramme.node.background.Background;
 import io.gramme.node.background.BackgroundBudget;
 import io.gramme.node.config.GrammeConfig;
+import io.gramme.node.membership.ClusterViewPublisher;
 import io.gramme.node.membership.LocalIdentity;
 import io.gramme.node.membership.Membership;
-import io.gramme.node.membership.ViewBoard;
 import io.gramme.node.metrics.BackgroundMetrics.Task;
 import io.gramme.node.rebalance.RebalancePorts;
 import io.gramme.node.rebalance.Rebalancer;
@@ -24,7 +24,7 @@ final class RebalancerWiring {
     record With(
             LocalIdentity identity,
             Membership membership,
-            ViewBoard board,
+            ClusterViewPublisher board,
             RingService rings,
             NodeTransport transport,
             BackgroundBudget budget,

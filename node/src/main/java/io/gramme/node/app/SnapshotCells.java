@@ -1,10 +1,10 @@
 package io.gramme.node.app;
 
-import static io.gramme.node.storage.engine.Companion.When.AFTER;
-import static io.gramme.node.storage.engine.Companion.When.BEFORE;
-import static io.gramme.node.storage.engine.Companion.When.THROUGHOUT;
+import static io.gramme.node.storage.engine.SnapshotCompanion.When.AFTER;
+import static io.gramme.node.storage.engine.SnapshotCompanion.When.BEFORE;
+import static io.gramme.node.storage.engine.SnapshotCompanion.When.THROUGHOUT;
 
-import io.gramme.node.storage.engine.Companion;
+import io.gramme.node.storage.engine.SnapshotCompanion;
 import java.util.List;
 
 /**
@@ -13,17 +13,17 @@ import java.util.List;
  */
 final class SnapshotCells {
     /** The ring must not change during a snapshot, or a moving partition could be missing from every part. */
-    static final Companion RING = cell(NodeDisk.Cell.RING, THROUGHOUT);
+    static final SnapshotCompanion RING = cell(NodeDisk.Cell.RING, THROUGHOUT);
 
-    static final List<Companion> ALL = List.of(
+    static final List<SnapshotCompanion> ALL = List.of(
             RING,
             cell(NodeDisk.Cell.KEYS, BEFORE),
             // A transfer's cursor asserts which keys are present.
             cell(NodeDisk.Cell.TENURES, BEFORE),
             // Copied afterwards, so that all dots in the data belong to this generation or an older one.
             cell(NodeDisk.Cell.IDENTITY, AFTER),
-            cell(NodeDisk.Cell.FENCES, AFTER),
-            cell(NodeDisk.Cell.DOUBTS, AFTER),
+            cell(NodeDisk.Cell.PURGE_HORIZONS, AFTER),
+            cell(NodeDisk.Cell.UNTRUSTED_PARTITIONS, AFTER),
             cell(NodeDisk.Cell.BUCKETS, AFTER),
             // A restored cluster must still require authentication.
             cell(NodeDisk.Cell.TOKENS, AFTER),
@@ -31,7 +31,7 @@ final class SnapshotCells {
 
     private SnapshotCells() {}
 
-    private static Companion cell(NodeDisk.Cell cell, Companion.When when) {
-        return new Companion(NodeDisk.META + "/" + cell.file(), when);
+    private static SnapshotCompanion cell(NodeDisk.Cell cell, SnapshotCompanion.When when) {
+        return new SnapshotCompanion(NodeDisk.META + "/" + cell.file(), when);
     }
 }

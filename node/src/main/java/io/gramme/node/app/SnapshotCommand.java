@@ -4,13 +4,13 @@ import io.gramme.node.http.data.ExportLines;
 import io.gramme.node.runtime.Clock;
 import io.gramme.node.runtime.DurableCell;
 import io.gramme.node.runtime.nio.NioFiles;
-import io.gramme.node.snapshot.SnapshotFolders;
+import io.gramme.node.snapshot.SnapshotMerger;
 import io.gramme.node.storage.engine.ClusterManifest;
 import io.gramme.node.storage.engine.Restore;
 import io.gramme.node.topology.RingService;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
-import io.gramme.ring.text.FileFaults;
+import io.gramme.ring.text.FileErrors;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -67,7 +67,7 @@ final class SnapshotCommand {
             Restore.copy(from, "", to);
             tellWhatItIs(from, to, errors);
         } catch (IOException fault) {
-            errors.println("gramme: " + target + " could not be restored: " + FileFaults.words(fault));
+            errors.println("gramme: " + target + " could not be restored: " + FileErrors.words(fault));
             return FAILED;
         }
         out.println(target + " is restored; start a node with it: gramme server --node.dataDir " + target);
@@ -99,20 +99,20 @@ final class SnapshotCommand {
         }
     }
 
-    private static List<SnapshotFolders.Folder> parts(List<Path> folders) throws IOException {
-        List<SnapshotFolders.Folder> parts = new ArrayList<>();
+    private static List<SnapshotMerger.PartDirectory> parts(List<Path> folders) throws IOException {
+        List<SnapshotMerger.PartDirectory> parts = new ArrayList<>();
         for (Path folder : folders) {
             if (!Files.isDirectory(folder)) {
                 throw new IOException(folder + " is not a directory");
             }
             NioFiles files = new NioFiles(folder);
-            parts.add(new SnapshotFolders.Folder(folder.toString(), files, NodeDisk.Cell.BUCKETS.in(files)));
+            parts.add(new SnapshotMerger.PartDirectory(folder.toString(), files, NodeDisk.Cell.BUCKETS.in(files)));
         }
         return parts;
     }
 
     private static int export(List<Path> folders, Clock clock, PrintStream out, PrintStream errors) {
-        try (SnapshotFolders snapshot = SnapshotFolders.open(parts(folders), clock)) {
+        try (SnapshotMerger snapshot = SnapshotMerger.open(parts(folders), clock)) {
             snapshot.warnings().forEach(warning -> errors.println("! " + warning));
             ExportLines lines = new ExportLines();
             long keys;
@@ -121,9 +121,8 @@ final class SnapshotCommand {
             }
             // PrintStream does not throw on write errors.
             if (out.checkError()) {
-                errors.println(
-                        "gramme: the export could not be written completely: the output disk is full,"
-                                + " or the reading program has exited");
+                errors.println("gramme: the export could not be written completely: the output disk is full,"
+                        + " or the reading program has exited");
                 return FAILED;
             }
             errors.println(keys + " keys written");
@@ -134,7 +133,7 @@ final class SnapshotCommand {
             }
             return OK;
         } catch (IOException fault) {
-            errors.println("gramme: " + FileFaults.words(fault));
+            errors.println("gramme: " + FileErrors.words(fault));
             return FAILED;
         }
     }

@@ -11,7 +11,7 @@
  *       services of one event loop, and {@code NodeShards} those that span shards. The node can now respond to peers.
  *   <li>{@code NodeProcess} opens the peer, data and admin ports. {@code Node.start} discovers or bootstraps the
  *       cluster.
- *   <li>On the first ring, {@code NodeSeating} opens the store if necessary and gives every shard its actor identity.
+ *   <li>On the first ring, {@code NodeActivation} opens the store if necessary and gives every shard its actor identity.
  *       The node is now ready.
  * </ol>
  *

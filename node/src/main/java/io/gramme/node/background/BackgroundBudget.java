@@ -52,7 +52,7 @@ public final class BackgroundBudget {
 
     /** Wraps one loop's coordinator metrics so that the budget observes client latency. */
     public CoordinatorMetrics watching(CoordinatorMetrics metrics) {
-        return new ForegroundWatch(
+        return new ClientLatencyObserver(
                 metrics,
                 ports.clock,
                 window ->
@@ -61,7 +61,7 @@ public final class BackgroundBudget {
 
     /** Wraps one loop's admission metrics so that the budget observes load shedding. */
     public AdmissionMetrics watching(AdmissionMetrics metrics) {
-        return new ShedWatch(
+        return new LoadSheddingObserver(
                 metrics,
                 ports.clock,
                 () -> ports.control.execute(() -> core.pressure().onShed(ports.clock.monotonicNanos())));

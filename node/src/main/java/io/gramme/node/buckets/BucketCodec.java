@@ -58,7 +58,8 @@ final class BucketCodec {
             int version = in.readUnsignedByte();
             int count = in.readInt();
             if (version != VERSION || count < 0 || count > MOST_BUCKETS) {
-                throw new IllegalArgumentException("cannot decode " + count + " bucket settings in format version " + version);
+                throw new IllegalArgumentException(
+                        "cannot decode " + count + " bucket settings in format version " + version);
             }
             SortedMap<BucketName, BucketEntry> entries = new TreeMap<>();
             for (int i = 0; i < count; i++) {

@@ -25,7 +25,8 @@ record BucketEntry(
                 || siblingsStamp < 0
                 || settings.siblings() != null
                 || (siblings == null) != (siblingsStamp == 0)) {
-            throw new IllegalArgumentException("invalid bucket entry with timestamps " + stamp + " and " + siblingsStamp);
+            throw new IllegalArgumentException(
+                    "invalid bucket entry with timestamps " + stamp + " and " + siblingsStamp);
         }
     }
 

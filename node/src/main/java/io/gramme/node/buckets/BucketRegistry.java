@@ -5,11 +5,11 @@ import io.gramme.node.buckets.BucketEditor.Refused;
 import io.gramme.node.buckets.BucketEditor.Saved;
 import io.gramme.node.buckets.BucketEditor.Waiting;
 import io.gramme.node.buckets.BucketSettings.Siblings;
-import io.gramme.node.membership.Bar;
-import io.gramme.node.membership.ViewBoard;
+import io.gramme.node.membership.ClusterViewPublisher;
+import io.gramme.node.membership.WriteBlock;
 import io.gramme.node.runtime.SerialExecutor;
-import io.gramme.node.spread.Spread;
-import io.gramme.node.spread.SpreadMap;
+import io.gramme.node.spread.MetadataMap;
+import io.gramme.node.spread.MetadataReplicator;
 import io.gramme.node.transport.BucketMessage.SettingsPush;
 import io.gramme.node.transport.BucketMessage.SettingsReply;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the settings of all buckets: applies edits and publishes an immutable copy to every shard. A {@link SpreadMap}
+ * Holds the settings of all buckets: applies edits and publishes an immutable copy to every shard. A {@link MetadataMap}
  * stores and replicates them. Confined to the control loop.
  */
 public final class BucketRegistry {
@@ -36,21 +36,21 @@ public final class BucketRegistry {
     private final IntSupplier level;
     private final SerialExecutor control;
     private final List<ShardBuckets> shards = new ArrayList<>();
-    private final SpreadMap<BucketName, BucketEntry> map;
+    private final MetadataMap<BucketName, BucketEntry> map;
 
     /**
      * @param replicas N, the upper bound of r, w, pr and pw
      * @param level supplies the cluster's current feature level; called on the control loop
      * @param stored the cell's contents at startup
      */
-    public BucketRegistry(SpreadMap.Ports ports, int replicas, IntSupplier level, Optional<byte[]> stored) {
+    public BucketRegistry(MetadataMap.Ports ports, int replicas, IntSupplier level, Optional<byte[]> stored) {
         this.replicas = replicas;
         this.level = level;
         this.control = ports.loops().get(0);
         for (SerialExecutor loop : ports.loops()) {
             shards.add(new ShardBuckets(this, loop));
         }
-        map = new SpreadMap<>(ports, new BucketRules(ports.events(), ports.loops(), shards), stored);
+        map = new MetadataMap<>(ports, new BucketRules(ports.events(), ports.loops(), shards), stored);
         shards.forEach(shard -> shard.take(BucketRules.effective(map.entries())));
     }
 
@@ -65,18 +65,18 @@ public final class BucketRegistry {
     }
 
     /** The replicated metadata map of the bucket settings. */
-    public SpreadMap<?, ?> map() {
+    public MetadataMap<?, ?> map() {
         return map;
     }
 
     /** Describes how the map is replicated. A node does not coordinate while its settings may be stale. */
-    public static Spread.Kind<?> kind(ViewBoard board) {
-        return new Spread.Kind<>(
+    public static MetadataReplicator.Kind<?> kind(ClusterViewPublisher board) {
+        return new MetadataReplicator.Kind<>(
                 ANNOUNCEMENT,
                 SettingsPush.class,
                 SettingsPush::new,
                 SettingsReply::new,
-                behind -> board.bar(Bar.SETTINGS, behind));
+                behind -> board.bar(WriteBlock.SETTINGS, behind));
     }
 
     void change(byte[] bucket, UnaryOperator<BucketSettings> change, Consumer<Edited> onEdited) {
@@ -135,7 +135,8 @@ public final class BucketRegistry {
     }
 
     private static String fixed(@Nullable Siblings siblings) {
-        return "siblings is " + BucketRules.lower(siblings) + " and cannot be changed: merged versions cannot be separated again";
+        return "siblings is " + BucketRules.lower(siblings)
+                + " and cannot be changed: merged versions cannot be separated again";
     }
 
     private void edit(BucketName name, BucketEntry before, BucketEntry after, Consumer<Edited> onEdited) {
@@ -145,7 +146,7 @@ public final class BucketRegistry {
     }
 
     /** The result of a change after all live nodes have acknowledged it or the wait has timed out. */
-    private Edited edited(BucketName name, BucketEntry before, BucketEntry after, SpreadMap.Reach reach) {
+    private Edited edited(BucketName name, BucketEntry before, BucketEntry after, MetadataMap.ReplicationResult reach) {
         if (reach.waiting()) {
             return new Waiting();
         }
@@ -155,8 +156,7 @@ public final class BucketRegistry {
         }
         return now.holds(before, after)
                 ? new Saved(!before.isSet(), now.effective(), reach.pending())
-                : new Refused("a concurrent change replaced this one;"
-                        + " check the settings and retry");
+                : new Refused("a concurrent change replaced this one;" + " check the settings and retry");
     }
 
     SerialExecutor control() {

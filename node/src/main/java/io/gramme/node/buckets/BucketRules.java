@@ -3,7 +3,7 @@ package io.gramme.node.buckets;
 import io.gramme.node.buckets.BucketSettings.Siblings;
 import io.gramme.node.membership.ClusterEvents;
 import io.gramme.node.runtime.SerialExecutor;
-import io.gramme.node.spread.SpreadMap;
+import io.gramme.node.spread.MetadataMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Merges bucket settings and publishes them to the shards. Confined to the control loop. */
-final class BucketRules implements SpreadMap.Rules<BucketName, BucketEntry> {
+final class BucketRules implements MetadataMap.Rules<BucketName, BucketEntry> {
     private final ClusterEvents events;
     private final List<SerialExecutor> loops;
     private final List<ShardBuckets> shards;

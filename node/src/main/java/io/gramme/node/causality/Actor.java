@@ -6,7 +6,7 @@ package io.gramme.node.causality;
  *
  * <p>An actor belongs to one key on one node and is never reused. The ring assigns each node index only once, the
  * generation rises with each restore, clone or corruption, and the actor number comes from a durably reserved counter
- * range ({@link ActorLease}).
+ * range ({@link CounterRangeAllocator}).
  */
 public final class Actor {
     /** The exclusive upper bound of node indices. */

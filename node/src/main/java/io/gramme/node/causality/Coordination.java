@@ -25,10 +25,10 @@ public final class Coordination {
     public static final int MAX_ISOLATED_DOTS = 64;
 
     private final ActorIdentity identity;
-    private final EpochRange epochs;
+    private final ShardActorNumbers epochs;
 
-    /** @param epochs must have an actor number available at each write; see {@link EpochRange#isExhausted} */
-    public Coordination(ActorIdentity identity, EpochRange epochs) {
+    /** @param epochs must have an actor number available at each write; see {@link ShardActorNumbers#isExhausted} */
+    public Coordination(ActorIdentity identity, ShardActorNumbers epochs) {
         this.identity = identity;
         this.epochs = epochs;
     }

@@ -110,7 +110,7 @@ final class RecordMerge {
         Sibling chosen = mine;
         if (!mine.sameWrite(theirs)) {
             doubledDots++;
-            chosen = DoubledDot.choose(mine, theirs);
+            chosen = DuplicateDots.choose(mine, theirs);
         } else if (!mine.aliases().equals(theirs.aliases())) {
             chosen = mine.collapse(theirs);
         }

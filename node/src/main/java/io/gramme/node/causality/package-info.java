@@ -5,8 +5,8 @@
  * <p>Invariants: a dot always identifies the same write; a record's context covers exactly the writes that the record
  * reflects; the merge is commutative, associative and idempotent and depends on neither clocks nor settings.
  *
- * <p>Thread rule: the package has no I/O, clocks or threads. Values are immutable. {@link ActorLease},
- * {@link EpochRange}, {@link HybridClock} and {@link ContextTokens} are each confined to one event loop.
+ * <p>Thread rule: the package has no I/O, clocks or threads. Values are immutable. {@link CounterRangeAllocator},
+ * {@link ShardActorNumbers}, {@link HybridClock} and {@link EncodedContexts} are each confined to one event loop.
  */
 @NullMarked
 package io.gramme.node.causality;

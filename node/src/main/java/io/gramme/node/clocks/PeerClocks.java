@@ -5,8 +5,8 @@ import io.gramme.node.membership.ClusterViews;
 import io.gramme.node.runtime.Clock;
 import io.gramme.node.runtime.Randomness;
 import io.gramme.node.runtime.Timers;
-import io.gramme.node.transport.ClockMessage.ClockAsk;
-import io.gramme.node.transport.ClockMessage.ClockIs;
+import io.gramme.node.transport.ClockMessage.ClockReply;
+import io.gramme.node.transport.ClockMessage.ClockRequest;
 import io.gramme.node.transport.Transport;
 import io.gramme.ring.Member;
 import io.gramme.ring.NodeId;
@@ -46,7 +46,7 @@ public final class PeerClocks {
     private static final long KEPT_MILLIS = 3_600_000;
 
     private final Ports ports;
-    private final TreeMap<NodeId, Heard> heard = new TreeMap<>();
+    private final TreeMap<NodeId, ClockReading> heard = new TreeMap<>();
     private Bounds bounds = Bounds.NONE;
     private long pauseMillis = FIRST_PAUSE_MILLIS;
     private boolean known;
@@ -62,7 +62,7 @@ public final class PeerClocks {
      *
      * @param distanceMillis the peer's wall clock minus this node's monotonic clock
      */
-    private record Heard(long distanceMillis, long atMillis) {}
+    private record ClockReading(long distanceMillis, long atMillis) {}
 
     /**
      * The two peer clocks that bound the median of all clocks, including this node's, as offsets from this node's
@@ -96,9 +96,9 @@ public final class PeerClocks {
         this.ports = ports;
         ports.transport()
                 .handle(
-                        ClockAsk.class,
+                        ClockRequest.class,
                         (ask, responder) -> responder.reply(
-                                new ClockIs(Math.max(0, ports.clock().ownWallMillis()))));
+                                new ClockReply(Math.max(0, ports.clock().ownWallMillis()))));
         ports.views().onChange((before, after) -> {
             if (before.ring() == null && after.ring() != null) {
                 askSome();
@@ -156,8 +156,8 @@ public final class PeerClocks {
     private void askSome() {
         for (NodeId peer : chosen()) {
             long sent = ports.clock().monotonicMillis();
-            ports.transport().request(peer, new ClockAsk(), ANSWER_MILLIS, outcome -> {
-                if (outcome instanceof ClockIs is) {
+            ports.transport().request(peer, new ClockRequest(), ANSWER_MILLIS, outcome -> {
+                if (outcome instanceof ClockReply is) {
                     onAnswer(peer, is.wallMillis(), sent);
                 }
             });
@@ -167,7 +167,7 @@ public final class PeerClocks {
     private void onAnswer(NodeId peer, long wallMillis, long sentMillis) {
         long now = ports.clock().monotonicMillis();
         long middle = sentMillis + (now - sentMillis) / 2;
-        heard.put(peer, new Heard(wallMillis - middle, now));
+        heard.put(peer, new ClockReading(wallMillis - middle, now));
         pauseMillis = PAUSE_MILLIS;
         settle();
     }
@@ -206,7 +206,7 @@ public final class PeerClocks {
     private long[] distances(long now, long ageMillis) {
         return heard.values().stream()
                 .filter(one -> now - one.atMillis() <= ageMillis)
-                .mapToLong(Heard::distanceMillis)
+                .mapToLong(ClockReading::distanceMillis)
                 .sorted()
                 .toArray();
     }

@@ -5,7 +5,7 @@ import io.gramme.node.config.ConfigResult.Rejected;
 import io.gramme.node.config.ConfigSources.TextFiles;
 import io.gramme.node.config.GrammeConfig.Tls;
 import io.gramme.node.config.GrammeConfig.Token;
-import io.gramme.ring.text.FileFaults;
+import io.gramme.ring.text.FileErrors;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -48,7 +48,7 @@ public final class ConfigLoader {
             sources.file().ifPresent(file -> yaml.tellOfHiddenCharacters(file.text()));
             return new Rejected(List.copyOf(faults));
         }
-        GrammeConfig config = new Assembly(values).config(secret, previous, tokens);
+        GrammeConfig config = new ConfigBuilder(values).config(secret, previous, tokens);
         return new Loaded(config, shown(values, tokens), List.copyOf(warnings));
     }
 
@@ -93,7 +93,7 @@ public final class ConfigLoader {
 
     /** Validates the TLS files and returns warnings about certificates that clients may reject. */
     private List<String> tls(Values values, Optional<Instant> now) {
-        Tls tls = new Assembly(values).tls();
+        Tls tls = new ConfigBuilder(values).tls();
         if (!tls.isOn()) {
             return List.of();
         }
@@ -109,19 +109,19 @@ public final class ConfigLoader {
         try {
             return files.read(path);
         } catch (IOException unreadable) {
-            values.refuse(setting, "cannot be read: " + FileFaults.words(path, unreadable));
+            values.refuse(setting, "cannot be read: " + FileErrors.words(path, unreadable));
             return "";
         }
     }
 
-    private List<ConfigResult.Shown> shown(Values values, List<Token> tokens) {
-        List<ConfigResult.Shown> shown = new ArrayList<>(values.shown());
+    private List<ConfigResult.EffectiveSetting> shown(Values values, List<Token> tokens) {
+        List<ConfigResult.EffectiveSetting> shown = new ArrayList<>(values.shown());
         Node node = layers.tokens();
         if (node != null) {
             String names = String.join(",", tokens.stream().map(Token::name).toList());
             shown.add(
                     Schema.keys().indexOf(Schema.TOKENS),
-                    new ConfigResult.Shown(Schema.TOKENS, "names " + names, yaml.at(node)));
+                    new ConfigResult.EffectiveSetting(Schema.TOKENS, "names " + names, yaml.at(node)));
         }
         return List.copyOf(shown);
     }

@@ -1,6 +1,6 @@
 package io.gramme.node.config;
 
-import io.gramme.node.config.ConfigResult.Shown;
+import io.gramme.node.config.ConfigResult.EffectiveSetting;
 import java.util.List;
 
 /** Prints a configuration as YAML that loads as the same configuration, except for secrets and access tokens. */
@@ -12,10 +12,10 @@ public final class ConfigPrinter {
      *
      * @param withOrigin whether to add each setting's origin as a comment
      */
-    public static String print(List<Shown> settings, boolean withOrigin) {
+    public static String print(List<EffectiveSetting> settings, boolean withOrigin) {
         StringBuilder out = new StringBuilder();
         String section = "";
-        for (Shown setting : settings) {
+        for (EffectiveSetting setting : settings) {
             int dot = setting.key().indexOf('.');
             if (!setting.key().substring(0, dot).equals(section)) {
                 section = setting.key().substring(0, dot);

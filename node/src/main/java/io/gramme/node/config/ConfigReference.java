@@ -20,7 +20,7 @@ public final class ConfigReference {
 
             Durations, sizes and booleans accept the [common notations](units.md), such as `2 h`, `64KB` and `Yes`.
             Keywords are case-insensitive. In environment variables and flags, lists are separated by commas.
-            
+
             A node does not start if its configuration is invalid or has an unknown key. It reports all errors together,
             each with the value, its origin and the allowed values. `gramme config check` runs the same checks without
             starting a node, and `gramme config print --show-origin` shows the effective settings.

@@ -10,7 +10,7 @@ public sealed interface ConfigResult {
      * @param shown all settings in order, for printing
      * @param warnings about settings that are allowed but risky; logged at startup
      */
-    record Loaded(GrammeConfig config, List<Shown> shown, List<String> warnings) implements ConfigResult {}
+    record Loaded(GrammeConfig config, List<EffectiveSetting> shown, List<String> warnings) implements ConfigResult {}
 
     /** There is at least one error, so the node does not start. */
     record Rejected(List<Fault> faults) implements ConfigResult {}
@@ -21,5 +21,5 @@ public sealed interface ConfigResult {
      * @param text the configured or default value; {@code ***} for a secret that is set
      * @param origin {@code default}, {@code gramme.yaml:4}, {@code environment NAME} or {@code flag --key}
      */
-    record Shown(String key, String text, String origin) {}
+    record EffectiveSetting(String key, String text, String origin) {}
 }

@@ -62,7 +62,7 @@ final class CrossChecks {
         quorum(Schema.PW, values.get(Schema.PW));
         boolean chosen =
                 values.get(Schema.R).isPresent() || values.get(Schema.W).isPresent();
-        int majority = Assembly.majority(n);
+        int majority = ConfigBuilder.majority(n);
         if (chosen
                 && values.get(Schema.R).orElse(majority) + values.get(Schema.W).orElse(majority) <= n) {
             warnings.add("replication.r + replication.w is not above replication.n:"
@@ -135,7 +135,9 @@ final class CrossChecks {
         if (values.readable(Schema.PEER, Schema.ADVERTISE)
                 && values.get(Schema.PEER).isWildcard()
                 && values.get(Schema.ADVERTISE).isEmpty()) {
-            values.refuse(Schema.PEER, "binds all addresses, so listen.advertise must be set to a host that others can reach");
+            values.refuse(
+                    Schema.PEER,
+                    "binds all addresses, so listen.advertise must be set to a host that others can reach");
         }
     }
 
@@ -150,7 +152,8 @@ final class CrossChecks {
                 || !values.isSet(Schema.TLS_CERT)) {
             return;
         }
-        warnings.add("tls.mode is optional, so plain HTTP is also accepted; set it to on once every client uses https://");
+        warnings.add(
+                "tls.mode is optional, so plain HTTP is also accepted; set it to on once every client uses https://");
         if (values.isSet(Schema.TLS_CLIENT_CA)) {
             warnings.add("tls.clientCa is set, so plain HTTP requests are still rejected:"
                     + " they have no client certificate");
@@ -167,8 +170,9 @@ final class CrossChecks {
             expose(Schema.PEER, peersNeed());
         }
         if (values.get(Schema.ALLOWED_ORIGINS).contains("*")) {
-            warnings.add("listen.allowedOrigins is *: any web page opened in a browser that can reach this node can use it"
-                    + " (with auth.tokens, only a page that has a token)");
+            warnings.add(
+                    "listen.allowedOrigins is *: any web page opened in a browser that can reach this node can use it"
+                            + " (with auth.tokens, only a page that has a token)");
         }
     }
 
@@ -207,7 +211,8 @@ final class CrossChecks {
             return;
         }
         if (values.get(Schema.INSECURE)) {
-            warnings.add(listener.key() + " can be reached from other machines " + need.get().meaning + " (listen.insecure)");
+            warnings.add(listener.key() + " can be reached from other machines " + need.get().meaning
+                    + " (listen.insecure)");
         } else {
             values.refuse(
                     listener,

@@ -112,7 +112,8 @@ final class Layers {
         new TreeMap<>(flags).forEach((flag, text) -> {
             String key = Schema.IN_A_WORD.getOrDefault(flag, flag);
             if (key.equals(Schema.TOKENS)) {
-                faults.add(new Fault(key, "", "flag --" + key, "can be set only in the file or through auth.tokensFile"));
+                faults.add(
+                        new Fault(key, "", "flag --" + key, "can be set only in the file or through auth.tokensFile"));
             } else if (!accepted.contains(key)) {
                 faults.add(unknown(key, "flag --" + key, known));
             } else {

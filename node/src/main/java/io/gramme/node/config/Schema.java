@@ -26,31 +26,35 @@ final class Schema {
             ValueTypes.name(),
             "gramme",
             "Name of the cluster, the same on all nodes. A new node does not join a cluster with a"
- + " different name.");
+                    + " different name.");
     static final Setting<List<Address>> SEEDS = add(
             "cluster.seeds",
             ValueTypes.list(ValueTypes.address(), 64),
             "",
             "Peer addresses used to find the cluster; the same list on all nodes. Only a node that is"
- + " in its own list takes part in bootstrap.");
+                    + " in its own list takes part in bootstrap.");
     static final Setting<OptionalInt> BOOTSTRAP_EXPECT = add(
             "cluster.bootstrapExpect",
             ValueTypes.or("all", ValueTypes.whole(1, 64)),
             "all",
             "Number of initial members that must be in contact before the cluster bootstraps; `all` is"
- + " the number of seeds.");
-    static final Setting<Optional<Secret>> SECRET =
-            addSecret("cluster.secret", "Shared secret that authenticates peers. Without one, only a loopback peer address is safe.");
+                    + " the number of seeds.");
+    static final Setting<Optional<Secret>> SECRET = addSecret(
+            "cluster.secret",
+            "Shared secret that authenticates peers. Without one, only a loopback peer address is safe.");
     static final Setting<Optional<String>> SECRET_FILE = add(
-            "cluster.secretFile", ValueTypes.optionalPath(), "", "File that contains the secret, as an alternative to `secret`.");
-    static final Setting<Optional<Secret>> PREVIOUS_SECRET = addSecret(
-            "cluster.previousSecret", "A second secret that is still accepted during a secret rotation.");
+            "cluster.secretFile",
+            ValueTypes.optionalPath(),
+            "",
+            "File that contains the secret, as an alternative to `secret`.");
+    static final Setting<Optional<Secret>> PREVIOUS_SECRET =
+            addSecret("cluster.previousSecret", "A second secret that is still accepted during a secret rotation.");
     static final Setting<Optional<String>> PREVIOUS_SECRET_FILE = add(
             "cluster.previousSecretFile",
             ValueTypes.optionalPath(),
             "",
             "File that contains the previous secret, as an alternative to `previousSecret`. An empty"
- + " file means none.");
+                    + " file means none.");
 
     static final Setting<String> NODE_NAME =
             add("node.name", ValueTypes.name(), "n1", "Name of this node, unique in its cluster.");
@@ -71,14 +75,20 @@ final class Schema {
             ValueTypes.or("auto", ValueTypes.powerOfTwo(1, 16)),
             "auto",
             "Number of event loops that share the partitions; `auto` is the number of cores, rounded"
- + " down to a power of two. May be changed at any restart.");
+                    + " down to a power of two. May be changed at any restart.");
 
     static final Setting<Address> DATA = add(
-            "listen.data", ValueTypes.address(), "127.0.0.1:7070", "Address of the data API (HTTP). Port 0 lets the system choose.");
-    static final Setting<Address> ADMIN =
-            add("listen.admin", ValueTypes.address(), "127.0.0.1:7071", "Address of the admin API, health and metrics (HTTP).");
-    static final Setting<Address> PEER =
-            add("listen.peer", ValueTypes.address(), "127.0.0.1:7072", "Address for traffic between nodes (TCP and UDP).");
+            "listen.data",
+            ValueTypes.address(),
+            "127.0.0.1:7070",
+            "Address of the data API (HTTP). Port 0 lets the system choose.");
+    static final Setting<Address> ADMIN = add(
+            "listen.admin",
+            ValueTypes.address(),
+            "127.0.0.1:7071",
+            "Address of the admin API, health and metrics (HTTP).");
+    static final Setting<Address> PEER = add(
+            "listen.peer", ValueTypes.address(), "127.0.0.1:7072", "Address for traffic between nodes (TCP and UDP).");
     static final Setting<Optional<String>> ADVERTISE = add(
             "listen.advertise",
             ValueTypes.host(),
@@ -100,7 +110,7 @@ final class Schema {
             ValueTypes.tlsMode(),
             "on",
             "With `on`, both HTTP ports use TLS once `cert` is set. `optional` also accepts plain HTTP"
- + " while clients migrate."
+                    + " while clients migrate."
                     + " `off`, also written `tls: off`, is for nodes behind a mesh or proxy that encrypts.");
     static final Setting<Optional<String>> TLS_CERT = add(
             "tls.cert",
@@ -117,7 +127,7 @@ final class Schema {
             ValueTypes.optionalPath(),
             "",
             "PEM file with the certificate authorities (CAs) for client certificates. If it is set,"
- + " every client needs a certificate.");
+                    + " every client needs a certificate.");
 
     static final Setting<Integer> N =
             add("replication.n", ValueTypes.whole(1, 7), "3", "Number of replicas of each key. Fixed at bootstrap.");
@@ -131,10 +141,13 @@ final class Schema {
             ValueTypes.or("majority", ValueTypes.whole(1, 7)),
             "majority",
             "Default number of durable acknowledgements that a write waits for, at most `n`.");
-    static final Setting<Integer> PR =
-            add("replication.pr", ValueTypes.whole(0, 7), "0", "Number of a read's responses that must come from owners.");
-    static final Setting<Integer> PW =
-            add("replication.pw", ValueTypes.whole(0, 7), "0", "Number of a write's acknowledgements that must come from owners.");
+    static final Setting<Integer> PR = add(
+            "replication.pr", ValueTypes.whole(0, 7), "0", "Number of a read's responses that must come from owners.");
+    static final Setting<Integer> PW = add(
+            "replication.pw",
+            ValueTypes.whole(0, 7),
+            "0",
+            "Number of a write's acknowledgements that must come from owners.");
     static final Setting<Boolean> SLOPPY = add(
             "replication.sloppy",
             ValueTypes.truth(),
@@ -146,8 +159,11 @@ final class Schema {
             "256",
             "Number of partitions that the key space is divided into. Fixed at bootstrap.");
 
-    static final Setting<Duration> REQUEST_TIMEOUT =
-            add("timeouts.request", ValueTypes.duration("10ms", "10m"), "2s", "Timeout of a request that does not specify one.");
+    static final Setting<Duration> REQUEST_TIMEOUT = add(
+            "timeouts.request",
+            ValueTypes.duration("10ms", "10m"),
+            "2s",
+            "Timeout of a request that does not specify one.");
     static final Setting<Duration> REPLICA_TIMEOUT = add(
             "timeouts.replica",
             ValueTypes.duration("5ms", "10m"),
@@ -159,7 +175,7 @@ final class Schema {
             ValueTypes.choice(Sync.class, Sync::text),
             "group",
             "`group` acknowledges a write after an fsync that many writes share. `interval`"
- + " acknowledges it immediately and fsyncs every `syncInterval`.");
+                    + " acknowledges it immediately and fsyncs every `syncInterval`.");
     static final Setting<Duration> SYNC_INTERVAL = add(
             "storage.syncInterval",
             ValueTypes.duration("1ms", "10s"),
@@ -178,8 +194,8 @@ final class Schema {
             ValueTypes.duration("1m", "30d"),
             "3h",
             "Age at which a hint may be dropped if enough owners are known to hold its record.");
-    static final Setting<Long> HINTS_MAX_BYTES =
-            add("hints.maxBytes", ValueTypes.size("1MiB", "16TiB"), "2GiB", "Maximum disk space for hints on this node.");
+    static final Setting<Long> HINTS_MAX_BYTES = add(
+            "hints.maxBytes", ValueTypes.size("1MiB", "16TiB"), "2GiB", "Maximum disk space for hints on this node.");
 
     static final Setting<Duration> REPAIR_INTERVAL = add(
             "repair.interval",
@@ -208,7 +224,7 @@ final class Schema {
             ValueTypes.rate("64KiB/s", "10GiB/s"),
             "4MiB/s",
             "Maximum combined rate of all background work; compaction bytes count one eighth. The rate"
- + " is reduced when client latency rises.");
+                    + " is reduced when client latency rises.");
 
     static final Setting<Duration> GOSSIP_INTERVAL =
             add("gossip.interval", ValueTypes.duration("20ms", "10s"), "200ms", "Time between two rounds of gossip.");
@@ -219,13 +235,13 @@ final class Schema {
             ValueTypes.duration("20ms", "30s"),
             "500ms",
             "Timeout of a direct probe, after which other members probe indirectly. Must be shorter"
- + " than `probeInterval`.");
+                    + " than `probeInterval`.");
     static final Setting<Integer> SUSPICION_MULTIPLIER = add(
             "gossip.suspicionMultiplier",
             ValueTypes.whole(1, 20),
             "4",
             "Minimum duration of a suspicion, in probe intervals, for up to ten members. It grows with"
- + " log10 of the cluster size.");
+                    + " log10 of the cluster size.");
 
     static final Setting<Boolean> UPGRADE_AUTO = add(
             "upgrade.auto",
@@ -286,7 +302,7 @@ final class Schema {
             ValueTypes.url(),
             "",
             "URL of the collector. If empty, the exporter's default is used:"
- + " `http://localhost:4318/v1/traces` or"
+                    + " `http://localhost:4318/v1/traces` or"
                     + " `http://localhost:9411/api/v2/spans`.");
     static final Setting<Double> TRACES_RATIO = add(
             "traces.ratio",

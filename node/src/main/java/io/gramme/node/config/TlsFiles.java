@@ -5,7 +5,7 @@ import io.gramme.node.config.GrammeConfig.Tls;
 import io.gramme.node.tls.Credentials;
 import io.gramme.node.tls.Pem;
 import io.gramme.node.tls.PemFault;
-import io.gramme.ring.text.FileFaults;
+import io.gramme.ring.text.FileErrors;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -77,7 +77,7 @@ public record TlsFiles(Credentials credentials, List<X509Certificate> clientCa) 
             } catch (PemFault unusable) {
                 refuse.accept(setting, unusable.words());
             } catch (FileSystemException | FileNotFoundException unreadable) {
-                refuse.accept(setting, "cannot be read: " + FileFaults.words(name, unreadable));
+                refuse.accept(setting, "cannot be read: " + FileErrors.words(name, unreadable));
             } catch (IOException noText) {
                 refuse.accept(setting, Pem.NO_TEXT);
             }
@@ -102,7 +102,8 @@ public record TlsFiles(Credentials credentials, List<X509Certificate> clientCa) 
         if (credentials.end().isBefore(now)) {
             warnings.add("tls.cert expired at " + credentials.end() + " and clients will reject it; renew it");
         } else if (ending().isBefore(now)) {
-            warnings.add("tls.cert expires at " + credentials.end() + "; renew it, and the node will reload it automatically");
+            warnings.add("tls.cert expires at " + credentials.end()
+                    + "; renew it, and the node will reload it automatically");
         }
         if (credentials.begin().isAfter(now)) {
             warnings.add("tls.cert is not valid before " + credentials.begin()

@@ -5,8 +5,8 @@ import java.util.function.ToLongFunction;
 
 /** Parses the per-second rate limits of an access token. */
 public final class TokenLimits {
-    public static final TokenLimits REQUESTS =
-            new TokenLimits("a number of requests per second from 1/s to 1000000/s", 1, 1_000_000, Units::countPerSecond);
+    public static final TokenLimits REQUESTS = new TokenLimits(
+            "a number of requests per second from 1/s to 1000000/s", 1, 1_000_000, Units::countPerSecond);
     public static final TokenLimits BYTES =
             new TokenLimits("a rate from 1KiB/s to 1TiB/s", 1L << 10, 1L << 40, Units::bytesPerSecond);
 

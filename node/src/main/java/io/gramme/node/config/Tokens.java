@@ -37,7 +37,8 @@ final class Tokens {
         for (int i = 0; i < elements.size(); i++) {
             Token token = token(Schema.TOKENS + "[" + i + "]", elements.get(i));
             if (!names.add(token.name())) {
-                faults.add(new Fault(Schema.TOKENS, token.name(), file.at(elements.get(i)), "is the name of two tokens"));
+                faults.add(
+                        new Fault(Schema.TOKENS, token.name(), file.at(elements.get(i)), "is the name of two tokens"));
             }
             tokens.add(token);
         }

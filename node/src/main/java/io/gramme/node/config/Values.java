@@ -84,12 +84,12 @@ final class Values {
     }
 
     /** Every setting with text and origin, in the schema's order. */
-    List<ConfigResult.Shown> shown() {
-        List<ConfigResult.Shown> shown = new ArrayList<>();
+    List<ConfigResult.EffectiveSetting> shown() {
+        List<ConfigResult.EffectiveSetting> shown = new ArrayList<>();
         for (Setting<?> setting : Schema.ALL) {
             RawValue given = raw.getOrDefault(setting.key(), new RawValue(setting.standard(), "default"));
             boolean hide = setting.secret() && !given.text().isBlank();
-            shown.add(new ConfigResult.Shown(
+            shown.add(new ConfigResult.EffectiveSetting(
                     setting.key(), hide ? "***" : given.text().strip(), given.origin()));
         }
         return shown;

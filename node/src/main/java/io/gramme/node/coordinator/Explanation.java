@@ -40,5 +40,5 @@ public record Explanation(Epoch epoch, int partition, List<Replica> replicas, in
      * @param account its stored state, or {@code null} if the query failed
      * @param failure a short reason for the failure; empty on success
      */
-    public record Replica(int node, Role role, @Nullable KeyAccount account, String failure) {}
+    public record Replica(int node, Role role, @Nullable KeyReplicaState account, String failure) {}
 }

@@ -20,5 +20,5 @@ public sealed interface WriteResult permits WriteResult.Written, RequestFailure 
             CausalContext context,
             String etag,
             @Nullable LiveView view,
-            Achieved achieved) implements WriteResult {}
+            AchievedQuorum achieved) implements WriteResult {}
 }

@@ -2,10 +2,10 @@ package io.gramme.node.handoff;
 
 import io.gramme.node.background.Task;
 import io.gramme.node.background.Tasks;
-import io.gramme.node.membership.Bar;
 import io.gramme.node.membership.ClusterView;
+import io.gramme.node.membership.ClusterViewPublisher;
 import io.gramme.node.membership.Liveness;
-import io.gramme.node.membership.ViewBoard;
+import io.gramme.node.membership.WriteBlock;
 import io.gramme.node.runtime.Timers;
 import io.gramme.node.runtime.Timers.Timer;
 import io.gramme.ring.Ring;
@@ -45,7 +45,11 @@ public final class Drain {
      * @param clients receives {@code true} to reject clients and {@code false} to serve them again
      */
     public record Ports(
-            Tasks tasks, ViewBoard board, Timers timers, Supplier<List<HintTarget>> hints, Consumer<Boolean> clients) {}
+            Tasks tasks,
+            ClusterViewPublisher board,
+            Timers timers,
+            Supplier<List<HintTarget>> hints,
+            Consumer<Boolean> clients) {}
 
     public Drain(Ports ports) {
         this.ports = ports;
@@ -90,12 +94,14 @@ public final class Drain {
 
     private String name() {
         ClusterView view = view();
-        return view.selfIndex() == ClusterView.NO_SEAT ? "a node that has not joined the ring" : view.name(view.selfIndex());
+        return view.selfIndex() == ClusterView.NOT_JOINED
+                ? "a node that has not joined the ring"
+                : view.name(view.selfIndex());
     }
 
     private void turnAway(boolean clients) {
         drained = clients;
-        ports.board().bar(Bar.DRAINING, clients);
+        ports.board().bar(WriteBlock.DRAINING, clients);
         Timer running = notice;
         if (running != null) {
             running.cancel();

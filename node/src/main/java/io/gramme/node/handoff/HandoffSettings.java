@@ -11,7 +11,8 @@ package io.gramme.node.handoff;
 public record HandoffSettings(long maxBytes, long maxAgeMillis, boolean needsDurable) {
     public HandoffSettings {
         if (maxBytes < 0 || maxAgeMillis < 0) {
-            throw new IllegalArgumentException("hint limits must not be negative: " + maxBytes + " bytes, age " + maxAgeMillis + " ms");
+            throw new IllegalArgumentException(
+                    "hint limits must not be negative: " + maxBytes + " bytes, age " + maxAgeMillis + " ms");
         }
     }
 }

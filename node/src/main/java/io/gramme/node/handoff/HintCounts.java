@@ -81,7 +81,7 @@ final class HintCounts {
         return target == null ? Long.MAX_VALUE : target.minutes.firstEntry().getValue().firstMillis;
     }
 
-    void add(int partition, HintTerms terms, int payloadBytes) {
+    void add(int partition, HintDeliveryState terms, int payloadBytes) {
         pending++;
         bytes += payloadBytes;
         long created = terms.createdMillis();
@@ -97,7 +97,7 @@ final class HintCounts {
         }
     }
 
-    void remove(int partition, HintTerms terms, int payloadBytes) {
+    void remove(int partition, HintDeliveryState terms, int payloadBytes) {
         pending--;
         bytes -= payloadBytes;
         for (int node : terms.owners().toArray()) {

@@ -22,7 +22,7 @@ import io.gramme.node.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.node.transport.ReplicaMessage.WriteAck;
 import io.gramme.node.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.transport.ReplicaMessage.WriteStatus;
-import io.gramme.node.transport.RowVersion;
+import io.gramme.node.transport.ReplicaSetVersion;
 import io.gramme.node.transport.Transport;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
@@ -160,7 +160,7 @@ public final class HintDelivery {
     private void deliverMore() {
         ClusterView view = ports.views().current();
         Ring ring = view.ring();
-        if (stopped || ring == null || view.selfIndex() == ClusterView.NO_SEAT) {
+        if (stopped || ring == null || view.selfIndex() == ClusterView.NOT_JOINED) {
             return;
         }
         for (DeliveryTarget target : List.copyOf(targets.values())) {
@@ -222,7 +222,7 @@ public final class HintDelivery {
             return;
         }
         int partition = target.partition();
-        HintTerms terms = hint.hint().terms();
+        HintDeliveryState terms = hint.hint().terms();
         Drop drop = hints.wouldDrop(terms);
         if (drop != null && HintRecipients.isCovered(ring, partition, terms)) {
             hints.drop(drop, key, partition, hint);
@@ -233,7 +233,7 @@ public final class HintDelivery {
 
     private void deliver(Ring ring, DeliveryTarget target, Key key, Hints.Current hint) {
         int partition = target.partition();
-        HintTerms terms = hint.hint().terms();
+        HintDeliveryState terms = hint.hint().terms();
         NodeSet recipients = HintRecipients.of(ring, partition, terms);
         if (recipients.isEmpty()) {
             hints.removeDelivered(key, partition, hint);
@@ -260,7 +260,7 @@ public final class HintDelivery {
         }
         ReplicaWrite write = new ReplicaWrite(
                 transfer.partition(),
-                RowVersion.of(ring, transfer.partition()),
+                ReplicaSetVersion.of(ring, transfer.partition()),
                 WriteKind.HINT_DELIVERY,
                 OWNER,
                 0,
@@ -351,7 +351,7 @@ public final class HintDelivery {
         if (!Arrays.equals(encode(hint), transfer.record())) {
             return;
         }
-        HintTerms terms = hint.hint().terms();
+        HintDeliveryState terms = hint.hint().terms();
         NodeSet left = terms.owners().without(NodeSet.of(transfer.node()));
         if (left.isEmpty()) {
             hints.removeDelivered(transfer.key(), transfer.partition(), hint);

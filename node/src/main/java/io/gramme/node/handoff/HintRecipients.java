@@ -1,7 +1,7 @@
 package io.gramme.node.handoff;
 
+import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
-import io.gramme.ring.Row;
 
 /** Chooses a hint's recipients under the current ring. Dynamo 2007 §4.6 does not cover changing replica sets. */
 final class HintRecipients {
@@ -12,9 +12,9 @@ final class HintRecipients {
      * longer owns it, all current owners are added too. Nodes that have acknowledged the record are excluded. The
      * result is empty once the hint is no longer needed.
      */
-    static NodeSet of(Ring ring, int partition, HintTerms terms) {
-        Row current = ring.current(partition);
-        Row target = ring.target(partition);
+    static NodeSet of(Ring ring, int partition, HintDeliveryState terms) {
+        ReplicaSet current = ring.current(partition);
+        ReplicaSet target = ring.target(partition);
         NodeSet staying = terms.owners().where(node -> ring.isOwnerOrTarget(partition, node));
         NodeSet more = NodeSet.EMPTY;
         if (staying.size() < terms.owners().size()) {
@@ -26,8 +26,8 @@ final class HintRecipients {
     }
 
     /** Whether the owners that acknowledged satisfy the hint's W and form a majority of the replica set. */
-    static boolean isCovered(Ring ring, int partition, HintTerms terms) {
-        Row current = ring.current(partition);
+    static boolean isCovered(Ring ring, int partition, HintDeliveryState terms) {
+        ReplicaSet current = ring.current(partition);
         int holding = terms.acknowledged().where(current::contains).size();
         return holding >= Math.max(terms.needed(), current.size() / 2 + 1);
     }

@@ -17,11 +17,11 @@ import io.gramme.node.causality.StoredRecord;
  *
  * @param stored the record's stored form; must not be modified
  */
-record HintRecord(HintTerms terms, byte[] stored) {
+record HintRecord(HintDeliveryState terms, byte[] stored) {
     private static final int VERSION = 1;
 
     byte[] encode() {
-        ByteSink sink = new ByteSink(HintTerms.MAX_BYTES + stored.length);
+        ByteSink sink = new ByteSink(HintDeliveryState.MAX_BYTES + stored.length);
         sink.raw(VERSION);
         terms.write(sink);
         sink.slice(stored, 0, stored.length);
@@ -34,13 +34,13 @@ record HintRecord(HintTerms terms, byte[] stored) {
      */
     static HintRecord decode(byte[] payload) throws MalformedRecordException {
         ByteSource source = begin(payload);
-        HintTerms terms = HintTerms.read(source);
+        HintDeliveryState terms = HintDeliveryState.read(source);
         return new HintRecord(terms, source.slice(source.remaining()).toByteArray());
     }
 
     /** Decodes only the terms, which is all that a scan needs. */
-    static HintTerms termsOf(byte[] payload) throws MalformedRecordException {
-        return HintTerms.read(begin(payload));
+    static HintDeliveryState termsOf(byte[] payload) throws MalformedRecordException {
+        return HintDeliveryState.read(begin(payload));
     }
 
     private static ByteSource begin(byte[] payload) throws MalformedRecordException {
@@ -56,7 +56,7 @@ record HintRecord(HintTerms terms, byte[] stored) {
         return RecordCodec.decodeStored(stored);
     }
 
-    HintRecord with(HintTerms newTerms) {
+    HintRecord with(HintDeliveryState newTerms) {
         return new HintRecord(newTerms, stored);
     }
 }

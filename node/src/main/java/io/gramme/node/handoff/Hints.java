@@ -176,27 +176,28 @@ public final class Hints implements HintStore {
         }
         Current before = look instanceof There there ? there.current : null;
         if (before == null) {
-            HintTerms terms = HintTerms.of(obligation, ports.clock().wallMillis());
+            HintDeliveryState terms =
+                    HintDeliveryState.of(obligation, ports.clock().wallMillis());
             return put(key, obligation, new Next(null, terms, StoredRecord.unmarked(incoming)), onDurable);
         }
-        HintTerms terms = before.hint.terms();
+        HintDeliveryState terms = before.hint.terms();
         if (tooMany(terms, obligation)) {
             return full(obligation.partition());
         }
         StoredRecord merged = before.stored.receive(incoming, records.identity());
         boolean sameRecord = merged == before.stored;
-        HintTerms next = sameRecord ? terms.joined(obligation) : terms.changed(obligation);
+        HintDeliveryState next = sameRecord ? terms.joined(obligation) : terms.changed(obligation);
         if (sameRecord && next.equals(terms)) {
             return new Kept(storage().settled(Space.HINT, key, onDurable));
         }
         return put(key, obligation, new Next(before, next, merged), onDurable);
     }
 
-    private static boolean tooMany(HintTerms terms, Obligation obligation) {
+    private static boolean tooMany(HintDeliveryState terms, Obligation obligation) {
         return terms.owners().with(obligation.owners()).size() > MAX_OWNERS;
     }
 
-    private record Next(@Nullable Current before, HintTerms terms, StoredRecord stored) {}
+    private record Next(@Nullable Current before, HintDeliveryState terms, StoredRecord stored) {}
 
     private Outcome put(Key key, Obligation obligation, Next next, OnDurable onDurable) {
         Entry entry = entryOf(next.terms, next.stored);
@@ -220,12 +221,12 @@ public final class Hints implements HintStore {
         return Full.FULL;
     }
 
-    private Entry entryOf(HintTerms terms, StoredRecord stored) {
+    private Entry entryOf(HintDeliveryState terms, StoredRecord stored) {
         Entry entry = records.entryOf(stored);
         return new Entry(entry.header(), new HintRecord(terms, entry.payload()).encode());
     }
 
-    private record Change(@Nullable Current before, HintTerms terms, Entry entry) {}
+    private record Change(@Nullable Current before, HintDeliveryState terms, Entry entry) {}
 
     private void write(Reservation room, Key key, int partition, Change change, OnDurable onDurable) {
         int bytes = change.entry.payload().length;
@@ -247,7 +248,7 @@ public final class Hints implements HintStore {
             ports.metrics().refused();
             return Full.FULL;
         }
-        int bytes = (int) Math.min(Integer.MAX_VALUE, (long) recordBytes + HintTerms.MAX_BYTES);
+        int bytes = (int) Math.min(Integer.MAX_VALUE, (long) recordBytes + HintDeliveryState.MAX_BYTES);
         ReserveOutcome room = storage().reserve(WriteKind.ORDINARY, bytes);
         return room instanceof Storage.Reserved reserved
                 ? new Reserved(reserved.reservation())
@@ -263,9 +264,9 @@ public final class Hints implements HintStore {
     public void store(Reservation room, Key key, StoredRecord coordinated, Obligation obligation, OnDurable onDurable) {
         ensureCounted(obligation.partition());
         Current before = current(key);
-        HintTerms terms;
+        HintDeliveryState terms;
         if (before == null) {
-            terms = HintTerms.of(obligation, ports.clock().wallMillis());
+            terms = HintDeliveryState.of(obligation, ports.clock().wallMillis());
         } else if (tooMany(before.hint.terms(), obligation)) {
             // Drop the owners of old rings: a fallback coordinates for all current owners, which replace them.
             terms = before.hint.terms().keptFor(NodeSet.of(obligation.owners())).changed(obligation);
@@ -297,7 +298,7 @@ public final class Hints implements HintStore {
      * Replaces the terms of a hint that {@link #current} returned in the same event loop task. Returns {@code false} if
      * the disk has no space.
      */
-    boolean amend(Key key, int partition, Current before, HintTerms terms) {
+    boolean amend(Key key, int partition, Current before, HintDeliveryState terms) {
         byte[] payload = before.hint.with(terms).encode();
         ReserveOutcome room = storage().reserve(WriteKind.RELIEF, payload.length);
         if (!(room instanceof Storage.Reserved reserved)) {
@@ -342,7 +343,7 @@ public final class Hints implements HintStore {
 
     /** Returns the reason to drop a hint once its record is on W owners, or {@code null} if there is none. */
     @Nullable
-    Drop wouldDrop(HintTerms terms) {
+    Drop wouldDrop(HintDeliveryState terms) {
         if (isPastAge(terms.createdMillis())) {
             return Drop.AGE;
         }

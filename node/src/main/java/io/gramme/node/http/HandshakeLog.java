@@ -1,6 +1,6 @@
 package io.gramme.node.http;
 
-import io.gramme.node.http.exchange.Sparing;
+import io.gramme.node.http.exchange.LogThrottle;
 import io.gramme.node.runtime.Clock;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
@@ -23,10 +23,10 @@ final class HandshakeLog extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.http");
     private static final int LINES_A_MINUTE = 10;
 
-    private final Sparing lines;
+    private final LogThrottle lines;
 
     HandshakeLog(Clock clock) {
-        this.lines = new Sparing(clock, LINES_A_MINUTE);
+        this.lines = new LogThrottle(clock, LINES_A_MINUTE);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.gramme.node.http;
 
-import io.gramme.node.http.ProtocolGuard.Patience;
+import io.gramme.node.http.ProtocolGuard.ConnectionTimeouts;
 import io.gramme.node.http.data.DataApi;
 import io.gramme.node.http.exchange.HttpExchange;
 import io.gramme.node.http.exchange.HttpSettings;
@@ -30,7 +30,7 @@ public final class HttpServers {
     private final HttpParts parts;
     private final int operators;
     private final HttpTls tls;
-    private Patience patience = Patience.USUAL;
+    private ConnectionTimeouts patience = ConnectionTimeouts.USUAL;
     private final List<HttpServer> servers = new ArrayList<>();
 
     /** The handlers and settings of both ports. */
@@ -71,7 +71,7 @@ public final class HttpServers {
     }
 
     /** Overrides the connection timeouts of ports that are opened afterwards. */
-    HttpServers with(Patience other) {
+    HttpServers with(ConnectionTimeouts other) {
         patience = other;
         return this;
     }
@@ -88,23 +88,26 @@ public final class HttpServers {
 
     /** Opens the admin port and returns the bound port. Port 0 picks a free one. */
     public CompletionStage<Integer> listenAdmin(String host, int port) {
-        Supplier<Entrance> entrance = () -> new Entrance(parts, "admin", Entrance.KEEP_NOTHING);
+        Supplier<RequestPreprocessor> entrance =
+                () -> new RequestPreprocessor(parts, "admin", RequestPreprocessor.KEEP_NOTHING);
         return listen(loops.get(0), host, port, bounded(entrance, operators, parts::admin))
                 .toCompletionStage();
     }
 
     /** Configures the data port's server on one shard. */
     private Consumer<HttpServer> data(int shard) {
-        Supplier<Entrance> entrance = () -> new Entrance(parts, "data" + shard, Entrance.VALIDATE);
+        Supplier<RequestPreprocessor> entrance =
+                () -> new RequestPreprocessor(parts, "data" + shard, RequestPreprocessor.VALIDATE);
         return bounded(entrance, parts.connectionsPerLoop(), () -> parts.data(shard));
     }
 
     /** Configures a port's server on one event loop, with a connection limit. */
     private Consumer<HttpServer> bounded(
-            Supplier<Entrance> entrances, int most, Supplier<Consumer<HttpServerRequest>> answers) {
+            Supplier<RequestPreprocessor> entrances, int most, Supplier<Consumer<HttpServerRequest>> answers) {
         return server -> {
-            Entrance entrance = entrances.get();
-            Connections connections = new Connections(vertx, most, parts.connections(), entrance::requestId);
+            RequestPreprocessor entrance = entrances.get();
+            ConnectionLimiter connections =
+                    new ConnectionLimiter(vertx, most, parts.connections(), entrance::requestId);
             Consumer<HttpServerRequest> answer = answers.get();
             Consumer<HttpServerRequest> known = request -> {
                 if (!tls.refuses(request, entrance::requestId)) {
@@ -127,7 +130,8 @@ public final class HttpServers {
     }
 
     /** Ensures that the client receives a response even if a handler throws. */
-    private static void guarded(HttpServerRequest request, Entrance entrance, Consumer<HttpServerRequest> answer) {
+    private static void guarded(
+            HttpServerRequest request, RequestPreprocessor entrance, Consumer<HttpServerRequest> answer) {
         try {
             if (!entrance.answers(request)) {
                 answer.accept(request);
@@ -137,7 +141,7 @@ public final class HttpServers {
         }
     }
 
-    private static void invalid(HttpServerRequest request, Entrance entrance) {
+    private static void invalid(HttpServerRequest request, RequestPreprocessor entrance) {
         entrance.stamp(request);
         DataApi.invalid(request, entrance.requestId());
     }

@@ -29,16 +29,14 @@ public final class HttpTls {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.http");
 
     private static final Problem NO_CERTIFICATE = Problem.of(
-            401,
-            "unauthorized",
-            "this cluster requires a client certificate issued by a CA in tls.clientCa");
+            401, "unauthorized", "this cluster requires a client certificate issued by a CA in tls.clientCa");
 
     private final TlsMode mode;
     private final AtomicBoolean toldOfNone = new AtomicBoolean();
-    private volatile @Nullable Shown shown;
+    private volatile @Nullable InstalledCertificate shown;
 
     /** @param toKnown whether client certificates are required */
-    private record Shown(SslContext context, boolean toKnown) {}
+    private record InstalledCertificate(SslContext context, boolean toKnown) {}
 
     /** The ports use plain HTTP until {@link #show} installs a certificate. */
     public HttpTls(TlsMode mode) {
@@ -60,7 +58,7 @@ public final class HttpTls {
             // Enforced at the HTTP level instead, because load balancers check health without a certificate.
             builder.trustManager(files.clientCa()).clientAuth(ClientAuth.OPTIONAL);
         }
-        shown = new Shown(builder.build(), !files.clientCa().isEmpty());
+        shown = new InstalledCertificate(builder.build(), !files.clientCa().isEmpty());
     }
 
     /** Whether clients must use TLS. */
@@ -70,7 +68,7 @@ public final class HttpTls {
 
     /** Rejects a request that lacks a required client certificate. Returns {@code false} if it may proceed. */
     boolean refuses(HttpServerRequest request, Supplier<String> requestIds) {
-        Shown current = shown;
+        InstalledCertificate current = shown;
         if (current == null
                 || !current.toKnown
                 || isForEverybody(request.path())
@@ -91,7 +89,7 @@ public final class HttpTls {
     /** Returns a TLS handler for a new connection, or {@code null} if no certificate is installed. */
     @Nullable
     SslHandler handler(ByteBufAllocator allocator, Object client) {
-        Shown current = shown;
+        InstalledCertificate current = shown;
         if (current != null) {
             return current.context.newHandler(allocator);
         }

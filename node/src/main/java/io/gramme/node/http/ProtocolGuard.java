@@ -70,8 +70,8 @@ final class ProtocolGuard extends ChannelDuplexHandler {
     /** The number of requests whose response is not complete. */
     private int awaiting;
 
-    private final Entrance entrance;
-    private final Patience patience;
+    private final RequestPreprocessor entrance;
+    private final ConnectionTimeouts patience;
 
     private boolean begun;
     private boolean withBody;
@@ -87,7 +87,7 @@ final class ProtocolGuard extends ChannelDuplexHandler {
     /** Whether the client uses plain HTTP although TLS is required. */
     private boolean plain;
 
-    private ProtocolGuard(Entrance entrance, Patience patience) {
+    private ProtocolGuard(RequestPreprocessor entrance, ConnectionTimeouts patience) {
         this.entrance = entrance;
         this.patience = patience;
     }
@@ -99,17 +99,22 @@ final class ProtocolGuard extends ChannelDuplexHandler {
      * @param farewellMillis how long a client has to read an error response that ends its connection
      * @param handshakeMillis how long a client has to establish TLS
      */
-    record Patience(long idleMillis, long farewellMillis, long handshakeMillis) {
-        static final Patience USUAL = new Patience(120_000, 1_000, 10_000);
+    record ConnectionTimeouts(long idleMillis, long farewellMillis, long handshakeMillis) {
+        static final ConnectionTimeouts USUAL = new ConnectionTimeouts(120_000, 1_000, 10_000);
     }
 
-    static void on(HttpConnection connection, Entrance entrance, Patience patience, HttpTls tls, HandshakeLog log) {
+    static void on(
+            HttpConnection connection,
+            RequestPreprocessor entrance,
+            ConnectionTimeouts patience,
+            HttpTls tls,
+            HandshakeLog log) {
         if (connection instanceof HttpServerConnection http) {
             ChannelHandlerContext context = http.channelHandlerContext();
             ProtocolGuard guard = new ProtocolGuard(entrance, patience);
             context.pipeline().addBefore(context.name(), "guard", guard);
             context.pipeline()
-                    .addFirst("door", new TlsDoor(tls, log, () -> guard.plain = true, patience.handshakeMillis));
+                    .addFirst("door", new TlsDetector(tls, log, () -> guard.plain = true, patience.handshakeMillis));
             // Fires twice per idle timeout, because the first event ignores the progress of pending writes.
             context.pipeline()
                     .addFirst("idle", new IdleStateHandler(true, 0, 0, patience.idleMillis / 2, TimeUnit.MILLISECONDS));

@@ -22,7 +22,7 @@ import org.slf4j.bridge.SLF4JBridgeHandler;
 /** Configures logging for the process: everything goes to standard error, one line of text or JSON per event. */
 public final class Logging {
     private static final String OWN = "io.gramme";
-    private static final NewestLines NEWEST = new NewestLines();
+    private static final RecentLogLines NEWEST = new RecentLogLines();
 
     private Logging() {}
 

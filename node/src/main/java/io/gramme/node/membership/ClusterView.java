@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterView {
     /** The node index of a node that has not joined the ring. */
-    public static final int NO_SEAT = -1;
+    public static final int NOT_JOINED = -1;
 
     private final @Nullable Ring ring;
     private final NodeId self;
@@ -42,8 +42,8 @@ public final class ClusterView {
         this.ring = ring;
         this.self = self;
         this.selfIndex = ring == null
-                ? NO_SEAT
-                : ring.members().byId(self).map(Member::index).orElse(NO_SEAT);
+                ? NOT_JOINED
+                : ring.members().byId(self).map(Member::index).orElse(NOT_JOINED);
         int greatest = peers.keySet().stream().mapToInt(Integer::intValue).max().orElse(-1);
         this.peers = new PeerView[greatest + 1];
         peers.forEach((index, view) -> this.peers[index] = view);
@@ -58,7 +58,7 @@ public final class ClusterView {
      * @param conditions the conditions that the member last reported, for display; empty if it is healthy or gone
      * @param troubles the problems that this node has detected with the member, for display
      */
-    public record PeerView(Liveness liveness, boolean reachable, Set<Condition> conditions, Set<PeerTrouble> troubles) {
+    public record PeerView(Liveness liveness, boolean reachable, Set<Condition> conditions, Set<PeerProblem> troubles) {
         public static final PeerView UNKNOWN = new PeerView(Liveness.UNKNOWN, true);
 
         /** Creates the view of a member without conditions or problems. */
@@ -82,7 +82,7 @@ public final class ClusterView {
         return self;
     }
 
-    /** This node's index in the ring, or {@link #NO_SEAT}. */
+    /** This node's index in the ring, or {@link #NOT_JOINED}. */
     public int selfIndex() {
         return selfIndex;
     }
@@ -125,6 +125,6 @@ public final class ClusterView {
 
     /** This node's name for messages. */
     public String selfName() {
-        return selfIndex == NO_SEAT ? "this node" : name(selfIndex);
+        return selfIndex == NOT_JOINED ? "this node" : name(selfIndex);
     }
 }

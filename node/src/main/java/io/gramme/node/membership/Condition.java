@@ -41,15 +41,15 @@ public enum Condition {
     }
 
     /** Converts write blocks to a gossiped {@link MemberFlag} mask. The normal startup blocks are not reported. */
-    static int flags(Set<Bar> bars) {
+    static int flags(Set<WriteBlock> bars) {
         int flags = 0;
-        for (Bar bar : bars) {
+        for (WriteBlock bar : bars) {
             flags |= switch (bar) {
                 case RESTORED -> MemberFlag.RESTORED.mask();
                 case STORE -> MemberFlag.DISK_FULL.mask();
                 case CLOCK -> MemberFlag.CLOCK_AHEAD.mask();
                 case DRAINING -> MemberFlag.DRAINING.mask();
-                case LEASE, UNANSWERED, SETTINGS -> 0;
+                case COUNTER_RANGE, UNANSWERED, SETTINGS -> 0;
             };
         }
         return flags;

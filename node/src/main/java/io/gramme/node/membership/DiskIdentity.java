@@ -11,11 +11,12 @@ import java.nio.ByteBuffer;
  * @param generation counts restores, clones and corruptions, 0..4095; part of every actor
  * @param run the start number, which rises with each start and each new generation. It invalidates earlier actor
  *     markers, because a copy of the disk has them too
- * @param leaseEnd the end of the counter range: lower actor numbers may have been used in this generation
+ * @param counterRangeEnd the end of the counter range: lower actor numbers may have been used in this generation
  * @param votesAfter a packed ring epoch. After a restore, the node votes only if a later ring version names it as a
  *     voter. 0 if never restored; {@link #VOTES_OPEN} until peers have reported their epochs
  */
-public record DiskIdentity(NodeId node, long bootCounter, int generation, long run, long leaseEnd, long votesAfter) {
+public record DiskIdentity(
+        NodeId node, long bootCounter, int generation, long run, long counterRangeEnd, long votesAfter) {
     /** The exclusive upper bound of the generation, which occupies 12 bits of an actor. */
     public static final int GENERATIONS = 4096;
     /** Higher than every epoch. */
@@ -31,10 +32,11 @@ public record DiskIdentity(NodeId node, long bootCounter, int generation, long r
                 || generation < 0
                 || generation >= GENERATIONS
                 || run < 0
-                || leaseEnd < 0
+                || counterRangeEnd < 0
                 || votesAfter < 0) {
             throw new IllegalArgumentException("invalid identity of " + node + ": boot " + bootCounter + ", generation "
-                    + generation + ", start number " + run + ", counter range end " + leaseEnd + ", votes after " + votesAfter);
+                    + generation + ", start number " + run + ", counter range end " + counterRangeEnd + ", votes after "
+                    + votesAfter);
         }
     }
 
@@ -48,9 +50,14 @@ public record DiskIdentity(NodeId node, long bootCounter, int generation, long r
      * starts, a new generation begins.
      */
     DiskIdentity restarted() {
-        boolean low = leaseEnd >= LOW_FROM && generation + 1 < GENERATIONS;
+        boolean low = counterRangeEnd >= LOW_FROM && generation + 1 < GENERATIONS;
         return new DiskIdentity(
-                node, bootCounter + 1, low ? generation + 1 : generation, run + 1, low ? 0 : leaseEnd, votesAfter);
+                node,
+                bootCounter + 1,
+                low ? generation + 1 : generation,
+                run + 1,
+                low ? 0 : counterRangeEnd,
+                votesAfter);
     }
 
     /**
@@ -71,7 +78,7 @@ public record DiskIdentity(NodeId node, long bootCounter, int generation, long r
     /** Records the newest epoch known to the peers. This node may vote again in later epochs. */
     DiskIdentity heard(long newestEpoch) {
         return votesAfter == VOTES_OPEN
-                ? new DiskIdentity(node, bootCounter, generation, run, leaseEnd, newestEpoch)
+                ? new DiskIdentity(node, bootCounter, generation, run, counterRangeEnd, newestEpoch)
                 : this;
     }
 
@@ -81,7 +88,7 @@ public record DiskIdentity(NodeId node, long bootCounter, int generation, long r
     }
 
     /** Returns the identity with an extended counter range. */
-    public DiskIdentity withLeaseEnd(long end) {
+    public DiskIdentity withCounterRangeEnd(long end) {
         return new DiskIdentity(node, bootCounter, generation, run, end, votesAfter);
     }
 
@@ -93,7 +100,7 @@ public record DiskIdentity(NodeId node, long bootCounter, int generation, long r
                 .putLong(bootCounter)
                 .putInt(generation)
                 .putLong(run)
-                .putLong(leaseEnd)
+                .putLong(counterRangeEnd)
                 .putLong(votesAfter)
                 .array();
     }

@@ -35,7 +35,7 @@ final class GossipDriver {
 
     private static final int AGAIN_MILLIS = 50;
 
-    private final ViewBoard.Ports view;
+    private final ClusterViewPublisher.Ports view;
     private final NodeTransport transport;
     private final LocalIdentity identity;
     private final Consumer<Effect> others;
@@ -54,7 +54,8 @@ final class GossipDriver {
     }
 
     /** @param others receives the effects that do not send anything */
-    GossipDriver(ViewBoard.Ports view, NodeTransport transport, LocalIdentity identity, Consumer<Effect> others) {
+    GossipDriver(
+            ClusterViewPublisher.Ports view, NodeTransport transport, LocalIdentity identity, Consumer<Effect> others) {
         this.view = view;
         this.transport = transport;
         this.identity = identity;
@@ -63,8 +64,8 @@ final class GossipDriver {
         control().handle(TcpPing.class, this::onTcpPing);
         transport
                 .datagrams()
-                .onDatagram(
-                        (from, bytes) -> on((gossip, now) -> gossip.onDatagram(now, GossipNames.gossip(from), bytes)));
+                .onDatagram((from, bytes) ->
+                        on((gossip, now) -> gossip.onDatagram(now, GossipConversions.gossip(from), bytes)));
     }
 
     void start(Gossip newMachine, Event first) {
@@ -130,7 +131,7 @@ final class GossipDriver {
         switch (effect.kind()) {
             case SEND_DATAGRAM -> {
                 Effect.SendDatagram send = (Effect.SendDatagram) effect;
-                transport.datagrams().send(GossipNames.transport(send.to()), send.bytes());
+                transport.datagrams().send(GossipConversions.transport(send.to()), send.bytes());
             }
             case EXCHANGE_STATE -> exchange((Effect.ExchangeState) effect);
             case REPLY_STATE -> {
@@ -144,7 +145,7 @@ final class GossipDriver {
     }
 
     private void exchange(Effect.ExchangeState exchange) {
-        PeerAddress to = GossipNames.transport(exchange.to());
+        PeerAddress to = GossipConversions.transport(exchange.to());
         control().requestAt(to, new PushPull(exchange.bytes()), EXCHANGE_MILLIS, outcome -> {
             if (outcome instanceof PushPullReply reply) {
                 on((gossip, now) -> gossip.onStateReceived(now, reply.body()));
@@ -155,13 +156,14 @@ final class GossipDriver {
     }
 
     private void ping(Effect.TcpPing ping) {
-        PeerAddress to = GossipNames.transport(ping.to());
+        PeerAddress to = GossipConversions.transport(ping.to());
         control().requestAt(to, new TcpPing(ping.sequence()), PING_MILLIS, outcome -> {
             if (outcome instanceof TcpPong pong) {
-                if (!GossipNames.gossip(pong.answered().node()).equals(ping.target())) {
+                if (!GossipConversions.gossip(pong.answered().node()).equals(ping.target())) {
                     control().isMistaken(to);
                 }
-                on((gossip, now) -> gossip.onTcpAnswer(now, pong.sequence(), GossipNames.gossip(pong.answered())));
+                on((gossip, now) ->
+                        gossip.onTcpAnswer(now, pong.sequence(), GossipConversions.gossip(pong.answered())));
             }
         });
     }

@@ -9,8 +9,8 @@ import io.gramme.gossip.MemberFlag;
 import io.gramme.gossip.MemberState;
 import io.gramme.gossip.MemberView;
 import io.gramme.gossip.Meta;
-import io.gramme.gossip.Remembered;
-import io.gramme.gossip.RingStamp;
+import io.gramme.gossip.RememberedMember;
+import io.gramme.gossip.RingVersionId;
 import io.gramme.gossip.Secrets;
 import io.gramme.gossip.Self;
 import io.gramme.node.metrics.MembershipMetrics;
@@ -44,16 +44,16 @@ public final class Membership {
 
     private final Ports ports;
     private final Parts parts;
-    private final HealthGate health;
+    private final StallDetector health;
     private final GossipDriver driver;
-    private final PeerBook peers;
-    private final PeerMemory memory;
+    private final PeerAddressBook peers;
+    private final KnownPeerStore memory;
     private final GossipCounts gossipCounts;
-    private final IdentityRaiser raiser;
+    private final GenerationUpdater raiser;
     private Listener listener = new Listener() {};
     private @Nullable KnownRing known;
     private @Nullable NodeProfile card;
-    private final DiskMark diskMark;
+    private final AnnouncedLogPosition diskMark;
     private boolean stopped;
     /** Bit mask of the active conditions, excluding those derived from write blocks. */
     private int conditions;
@@ -67,7 +67,7 @@ public final class Membership {
      * @param synced the last fsynced sequence of the value log; called on the control loop
      */
     public record Ports(
-            ViewBoard.Ports view,
+            ClusterViewPublisher.Ports view,
             List<SerialExecutor> watched,
             NodeTransport transport,
             Randomness randomness,
@@ -82,7 +82,11 @@ public final class Membership {
      * @param remembered persists the known ring members across restarts
      */
     public record Parts(
-            LocalIdentity identity, HelloJudge judge, ViewBoard board, ClusterEvents events, CellWriter remembered) {}
+            LocalIdentity identity,
+            MemberHandshakePolicy judge,
+            ClusterViewPublisher board,
+            ClusterEvents events,
+            CellWriter remembered) {}
 
     /** Receives updates from gossip. Called on the control loop. */
     public interface Listener {
@@ -107,14 +111,14 @@ public final class Membership {
 
     public Membership(Ports ports, Parts parts) {
         this.ports = ports;
-        this.diskMark = new DiskMark(ports.opened(), ports.synced());
+        this.diskMark = new AnnouncedLogPosition(ports.opened(), ports.synced());
         this.parts = parts;
-        this.health = new HealthGate(ports.view(), ports.watched(), this::onHealth);
+        this.health = new StallDetector(ports.view(), ports.watched(), this::onHealth);
         this.driver = new GossipDriver(ports.view(), ports.transport(), parts.identity(), this::onEffect);
-        this.peers = new PeerBook(parts.identity().current().node(), ports.transport());
-        this.memory = new PeerMemory(self(), parts.remembered(), parts.events(), this::knownPeers);
+        this.peers = new PeerAddressBook(parts.identity().current().node(), ports.transport());
+        this.memory = new KnownPeerStore(self(), parts.remembered(), parts.events(), this::knownPeers);
         this.gossipCounts = new GossipCounts(ports.metrics());
-        this.raiser = new IdentityRaiser(parts, this::onRaised, ports.fatal());
+        this.raiser = new GenerationUpdater(parts, this::onRaised, ports.fatal());
         parts.judge().knows(this);
         parts.board().livenessFrom(this::liveness);
         parts.board().membersFrom(this::member, driver::hearsNobody, parts.events());
@@ -134,31 +138,31 @@ public final class Membership {
 
     /** Joins the cluster's gossip once the first ring is known. */
     public void join(KnownRing first, Joining joining) {
-        List<Remembered> remembered = memory.recall(joining.rememberedPeers());
+        List<RememberedMember> remembered = memory.recall(joining.rememberedPeers());
         known = first;
         peers.ring(first.ring());
         Self self = new Self(
                 new io.gramme.gossip.ClusterId(
                         first.ring().shape().cluster().high(),
                         first.ring().shape().cluster().low()),
-                GossipNames.gossip(parts.identity().process()),
+                GossipConversions.gossip(parts.identity().process()),
                 meta(),
                 marks());
         Randomness chance = ports.randomness().fork("gossip");
         Gossip machine = new Gossip(joining.config(), self, joining.secrets(), chance::nextInt);
         parts.board().ring(first.ring());
         List<io.gramme.gossip.Address> seeds =
-                joining.seeds().stream().map(GossipNames::gossip).toList();
+                joining.seeds().stream().map(GossipConversions::gossip).toList();
         driver.start(machine, (gossip, now) -> gossip.onStart(now, seeds, remembered));
         tellRing();
         NodeProfile own = Invariants.present(card, "not started");
-        SeatNews.tell(parts.events(), first.ring().members(), self(), own.name());
+        JoinNotices.tell(parts.events(), first.ring().members(), self(), own.name());
         if (first.ring().members().all().stream().allMatch(member -> member.id().equals(self()))) {
-            parts.board().bar(Bar.UNANSWERED, false);
+            parts.board().bar(WriteBlock.UNANSWERED, false);
         } else {
             ports.view()
                     .timers()
-                    .schedule(UNANSWERED_MILLIS, () -> parts.board().bar(Bar.UNANSWERED, false));
+                    .schedule(UNANSWERED_MILLIS, () -> parts.board().bar(WriteBlock.UNANSWERED, false));
         }
         memory.begin(now());
         tick();
@@ -181,12 +185,12 @@ public final class Membership {
         driver.on((gossip, now) -> gossip.onRingMembers(
                 now,
                 members.all().stream()
-                        .map(member -> GossipNames.gossip(member.id()))
+                        .map(member -> GossipConversions.gossip(member.id()))
                         .toList()));
         driver.on((gossip, now) -> gossip.onBanned(
                 now,
                 members.departed().stream()
-                        .map(gone -> GossipNames.gossip(gone.id()))
+                        .map(gone -> GossipConversions.gossip(gone.id()))
                         .toList()));
     }
 
@@ -216,8 +220,8 @@ public final class Membership {
     }
 
     /** Returns the names of the live nodes that store keys but are not ring members. */
-    public List<String> seatlessData() {
-        return GossipNames.saying(members(), MemberFlag.SEATLESS_DATA);
+    public List<String> unjoinedWithKeys() {
+        return GossipConversions.saying(members(), MemberFlag.SEATLESS_DATA);
     }
 
     /** Gossips an announcement to the cluster. */
@@ -245,7 +249,7 @@ public final class Membership {
 
     public Optional<MemberView> member(NodeId node) {
         Gossip machine = driver.machine();
-        return machine == null ? Optional.empty() : machine.member(GossipNames.gossip(node));
+        return machine == null ? Optional.empty() : machine.member(GossipConversions.gossip(node));
     }
 
     /** The current ring on this node, or {@code null} before the cluster is known. */
@@ -282,17 +286,17 @@ public final class Membership {
 
     /** Returns the addresses that the live members advertise. */
     public Map<NodeId, Addresses> addresses() {
-        return GossipNames.addresses(members());
+        return GossipConversions.addresses(members());
     }
 
     /** Returns the epoch that a member reports. */
     public static Epoch epochOf(MemberView member) {
-        return GossipNames.epoch(member.meta().ring());
+        return GossipConversions.epoch(member.meta().ring());
     }
 
     /** Converts a member's id to the ring module's type. */
     public static NodeId idOf(MemberView member) {
-        return GossipNames.ring(member.node());
+        return GossipConversions.ring(member.node());
     }
 
     /** This node's display name: its configured name, unless a ring member already has that name. */
@@ -306,13 +310,13 @@ public final class Membership {
                 .members()
                 .byId(self())
                 .map(member -> member.name())
-                .orElseGet(() -> SeatNews.nameWithoutSeat(ring.ring().members(), self(), own.name()));
+                .orElseGet(() -> JoinNotices.nameBeforeJoining(ring.ring().members(), self(), own.name()));
     }
 
     /** This disk's generation, counter range end and log position. */
     public Hello.Disk disk() {
         Marks marks = marks();
-        return new Hello.Disk(marks.generation(), marks.leaseEnd(), marks.logSequence());
+        return new Hello.Disk(marks.generation(), marks.counterRangeEnd(), marks.logSequence());
     }
 
     /** Passes the latest durable counter range end and log sequence to gossip, which adds them to every packet. */
@@ -341,7 +345,7 @@ public final class Membership {
         Map<MemberState, Integer> counts = new EnumMap<>(MemberState.class);
         members().forEach(member -> counts.merge(member.state(), 1, Integer::sum));
         for (MemberState state : MemberState.values()) {
-            ports.metrics().members(GossipNames.counted(state), counts.getOrDefault(state, 0));
+            ports.metrics().members(GossipConversions.counted(state), counts.getOrDefault(state, 0));
         }
         Gossip machine = driver.machine();
         ports.metrics().healthScore(machine == null ? 0 : machine.localHealth());
@@ -356,31 +360,32 @@ public final class Membership {
         memory.keep();
     }
 
-    private PeerMemory.@Nullable Known knownPeers() {
+    private KnownPeerStore.@Nullable Known knownPeers() {
         Gossip machine = driver.machine();
         KnownRing ring = known;
         return machine == null || ring == null || stopped
                 ? null
-                : new PeerMemory.Known(ring.ring(), machine.greatest(), peers);
+                : new KnownPeerStore.Known(ring.ring(), machine.greatest(), peers);
     }
 
     private Marks marks() {
         DiskIdentity identity = parts.identity().current();
-        return new Marks(identity.generation(), identity.leaseEnd(), diskMark.at(now()));
+        return new Marks(identity.generation(), identity.counterRangeEnd(), diskMark.at(now()));
     }
 
     private Meta meta() {
         NodeProfile own = Invariants.present(card, "not started");
         KnownRing ring = known;
-        RingStamp stamp =
-                ring == null ? RingStamp.NONE : GossipNames.stamp(ring.ring().epoch(), ring.hash());
+        RingVersionId stamp = ring == null
+                ? RingVersionId.NONE
+                : GossipConversions.stamp(ring.ring().epoch(), ring.hash());
         boolean silent = ring != null
                 && parts.identity().current().isSilentAfter(ring.ring().epoch().packed());
         return new Meta(
                 shownName(),
-                GossipNames.address(own.addresses().peer()),
-                GossipNames.address(own.addresses().data()),
-                GossipNames.address(own.addresses().admin()),
+                GossipConversions.address(own.addresses().peer()),
+                GossipConversions.address(own.addresses().data()),
+                GossipConversions.address(own.addresses().admin()),
                 own.zone(),
                 own.weight(),
                 stamp,
@@ -402,7 +407,7 @@ public final class Membership {
     private void onEffect(Effect effect) {
         switch (effect.kind()) {
             case TOLD_OF_GREATER_SELF -> {
-                Effect.ToldOfGreaterSelf told = (Effect.ToldOfGreaterSelf) effect;
+                Effect.RestoredDiskDetected told = (Effect.RestoredDiskDetected) effect;
                 raiser.onTold(told.told().bootCounter(), told.told().marks(), marks(), newestEpoch());
             }
             case REFUSED -> onRefused((Effect.Refused) effect);
@@ -411,11 +416,11 @@ public final class Membership {
                 parts.events()
                         .alarm("two processes run as node " + conflict.known().node() + ": " + conflict.known()
                                 + " and "
-                                + conflict.newcomer() + ", which receives the verdict " + conflict.verdict()
+                                + conflict.joiningNode() + ", which receives the verdict " + conflict.verdict()
                                 + "; a data directory was copied");
             }
             case OTHER_CLUSTER_MET -> {
-                Effect.OtherClusterMet met = (Effect.OtherClusterMet) effect;
+                Effect.ForeignClusterDetected met = (Effect.ForeignClusterDetected) effect;
                 parts.events()
                         .alarm("ignoring packets of another cluster, " + met.cluster() + ", from " + met.from()
                                 + "; check the seeds of both clusters");
@@ -424,7 +429,7 @@ public final class Membership {
             case MEMBER_FORGOTTEN -> onForgotten(((Effect.MemberForgotten) effect).last());
             case ANNOUNCEMENT_CHANGED -> {
                 Effect.AnnouncementChanged changed = (Effect.AnnouncementChanged) effect;
-                listener.onAnnouncement(changed.announcement(), GossipNames.ring(changed.from()));
+                listener.onAnnouncement(changed.announcement(), GossipConversions.ring(changed.from()));
             }
             default -> throw new IllegalStateException("effect must be handled by the driver: " + effect.kind());
         }
@@ -450,11 +455,11 @@ public final class Membership {
         }
         if (after.state() == MemberState.ALIVE) {
             diskMark.onAnswer(now());
-            parts.board().bar(Bar.UNANSWERED, false);
+            parts.board().bar(WriteBlock.UNANSWERED, false);
         }
         peers.heard(
-                GossipNames.ring(after.node()),
-                GossipNames.transport(after.meta().peer()));
+                GossipConversions.ring(after.node()),
+                GossipConversions.transport(after.meta().peer()));
         if (before == null || !before.process().equals(after.process())) {
             memory.keepRuns();
         }
@@ -462,15 +467,17 @@ public final class Membership {
         Epoch epoch = epochOf(after);
         if (!epoch.equals(Epoch.NONE)) {
             listener.onRingHeard(
-                    GossipNames.ring(after.node()), epoch, after.meta().ring().hash());
+                    GossipConversions.ring(after.node()),
+                    epoch,
+                    after.meta().ring().hash());
         }
     }
 
     private void onForgotten(MemberView last) {
-        peers.forget(GossipNames.ring(last.node()));
+        peers.forget(GossipConversions.ring(last.node()));
         parts.board().publish();
         KnownRing ring = known;
-        boolean left = ring != null && ring.ring().members().hasDeparted(GossipNames.ring(last.node()));
+        boolean left = ring != null && ring.ring().members().hasDeparted(GossipConversions.ring(last.node()));
         parts.events()
                 .tell(last.meta().name()
                         + (left ? " has left the ring" : " was removed from the member list after a long absence"));

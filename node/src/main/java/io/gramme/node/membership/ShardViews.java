@@ -8,19 +8,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Holds the view that {@link ViewBoard} last published to one shard. Confined to the shard's event loop. */
+/** Holds the view that {@link ClusterViewPublisher} last published to one shard. Confined to the shard's event loop. */
 final class ShardViews implements ClusterViews {
     /** The minimum interval between failure reports for one peer. */
     private static final long QUIET_MILLIS = 200;
 
-    private final ViewBoard board;
+    private final ClusterViewPublisher board;
     private final List<Listener> listeners = new ArrayList<>();
     private final Map<NodeId, Long> failedAtMillis = new HashMap<>();
     private ClusterView current;
     /** The last epoch for which a delta was forwarded. Avoids duplicates when many requests get the same refusal. */
     private Epoch offered = Epoch.NONE;
 
-    ShardViews(ViewBoard board, ClusterView first) {
+    ShardViews(ClusterViewPublisher board, ClusterView first) {
         this.board = board;
         this.current = first;
     }

@@ -2,8 +2,8 @@ package io.gramme.node.membership;
 
 import io.gramme.node.runtime.Gather;
 import io.gramme.node.runtime.Timers;
-import io.gramme.node.transport.ClusterMessage.KeysAre;
-import io.gramme.node.transport.ClusterMessage.KeysAsk;
+import io.gramme.node.transport.ClusterMessage.HashKeysReply;
+import io.gramme.node.transport.ClusterMessage.HashKeysRequest;
 import io.gramme.node.transport.ClusterSecret;
 import io.gramme.node.transport.Failure;
 import io.gramme.node.transport.Outcome;
@@ -59,9 +59,9 @@ public final class SharedKeys {
                 .filter(id -> !id.equals(self))
                 .toList();
         control.handle(
-                KeysAsk.class,
+                HashKeysRequest.class,
                 (ask, responder) -> this.kept.ifPresentOrElse(
-                        keys -> responder.reply(new KeysAre(keys)),
+                        keys -> responder.reply(new HashKeysReply(keys)),
                         () -> responder.refuse(new NotServed(Reason.NOT_READY))));
     }
 
@@ -86,7 +86,7 @@ public final class SharedKeys {
 
     /** Queries all members repeatedly and uses the first keys that it receives. */
     private final class Search {
-        private final boolean amongFounders;
+        private final boolean amongInitialMembers;
         private final Consumer<byte[]> onFound;
         private Ring ring;
         /** The number of rounds in which a member did not understand the request because it runs an earlier release. */
@@ -95,7 +95,7 @@ public final class SharedKeys {
         Search(Ring ring, Consumer<byte[]> onFound) {
             this.ring = ring;
             this.onFound = onFound;
-            this.amongFounders = ring.epoch().equals(Epoch.FIRST);
+            this.amongInitialMembers = ring.epoch().equals(Epoch.FIRST);
         }
 
         void ask() {
@@ -108,7 +108,7 @@ public final class SharedKeys {
                 Gather.<NodeId, Optional<Reason>>each(
                         members,
                         (member, answer) -> control.request(
-                                member, new KeysAsk(), ASK_MILLIS, outcome -> answer.accept(refusal(outcome))),
+                                member, new HashKeysRequest(), ASK_MILLIS, outcome -> answer.accept(refusal(outcome))),
                         this::onAll);
             }
         }
@@ -126,14 +126,14 @@ public final class SharedKeys {
 
         /** Returns the reason for a member's refusal; empty if it sent the keys or did not respond. */
         private Optional<Reason> refusal(Outcome outcome) {
-            if (outcome instanceof KeysAre keys) {
+            if (outcome instanceof HashKeysReply keys) {
                 found(keys.keys());
             }
             Optional<Reason> reason =
                     outcome instanceof Failure.Refused refused && refused.refusal() instanceof NotServed not
                             ? Optional.of(not.reason())
                             : Optional.empty();
-            if (amongFounders && reason.equals(Optional.of(Reason.NOT_READY))) {
+            if (amongInitialMembers && reason.equals(Optional.of(Reason.NOT_READY))) {
                 // Initial members can derive the keys, so they need not wait for one that is down.
                 derive();
             }

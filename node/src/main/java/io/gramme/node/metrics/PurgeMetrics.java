@@ -18,7 +18,7 @@ public interface PurgeMetrics {
     default void forgotten(long entries) {}
 
     /** Records from a restored disk were quarantined, because their keys may have been purged. */
-    default void fenced(long records) {}
+    default void behindHorizon(long records) {}
 
     /** The obstacle that prevented a purge. */
     enum Block implements Label {

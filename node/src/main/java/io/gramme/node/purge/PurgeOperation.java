@@ -6,8 +6,8 @@ import io.gramme.node.purge.PurgeEffect.AskHoldings;
 import io.gramme.node.purge.PurgeEffect.Finish;
 import io.gramme.node.purge.PurgeEffect.Prepare;
 import io.gramme.node.purge.PurgeRound.Parties;
-import io.gramme.node.transport.PurgeMessage.HoldingsQuestion;
 import io.gramme.node.transport.PurgeMessage.HoldingsReport;
+import io.gramme.node.transport.PurgeMessage.HoldingsRequest;
 import io.gramme.node.transport.PurgeMessage.PurgeApply;
 import io.gramme.node.transport.PurgeMessage.PurgeHoldings;
 import io.gramme.node.transport.PurgeMessage.PurgeItem;
@@ -81,7 +81,7 @@ final class PurgeOperation {
             PurgeApply message = new PurgeApply(partition, ring.epoch(), purge.items());
             peers.ask(ring, purge.node(), message, reply -> onOwner(purge.node(), reply));
         } else if (effect instanceof AskHoldings ask) {
-            peers.ask(ring, ask.node(), new HoldingsQuestion(partition, ring.epoch()), reply -> {
+            peers.ask(ring, ask.node(), new HoldingsRequest(partition, ring.epoch()), reply -> {
                 apply(
                         reply instanceof HoldingsReport report
                                 ? round.onReport(ask.node(), report)

@@ -3,12 +3,12 @@ package io.gramme.node.purge;
 import io.gramme.node.membership.ClusterView;
 import io.gramme.node.membership.ClusterViews;
 import io.gramme.node.transport.Failure;
-import io.gramme.node.transport.PurgeMessage.HoldingsQuestion;
+import io.gramme.node.transport.PurgeMessage.HoldingsRequest;
 import io.gramme.node.transport.PurgeMessage.PurgeApply;
+import io.gramme.node.transport.PurgeMessage.PurgeCheckReply;
+import io.gramme.node.transport.PurgeMessage.PurgeCheckRequest;
 import io.gramme.node.transport.PurgeMessage.PurgeHoldings;
 import io.gramme.node.transport.PurgeMessage.PurgePrepare;
-import io.gramme.node.transport.PurgeMessage.RecallQuestion;
-import io.gramme.node.transport.PurgeMessage.RecallReport;
 import io.gramme.node.transport.Refusal;
 import io.gramme.node.transport.Refusal.NotServed;
 import io.gramme.node.transport.Reply;
@@ -53,7 +53,7 @@ public final class PurgePeers {
                 ready.apply(message.items(), each -> responder.reply(new PurgeHoldings(each)));
             }
         });
-        transport.handle(HoldingsQuestion.class, (message, responder) -> {
+        transport.handle(HoldingsRequest.class, (message, responder) -> {
             PurgeReplica ready = admit(message.partition(), message.epoch(), false, responder);
             if (ready != null) {
                 responder.reply(ready.report(message.partition(), isOwner(message.partition())));
@@ -62,10 +62,10 @@ public final class PurgePeers {
     }
 
     private void listenToRecalls() {
-        transport.handle(RecallQuestion.class, (message, responder) -> {
+        transport.handle(PurgeCheckRequest.class, (message, responder) -> {
             PurgeReplica ready = admit(message.partition(), message.epoch(), false, responder);
             if (ready != null) {
-                responder.reply(new RecallReport(ready.recall(message.partition(), message.items())));
+                responder.reply(new PurgeCheckReply(ready.recall(message.partition(), message.items())));
             }
         });
     }
@@ -130,7 +130,7 @@ public final class PurgePeers {
             onReply.accept(new PurgeHoldings(here.judge(prepare.items())));
         } else if (request instanceof PurgeApply apply) {
             here.apply(apply.items(), each -> onReply.accept(new PurgeHoldings(each)));
-        } else if (request instanceof HoldingsQuestion question) {
+        } else if (request instanceof HoldingsRequest question) {
             onReply.accept(here.report(question.partition(), isOwner(question.partition())));
         }
     }

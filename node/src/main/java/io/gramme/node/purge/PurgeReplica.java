@@ -24,9 +24,9 @@ import io.gramme.node.storage.Storage.Unreadable;
 import io.gramme.node.storage.Storage.WriteKind;
 import io.gramme.node.transport.PurgeMessage.Holding;
 import io.gramme.node.transport.PurgeMessage.HoldingsReport;
+import io.gramme.node.transport.PurgeMessage.PurgeCheckItem;
+import io.gramme.node.transport.PurgeMessage.PurgeCheckResult;
 import io.gramme.node.transport.PurgeMessage.PurgeItem;
-import io.gramme.node.transport.PurgeMessage.Recall;
-import io.gramme.node.transport.PurgeMessage.RecallItem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -42,9 +42,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class PurgeReplica {
     private final Clock clock;
-    private final Ledger ledger;
+    private final PurgeLedger ledger;
     private final IntPredicate unsettled;
-    private final Past past;
+    private final PurgeHistory past;
     private RecordStore records;
 
     /**
@@ -52,15 +52,15 @@ final class PurgeReplica {
      *
      * @param trusted whether this node may report a record of a partition as unknown
      */
-    record Past(PurgeFence fence, IntPredicate trusted) {}
+    record PurgeHistory(PurgeHorizon horizon, IntPredicate trusted) {}
 
     /** @param unsettled whether this node has data of a partition, in any key space, that its owners may lack */
-    PurgeReplica(Clock clock, Ledger ledger, RecordStore records, IntPredicate unsettled) {
-        this(clock, ledger, records, unsettled, new Past(PurgeFence.NONE, partition -> true));
+    PurgeReplica(Clock clock, PurgeLedger ledger, RecordStore records, IntPredicate unsettled) {
+        this(clock, ledger, records, unsettled, new PurgeHistory(PurgeHorizon.NONE, partition -> true));
     }
 
     /** @param past determines which records may have been purged */
-    PurgeReplica(Clock clock, Ledger ledger, RecordStore records, IntPredicate unsettled, Past past) {
+    PurgeReplica(Clock clock, PurgeLedger ledger, RecordStore records, IntPredicate unsettled, PurgeHistory past) {
         this.past = past;
         this.unsettled = unsettled;
         this.clock = clock;
@@ -184,43 +184,43 @@ final class PurgeReplica {
     }
 
     /** Returns this node's knowledge of records that may predate a purge, without changing anything. */
-    List<Recall> recall(int partition, List<RecallItem> items) {
+    List<PurgeCheckResult> recall(int partition, List<PurgeCheckItem> items) {
         return items.stream().map(item -> recall(partition, item)).toList();
     }
 
-    private Recall recall(int partition, RecallItem item) {
+    private PurgeCheckResult recall(int partition, PurgeCheckItem item) {
         Storage.HeaderOutcome outcome = records.storage().header(Space.LIVE, item.key());
         if (outcome instanceof Unreadable) {
-            return Recall.NOT_NOW;
+            return PurgeCheckResult.NOT_NOW;
         }
         boolean here = outcome instanceof HeaderFound;
         if (outcome instanceof HeaderFound found && found.header().versionHash() == item.versionHash()) {
-            return Recall.KNOWN;
+            return PurgeCheckResult.KNOWN;
         }
         if (here && item.dots().length == 0) {
-            return Recall.OTHER;
+            return PurgeCheckResult.OTHER;
         }
         if (here && records.lookup(Space.LIVE, item.key()) instanceof RecordStore.Held held) {
             if (covers(held.stored().record(), item)) {
-                return Recall.KNOWN;
+                return PurgeCheckResult.KNOWN;
             }
         } else if (here) {
-            return Recall.NOT_NOW;
+            return PurgeCheckResult.NOT_NOW;
         }
         return unknown(partition, item);
     }
 
-    private Recall unknown(int partition, RecallItem item) {
+    private PurgeCheckResult unknown(int partition, PurgeCheckItem item) {
         KeyRecord purged = records.purged(item.key());
         if (purged != null && item.hlc() <= purged.hlc()) {
-            return Recall.PURGED;
+            return PurgeCheckResult.PURGED;
         }
         boolean mayBePurged =
-                past.trusted().test(partition) && item.hlc() <= past.fence().newest(partition);
-        return mayBePurged ? Recall.FENCED : Recall.NEW;
+                past.trusted().test(partition) && item.hlc() <= past.horizon().newest(partition);
+        return mayBePurged ? PurgeCheckResult.FENCED : PurgeCheckResult.NEW;
     }
 
-    private static boolean covers(KeyRecord record, RecallItem item) {
+    private static boolean covers(KeyRecord record, PurgeCheckItem item) {
         try {
             return record.context().covers(ContextCodec.read(new ByteSource(item.dots(), 0)));
         } catch (MalformedRecordException malformed) {

@@ -48,7 +48,10 @@ final class PurgeRound {
     record Parties(int self, int[] owners, int[] members) {
         Parties {
             int own = self;
-            Invariants.check(Arrays.stream(owners).anyMatch(owner -> owner == own), "%s does not own the partition to purge", self);
+            Invariants.check(
+                    Arrays.stream(owners).anyMatch(owner -> owner == own),
+                    "%s does not own the partition to purge",
+                    self);
         }
     }
 

@@ -9,8 +9,8 @@ import io.gramme.node.purge.HoldingsPoll.Blocked;
 import io.gramme.node.runtime.Clock;
 import io.gramme.node.runtime.Timers;
 import io.gramme.node.storage.RecordStore;
-import io.gramme.node.transport.PurgeMessage.HoldingsQuestion;
 import io.gramme.node.transport.PurgeMessage.HoldingsReport;
+import io.gramme.node.transport.PurgeMessage.HoldingsRequest;
 import io.gramme.node.transport.PurgeMessage.PurgeItem;
 import io.gramme.ring.Ring;
 import java.util.HashMap;
@@ -40,7 +40,7 @@ public final class PurgeService {
 
     private final Ports ports;
     private final PurgeSettings settings;
-    private final Ledger ledger;
+    private final PurgeLedger ledger;
     private final int[] partitions;
     private final PurgePeers peers;
     private final Map<Integer, Walked> walked = new HashMap<>();
@@ -68,7 +68,7 @@ public final class PurgeService {
             IntPredicate unsettled,
             IntPredicate trusted,
             Background background,
-            PurgeFence fence,
+            PurgeHorizon horizon,
             Runnable tidy,
             PurgeMetrics metrics) {}
 
@@ -76,7 +76,8 @@ public final class PurgeService {
     private record Walked(int slot, long contents, long dueMillis) {}
 
     /** @param partitions this shard's partitions, ascending */
-    public PurgeService(Ports ports, PurgeSettings settings, Ledger ledger, RecordStore records, int[] partitions) {
+    public PurgeService(
+            Ports ports, PurgeSettings settings, PurgeLedger ledger, RecordStore records, int[] partitions) {
         this.ports = ports;
         this.settings = settings;
         this.ledger = ledger;
@@ -87,7 +88,7 @@ public final class PurgeService {
                 ledger,
                 records,
                 ports.unsettled(),
-                new PurgeReplica.Past(ports.fence(), ports.trusted()));
+                new PurgeReplica.PurgeHistory(ports.horizon(), ports.trusted()));
         this.peers = ports.peers();
     }
 
@@ -252,7 +253,7 @@ public final class PurgeService {
 
     private void forget(int place) {
         int partition = partitions[place];
-        List<Ledger.Expired> expired = ledger.expired(partition, FORGET_AT_ONCE);
+        List<PurgeLedger.Expired> expired = ledger.expired(partition, FORGET_AT_ONCE);
         ClusterView view = ports.views().current();
         Ring ring = view.ring();
         if (expired.isEmpty() || ring == null) {
@@ -263,7 +264,7 @@ public final class PurgeService {
         HoldingsPoll poll = new HoldingsPoll(members);
         boolean[] over = {false};
         for (int member : members) {
-            peers.ask(ring, member, new HoldingsQuestion(partition, ring.epoch()), reply -> {
+            peers.ask(ring, member, new HoldingsRequest(partition, ring.epoch()), reply -> {
                 if (reply instanceof HoldingsReport report) {
                     poll.onReport(member, report);
                 } else {
@@ -277,13 +278,13 @@ public final class PurgeService {
         }
     }
 
-    private void onPolled(int place, List<Ledger.Expired> expired, HoldingsPoll poll) {
+    private void onPolled(int place, List<PurgeLedger.Expired> expired, HoldingsPoll poll) {
         if (poll.blocked() != null) {
             walk(place + 1);
             return;
         }
-        long newest = expired.stream().mapToLong(Ledger.Expired::hlc).max().orElse(0);
-        ports.fence().raise(partitions[place], newest, () -> {
+        long newest = expired.stream().mapToLong(PurgeLedger.Expired::hlc).max().orElse(0);
+        ports.horizon().raise(partitions[place], newest, () -> {
             ledger.forget(partitions[place], expired);
             removedThisPass += expired.size();
             ports.metrics().forgotten(expired.size());

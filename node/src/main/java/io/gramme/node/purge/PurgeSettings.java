@@ -14,8 +14,8 @@ public record PurgeSettings(long afterMillis, long passMillis, long retryMillis)
 
     public PurgeSettings {
         if (afterMillis < 0 || passMillis < 1 || retryMillis < 1) {
-            throw new IllegalArgumentException(
-                    "invalid purge settings: after " + afterMillis + " ms, pass " + passMillis + " ms, retry " + retryMillis + " ms");
+            throw new IllegalArgumentException("invalid purge settings: after " + afterMillis + " ms, pass "
+                    + passMillis + " ms, retry " + retryMillis + " ms");
         }
     }
 

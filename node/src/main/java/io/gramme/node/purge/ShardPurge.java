@@ -23,7 +23,7 @@ public final class ShardPurge {
     private final Ports ports;
     private final Settings settings;
     private final PurgePeers peers;
-    private @Nullable Ledger ledger;
+    private @Nullable PurgeLedger ledger;
     private @Nullable PurgeService service;
 
     /** The dependencies. All are confined to the shard's event loop. */
@@ -33,7 +33,7 @@ public final class ShardPurge {
             Transport transport,
             ClusterViews views,
             Background background,
-            PurgeFence fence,
+            PurgeHorizon horizon,
             PurgeMetrics metrics) {}
 
     /** @param ledgerKeepMillis the minimum retention of a ledger entry */
@@ -59,10 +59,10 @@ public final class ShardPurge {
     }
 
     /** Returns the ledger of the shard's store, the same instance on every call. */
-    public Ledger ledger(Storage storage) {
-        Ledger made = ledger;
+    public PurgeLedger ledger(Storage storage) {
+        PurgeLedger made = ledger;
         if (made == null) {
-            made = new Ledger(storage, settings.partitions(), ports.clock(), settings.ledgerKeepMillis());
+            made = new PurgeLedger(storage, settings.partitions(), ports.clock(), settings.ledgerKeepMillis());
             ledger = made;
         }
         return made;
@@ -96,7 +96,7 @@ public final class ShardPurge {
                 unsettled,
                 trusted,
                 ports.background(),
-                ports.fence(),
+                ports.horizon(),
                 store.tidy(),
                 ports.metrics());
         service = new PurgeService(

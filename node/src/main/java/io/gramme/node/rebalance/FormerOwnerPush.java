@@ -10,7 +10,7 @@ import io.gramme.node.storage.Storage.Found;
 import io.gramme.node.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.node.transport.ReplicaMessage.WriteAck;
 import io.gramme.node.transport.ReplicaMessage.WriteKind;
-import io.gramme.node.transport.RowVersion;
+import io.gramme.node.transport.ReplicaSetVersion;
 import io.gramme.node.transport.TransferMessage.Item;
 import io.gramme.node.transport.TransferMessage.Offer;
 import io.gramme.node.transport.TransferMessage.Wanted;
@@ -98,7 +98,7 @@ final class FormerOwnerPush {
     private void send(Key key, byte[] record, Deque<Key> keys) {
         ReplicaWrite write = new ReplicaWrite(
                 owner.partition(),
-                RowVersion.exactly(owner.epoch()),
+                ReplicaSetVersion.exactly(owner.epoch()),
                 WriteKind.TRANSFER,
                 new int[0],
                 0,

@@ -4,8 +4,8 @@ import io.gramme.node.membership.ClusterView;
 import io.gramme.node.membership.Liveness;
 import io.gramme.ring.Member;
 import io.gramme.ring.MemberState;
+import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
-import io.gramme.ring.Row;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -39,7 +39,7 @@ final class LiveMembers {
         if (ring == null) {
             return owners;
         }
-        Row row = ring.current(partition);
+        ReplicaSet row = ring.current(partition);
         for (int slot = 0; slot < row.size(); slot++) {
             Member member = ring.member(row.owner(slot));
             if (member != null && isLiveOther(view, member)) {

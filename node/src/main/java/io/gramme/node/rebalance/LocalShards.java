@@ -3,10 +3,10 @@ package io.gramme.node.rebalance;
 import io.gramme.node.runtime.Gather;
 import io.gramme.node.transport.Shards;
 import io.gramme.node.transport.TransferMessage.Checked;
-import io.gramme.node.transport.TransferMessage.MovesAsk;
+import io.gramme.node.transport.TransferMessage.MovesRequest;
 import io.gramme.node.transport.TransferMessage.MovesState;
 import io.gramme.node.transport.TransferMessage.Owned;
-import io.gramme.node.transport.TransferMessage.SealAsk;
+import io.gramme.node.transport.TransferMessage.SealRequest;
 import io.gramme.node.transport.TransferMessage.Sealed;
 import io.gramme.ring.Epoch;
 import java.util.ArrayList;
@@ -33,10 +33,10 @@ final class LocalShards {
         this.division = new Shards(count);
         this.inUse = new Epoch[count];
         Arrays.fill(inUse, Epoch.NONE);
-        ports.transport().handle(MovesAsk.class, (ask, responder) -> state(responder::reply));
+        ports.transport().handle(MovesRequest.class, (ask, responder) -> state(responder::reply));
         ports.transport()
                 .handle(
-                        SealAsk.class,
+                        SealRequest.class,
                         (ask, responder) -> seal(ask.wanted(), confirmed -> responder.reply(new Sealed(confirmed))));
     }
 

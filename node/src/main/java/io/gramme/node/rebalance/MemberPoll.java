@@ -3,7 +3,7 @@ package io.gramme.node.rebalance;
 import io.gramme.node.membership.ClusterView;
 import io.gramme.node.membership.Liveness;
 import io.gramme.node.runtime.Gather;
-import io.gramme.node.transport.TransferMessage.MovesAsk;
+import io.gramme.node.transport.TransferMessage.MovesRequest;
 import io.gramme.node.transport.TransferMessage.MovesState;
 import io.gramme.ring.Member;
 import io.gramme.ring.MemberState;
@@ -99,7 +99,7 @@ final class MemberPoll {
             onState.accept(null);
             return;
         }
-        ports.transport().request(member.id(), new MovesAsk(), ASK_MILLIS, outcome -> {
+        ports.transport().request(member.id(), new MovesRequest(), ASK_MILLIS, outcome -> {
             if (outcome instanceof MovesState state) {
                 failedAsks.remove(node);
                 onState.accept(state);

@@ -78,7 +78,7 @@ record PartitionRole(State state, long attempt, long sealedAt, long sinceMillis,
      * @param changedAt the packed epoch that last changed the replica sets
      * @param gapless whether this ring version directly follows the previously known one
      */
-    record Standing(boolean owner, boolean target, long changedAt, boolean gapless) {}
+    record RingPosition(boolean owner, boolean target, long changedAt, boolean gapless) {}
 
     PartitionRole {
         cursors = Collections.unmodifiableMap(new TreeMap<>(cursors));
@@ -97,7 +97,7 @@ record PartitionRole(State state, long attempt, long sealedAt, long sinceMillis,
     }
 
     /** Returns the role under a new ring version. */
-    PartitionRole under(Standing now) {
+    PartitionRole under(RingPosition now) {
         return switch (state) {
             case NONE -> now.owner ? OWNER : now.target ? incoming(now.changedAt) : this;
             case OWNER -> now.owner ? this : of(State.RETIRING);
@@ -111,7 +111,7 @@ record PartitionRole(State state, long attempt, long sealedAt, long sinceMillis,
      * A copy is valid only for the replica sets for which it was started. After a change it may continue only if no
      * ring version was skipped. If a skipped one excluded this node, records purged meanwhile would be resurrected.
      */
-    private PartitionRole copying(Standing now) {
+    private PartitionRole copying(RingPosition now) {
         if (now.owner) {
             return OWNER;
         }
@@ -125,7 +125,7 @@ record PartitionRole(State state, long attempt, long sealedAt, long sinceMillis,
     }
 
     /** Returns the next role under the same ring, after the work of this state is complete. */
-    PartitionRole done(Standing now, long wallMillis) {
+    PartitionRole done(RingPosition now, long wallMillis) {
         return switch (state) {
             case RETIRING -> of(State.HANDOFF_PENDING);
             case HANDOFF_PENDING -> handedOff(wallMillis);

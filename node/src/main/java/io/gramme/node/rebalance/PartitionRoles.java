@@ -1,7 +1,7 @@
 package io.gramme.node.rebalance;
 
 import io.gramme.node.rebalance.PartitionRole.Cursor;
-import io.gramme.node.rebalance.PartitionRole.Standing;
+import io.gramme.node.rebalance.PartitionRole.RingPosition;
 import io.gramme.node.rebalance.PartitionRole.State;
 import io.gramme.node.runtime.Invariants;
 import io.gramme.node.transport.Shards;
@@ -92,11 +92,11 @@ final class PartitionRoles {
     }
 
     /** Returns this node's position in the ring for a partition. */
-    Standing standing(int partition) {
+    RingPosition standing(int partition) {
         Ring now = Invariants.present(ring, "no ring");
         int self = ports.views().current().selfIndex();
         boolean gapless = epoch != 0 && Epoch.unpack(epoch).next().equals(now.epoch());
-        return new Standing(
+        return new RingPosition(
                 now.isOwner(partition, self), now.target(partition).contains(self), now.changedAt(partition), gapless);
     }
 

@@ -5,9 +5,9 @@ import io.gramme.node.transport.TransferMessage.Checked;
 import io.gramme.node.transport.TransferMessage.Item;
 import io.gramme.node.transport.TransferMessage.Owned;
 import io.gramme.node.transport.TransferMessage.Page;
-import io.gramme.node.transport.TransferMessage.PageAsk;
 import io.gramme.node.transport.TransferMessage.PageKind;
 import io.gramme.node.transport.TransferMessage.Proof;
+import io.gramme.node.transport.TransferMessage.TransferPageRequest;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
 import java.util.List;
@@ -168,7 +168,8 @@ final class PartitionTransfer {
     }
 
     private void page(RemoteOwner source, PageKind kind, @Nullable Key after) {
-        PageAsk ask = new PageAsk(partition, source.epoch(), kind, PageAsk.ALL_LEAVES, after, PAGE_BYTES);
+        TransferPageRequest ask = new TransferPageRequest(
+                partition, source.epoch(), kind, TransferPageRequest.ALL_LEAVES, after, PAGE_BYTES);
         source.askPatiently(ask, Page.class, page -> {
             if (state != State.STREAMING) {
                 return;

@@ -1,7 +1,7 @@
 package io.gramme.node.rebalance;
 
+import io.gramme.node.membership.ClusterViewPublisher;
 import io.gramme.node.membership.Membership;
-import io.gramme.node.membership.ViewBoard;
 import io.gramme.node.runtime.Clock;
 import io.gramme.node.runtime.SerialExecutor;
 import io.gramme.node.runtime.Timers;
@@ -21,6 +21,6 @@ public record RebalancePorts(
         Timers timers,
         Transport transport,
         Membership membership,
-        ViewBoard board,
+        ClusterViewPublisher board,
         List<SerialExecutor> loops,
         LongSupplier freeBytes) {}

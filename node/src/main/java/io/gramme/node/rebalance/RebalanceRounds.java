@@ -46,7 +46,7 @@ final class RebalanceRounds {
         start();
         ClusterView view = ports.board().current();
         Ring ring = view.ring();
-        if (ring == null || view.selfIndex() == ClusterView.NO_SEAT) {
+        if (ring == null || view.selfIndex() == ClusterView.NOT_JOINED) {
             return;
         }
         if (!ring.epoch().equals(seen)) {

@@ -1,7 +1,7 @@
 package io.gramme.node.rebalance;
 
+import io.gramme.node.membership.JoinCandidates;
 import io.gramme.node.membership.LocalIdentity;
-import io.gramme.node.membership.UnseatedNodes;
 import io.gramme.node.rebalance.PartitionRoleCodec.Stored;
 import io.gramme.node.runtime.CellWriter;
 import io.gramme.node.runtime.DurableCell;
@@ -80,7 +80,7 @@ public final class Rebalancer {
         this.rounds = new RebalanceRounds(ports, poll, new SwitchProposer(ports, shards, rings), meter::isTransferring);
         SizeSurvey survey = new SizeSurvey(ports, shards, poll);
         this.plans = new PlanService(
-                rings, ports.timers(), survey::take, new UnseatedNodes(ports.membership()), parts.bytesPerSecond());
+                rings, ports.timers(), survey::take, new JoinCandidates(ports.membership()), parts.bytesPerSecond());
         this.addresses = new AddressUpdater(
                 ports.timers(), rings, parts.identity().current().node());
         this.levels = new LevelService(

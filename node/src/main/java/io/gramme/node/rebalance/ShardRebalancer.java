@@ -2,7 +2,7 @@ package io.gramme.node.rebalance;
 
 import io.gramme.node.membership.ClusterView;
 import io.gramme.node.rebalance.PartitionRole.State;
-import io.gramme.node.rebalance.ShardReport.Motion;
+import io.gramme.node.rebalance.ShardReport.TransferActivity;
 import io.gramme.node.rebalance.Transfers.Progress;
 import io.gramme.node.transport.TransferMessage.Checked;
 import io.gramme.node.transport.TransferMessage.Owned;
@@ -222,7 +222,8 @@ public final class ShardRebalancer {
                 retired.add(new Progress(partition, role.state().text(), 0));
             }
         });
-        Motion motion = new Motion(arrivedBytes, transfers.size() - incoming.size(), incoming, retired);
+        TransferActivity motion =
+                new TransferActivity(arrivedBytes, transfers.size() - incoming.size(), incoming, retired);
         return new ShardReport(settled, checked, roles.owned(), motion);
     }
 

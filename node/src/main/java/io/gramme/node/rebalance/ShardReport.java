@@ -12,9 +12,9 @@ import java.util.List;
  * @param checked partitions that this node will own and has completely verified
  * @param owned moving partitions that this node currently owns
  */
-record ShardReport(boolean settled, List<Checked> checked, List<Owned> owned, Motion motion) {
+record ShardReport(boolean settled, List<Checked> checked, List<Owned> owned, TransferActivity motion) {
     static final ShardReport NOTHING =
-            new ShardReport(true, List.of(), List.of(), new Motion(0, 0, List.of(), List.of()));
+            new ShardReport(true, List.of(), List.of(), new TransferActivity(0, 0, List.of(), List.of()));
 
     /**
      * The data movement of a shard.
@@ -24,7 +24,7 @@ record ShardReport(boolean settled, List<Checked> checked, List<Owned> owned, Mo
      * @param incoming partitions that are being copied to this node
      * @param retired partitions that moved away from this node
      */
-    record Motion(long arrivedBytes, int comparing, List<Progress> incoming, List<Progress> retired) {}
+    record TransferActivity(long arrivedBytes, int comparing, List<Progress> incoming, List<Progress> retired) {}
 
     /** Whether the shard is copying or comparing any partition. */
     boolean isTransferring() {

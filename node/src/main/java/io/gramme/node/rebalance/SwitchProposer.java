@@ -4,7 +4,7 @@ import io.gramme.node.runtime.Gather;
 import io.gramme.node.topology.RingProposer;
 import io.gramme.node.transport.TransferMessage.MovesState;
 import io.gramme.node.transport.TransferMessage.Owned;
-import io.gramme.node.transport.TransferMessage.SealAsk;
+import io.gramme.node.transport.TransferMessage.SealRequest;
 import io.gramme.node.transport.TransferMessage.Sealed;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
@@ -105,7 +105,7 @@ final class SwitchProposer {
         } else if (member.id().equals(ports.membership().self())) {
             own.seal(wanted, onSealed);
         } else {
-            ports.transport().request(member.id(), new SealAsk(wanted), SEAL_MILLIS, outcome -> {
+            ports.transport().request(member.id(), new SealRequest(wanted), SEAL_MILLIS, outcome -> {
                 onSealed.accept(outcome instanceof Sealed reply ? reply.partitions() : List.of());
             });
         }

@@ -4,8 +4,8 @@ import io.gramme.node.transport.TransferMessage.Checked;
 import io.gramme.node.transport.TransferMessage.MovesState;
 import io.gramme.node.transport.TransferMessage.Owned;
 import io.gramme.node.transport.TransferMessage.Proof;
+import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
-import io.gramme.ring.Row;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -91,8 +91,8 @@ final class SwitchRules {
      * owners' data.
      */
     static boolean stayersCheck(Ring ring, int partition) {
-        Row current = ring.current(partition);
-        Row target = ring.target(partition);
+        ReplicaSet current = ring.current(partition);
+        ReplicaSet target = ring.target(partition);
         return !target.isEmpty() && target.size() < current.size();
     }
 

@@ -15,10 +15,10 @@ import io.gramme.node.transport.TransferMessage;
 import io.gramme.node.transport.TransferMessage.Item;
 import io.gramme.node.transport.TransferMessage.Offer;
 import io.gramme.node.transport.TransferMessage.Page;
-import io.gramme.node.transport.TransferMessage.PageAsk;
 import io.gramme.node.transport.TransferMessage.PageKind;
-import io.gramme.node.transport.TransferMessage.SumsAsk;
+import io.gramme.node.transport.TransferMessage.TransferPageRequest;
 import io.gramme.node.transport.TransferMessage.TreeSums;
+import io.gramme.node.transport.TransferMessage.TreeSumsRequest;
 import io.gramme.node.transport.TransferMessage.Wanted;
 import io.gramme.node.transport.Transport.Responder;
 import io.gramme.node.tree.PartitionTree;
@@ -56,8 +56,8 @@ final class TransferServer {
     }
 
     void listen() {
-        ports.transport().handle(SumsAsk.class, this::onSums);
-        ports.transport().handle(PageAsk.class, this::onPage);
+        ports.transport().handle(TreeSumsRequest.class, this::onSums);
+        ports.transport().handle(TransferPageRequest.class, this::onPage);
         ports.transport().handle(Offer.class, this::onOffer);
     }
 
@@ -82,7 +82,7 @@ final class TransferServer {
         return null;
     }
 
-    private void onSums(SumsAsk ask, Responder responder) {
+    private void onSums(TreeSumsRequest ask, Responder responder) {
         TransferStore open = admit(ask.partition(), ask.epoch(), responder);
         if (open == null) {
             return;
@@ -90,7 +90,7 @@ final class TransferServer {
         PartitionTree tree = open.trees().tree(ask.partition());
         byte[] sums = NOTHING;
         if (tree != null && ask.branch() < tree.fanOut()) {
-            sums = encode(ask.branch() == SumsAsk.BRANCHES ? tree.branches() : tree.leaves(ask.branch()));
+            sums = encode(ask.branch() == TreeSumsRequest.BRANCHES ? tree.branches() : tree.leaves(ask.branch()));
         }
         responder.reply(new TreeSums(ports.boot(), roles.missed(ask.partition()), sums));
     }
@@ -101,7 +101,7 @@ final class TransferServer {
         return bytes.array();
     }
 
-    private void onPage(PageAsk ask, Responder responder) {
+    private void onPage(TransferPageRequest ask, Responder responder) {
         TransferStore open = admit(ask.partition(), ask.epoch(), responder);
         if (open == null) {
             return;
@@ -123,12 +123,12 @@ final class TransferServer {
     }
 
     /** Estimates the size of a page of records: a full page, unless the partition is smaller. */
-    private static long bytesAhead(TransferStore open, PageAsk ask) {
+    private static long bytesAhead(TransferStore open, TransferPageRequest ask) {
         PartitionTree tree = open.trees().tree(ask.partition());
         return tree == null ? ask.maxBytes() : Math.min(ask.maxBytes(), SMALL_RECORD_BYTES * (1 + tree.count()));
     }
 
-    private void answer(TransferStore open, PageAsk ask, Responder responder) {
+    private void answer(TransferStore open, TransferPageRequest ask, Responder responder) {
         Partitions partitions = Invariants.present(ports.views().current().ring(), "admitted")
                 .shape()
                 .partitions();
@@ -141,11 +141,11 @@ final class TransferServer {
     }
 
     /** Reads a page. Returns {@code null} if a disk error interrupts the scan. */
-    private static @Nullable Page page(Storage storage, Partitions partitions, PageAsk ask) {
+    private static @Nullable Page page(Storage storage, Partitions partitions, TransferPageRequest ask) {
         Space space = ask.kind() == PageKind.LEDGER ? Space.LEDGER : Space.LIVE;
         List<Item> items = new ArrayList<>();
         long bytes = 0;
-        boolean oneLeaf = ask.leaf() != PageAsk.ALL_LEAVES;
+        boolean oneLeaf = ask.leaf() != TransferPageRequest.ALL_LEAVES;
         try (Cursor cursor = oneLeaf && ask.after() == null
                 ? storage.scanLeaf(ask.partition(), ask.leaf())
                 : storage.scan(space, ask.partition(), ask.after())) {

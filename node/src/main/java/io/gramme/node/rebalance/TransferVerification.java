@@ -6,15 +6,15 @@ import io.gramme.node.storage.Storage.HeaderFound;
 import io.gramme.node.transport.ReplicaMessage.ReadMode;
 import io.gramme.node.transport.ReplicaMessage.ReadRecord;
 import io.gramme.node.transport.ReplicaMessage.ReplicaRead;
+import io.gramme.node.transport.ReplicaSetVersion;
 import io.gramme.node.transport.Reply;
-import io.gramme.node.transport.RowVersion;
 import io.gramme.node.transport.TransferMessage.Item;
 import io.gramme.node.transport.TransferMessage.Page;
-import io.gramme.node.transport.TransferMessage.PageAsk;
 import io.gramme.node.transport.TransferMessage.PageKind;
 import io.gramme.node.transport.TransferMessage.Proof;
-import io.gramme.node.transport.TransferMessage.SumsAsk;
+import io.gramme.node.transport.TransferMessage.TransferPageRequest;
 import io.gramme.node.transport.TransferMessage.TreeSums;
+import io.gramme.node.transport.TransferMessage.TreeSumsRequest;
 import io.gramme.node.tree.PartitionTree;
 import io.gramme.node.tree.Sums;
 import io.gramme.ring.Key;
@@ -77,7 +77,7 @@ final class TransferVerification {
     static TransferVerification start(
             RemoteOwner peer, ShardRebalancePorts ports, TransferStore store, Consumer<Result> onEnd) {
         TransferVerification check = new TransferVerification(peer, ports, store, onEnd);
-        check.askSums(SumsAsk.BRANCHES);
+        check.askSums(TreeSumsRequest.BRANCHES);
         return check;
     }
 
@@ -104,9 +104,9 @@ final class TransferVerification {
     }
 
     private void askSums(int branch) {
-        SumsAsk ask = new SumsAsk(peer.partition(), peer.epoch(), branch);
+        TreeSumsRequest ask = new TreeSumsRequest(peer.partition(), peer.epoch(), branch);
         peer.ask(ask, TreeSums.class, this.<TreeSums>still(sums -> {
-            if (branch == SumsAsk.BRANCHES) {
+            if (branch == TreeSumsRequest.BRANCHES) {
                 onBranches(sums);
             } else {
                 onLeaves(branch, sums);
@@ -175,7 +175,8 @@ final class TransferVerification {
     }
 
     private void askKeys(int leaf, @Nullable Key after) {
-        PageAsk ask = new PageAsk(peer.partition(), peer.epoch(), PageKind.DIGESTS, leaf, after, PAGE_BYTES);
+        TransferPageRequest ask =
+                new TransferPageRequest(peer.partition(), peer.epoch(), PageKind.DIGESTS, leaf, after, PAGE_BYTES);
         peer.ask(ask, Page.class, this.<Page>still(page -> {
             for (Item item : page.items()) {
                 if (!isHeld(item)) {
@@ -225,7 +226,8 @@ final class TransferVerification {
             return;
         }
         Key key = item.key();
-        ReplicaRead read = new ReplicaRead(peer.partition(), RowVersion.exactly(peer.epoch()), ReadMode.FULL, key);
+        ReplicaRead read =
+                new ReplicaRead(peer.partition(), ReplicaSetVersion.exactly(peer.epoch()), ReadMode.FULL, key);
         peer.ask(read, ReadRecord.class, this.<ReadRecord>still(reply -> merge(key, reply)));
     }
 

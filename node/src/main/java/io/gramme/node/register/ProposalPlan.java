@@ -35,7 +35,8 @@ public record ProposalPlan(
             throw new IllegalArgumentException("duplicate acceptor in " + acceptors);
         }
         if (budgetMillis < 1 || phaseMillis < 1) {
-            throw new IllegalArgumentException("durations must be positive: budget " + budgetMillis + " ms, phase " + phaseMillis + " ms");
+            throw new IllegalArgumentException(
+                    "durations must be positive: budget " + budgetMillis + " ms, phase " + phaseMillis + " ms");
         }
     }
 

@@ -11,8 +11,8 @@ import io.gramme.node.storage.RecordStore;
 import io.gramme.node.storage.Trees;
 import io.gramme.ring.Member;
 import io.gramme.ring.Partitions;
+import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
-import io.gramme.ring.Row;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +64,7 @@ public final class AntiEntropy {
     /** Receives the result of each exchange that this node started. {@code peer} is a node index. */
     @FunctionalInterface
     public interface RoundListener {
-        void onRound(int partition, int peer, Exchanged how);
+        void onRound(int partition, int peer, ExchangeResult how);
     }
 
     /** This shard's totals since startup. */
@@ -75,7 +75,7 @@ public final class AntiEntropy {
                     rounds + other.rounds, failed + other.failed, repaired + other.repaired, bytes + other.bytes);
         }
 
-        Totals with(Exchanged how) {
+        Totals with(ExchangeResult how) {
             return new Totals(
                     rounds + 1,
                     failed + (how.failure() == null ? 0 : 1),
@@ -96,7 +96,7 @@ public final class AntiEntropy {
             boolean due,
             boolean running,
             long secondsAgo,
-            @Nullable Exchanged last) {}
+            @Nullable ExchangeResult last) {}
 
     /** Registers with the transport. Peers receive "not ready" until {@link #seat} is called. */
     public AntiEntropy(ExchangePorts ports, Settings settings) {
@@ -182,17 +182,17 @@ public final class AntiEntropy {
      *
      * @param peer a node index
      * @param task the task whose share of the background budget is used
-     * @param onEnd called once; within this call only if the exchange cannot start. {@link Exchanged#isEqual} means
+     * @param onEnd called once; within this call only if the exchange cannot start. {@link ExchangeResult#isEqual} means
      *     that the trees did not differ
      */
-    public void exchange(int partition, int peer, Task task, Consumer<Exchanged> onEnd) {
+    public void exchange(int partition, int peer, Task task, Consumer<ExchangeResult> onEnd) {
         Pair pair = new Pair(partition, peer);
         if (!mayCompare.test(partition)) {
-            onEnd.accept(Exchanged.failed("the partition is being checked after a restore"));
+            onEnd.accept(ExchangeResult.failed("the partition is being checked after a restore"));
             return;
         }
         if (asked >= MOST_ASKED || running.containsKey(pair)) {
-            onEnd.accept(Exchanged.failed(
+            onEnd.accept(ExchangeResult.failed(
                     asked >= MOST_ASKED ? "too many exchanges are running" : "an exchange with this peer is running"));
             return;
         }
@@ -251,7 +251,7 @@ public final class AntiEntropy {
         int self = ports.views().current().selfIndex();
         List<Pair> pairs = new ArrayList<>();
         for (int partition : partitions) {
-            Row row = ring.current(partition);
+            ReplicaSet row = ring.current(partition);
             if (row.contains(self)) {
                 for (int owner : row.toArray()) {
                     if (owner != self) {
@@ -311,7 +311,7 @@ public final class AntiEntropy {
         return running.subMap(new Pair(partition, -1), new Pair(partition + 1, -1));
     }
 
-    private void begin(Pair pair, Task task, Consumer<Exchanged> onEnd) {
+    private void begin(Pair pair, Task task, Consumer<ExchangeResult> onEnd) {
         ClusterView view = ports.views().current();
         Ring ring = view.ring();
         Member member = ring == null ? null : ring.member(pair.peer());
@@ -320,7 +320,7 @@ public final class AntiEntropy {
                 && ring.isOwnerOrTarget(pair.partition(), view.selfIndex())
                 && ring.isOwnerOrTarget(pair.partition(), pair.peer());
         if (ring == null || member == null || from == null || !owners) {
-            end(pair, Exchanged.failed("this node and the peer are not both owners of the partition"), 0, onEnd);
+            end(pair, ExchangeResult.failed("this node and the peer are not both owners of the partition"), 0, onEnd);
             return;
         }
         Terms terms = new Terms(pair.partition(), pair.peer(), ring.epoch(), task);
@@ -334,7 +334,7 @@ public final class AntiEntropy {
         operation.start();
     }
 
-    private void end(Pair pair, Exchanged how, long nanos, Consumer<Exchanged> onEnd) {
+    private void end(Pair pair, ExchangeResult how, long nanos, Consumer<ExchangeResult> onEnd) {
         schedule.ended(pair, how, now());
         totals = how.isPostponed() ? totals : totals.with(how);
         ports.metrics().exchanged(outcome(how), nanos);
@@ -345,7 +345,7 @@ public final class AntiEntropy {
         onEnd.accept(how);
     }
 
-    private static AntiEntropyMetrics.Outcome outcome(Exchanged how) {
+    private static AntiEntropyMetrics.Outcome outcome(ExchangeResult how) {
         if (how.failure() != null) {
             return AntiEntropyMetrics.Outcome.FAILED;
         }

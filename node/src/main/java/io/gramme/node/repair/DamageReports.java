@@ -3,7 +3,7 @@ package io.gramme.node.repair;
 import io.gramme.node.runtime.SerialExecutor;
 import io.gramme.node.storage.IndexDamage;
 import io.gramme.node.storage.engine.EngineEvents;
-import io.gramme.node.storage.log.DiskRoom;
+import io.gramme.node.storage.log.DiskSpaceState;
 import io.gramme.node.storage.log.LogDamage;
 import java.util.Set;
 import java.util.TreeSet;
@@ -14,8 +14,8 @@ public final class DamageReports implements EngineEvents {
     private final SerialExecutor control;
     private final Set<Integer> groups = new TreeSet<>();
     private @Nullable Runnable onLogDamage;
-    private @Nullable DiskWatch watch;
-    private @Nullable DiskRoom room;
+    private @Nullable DiskMonitor watch;
+    private @Nullable DiskSpaceState room;
     private boolean found;
 
     public DamageReports(SerialExecutor control) {
@@ -27,7 +27,7 @@ public final class DamageReports implements EngineEvents {
      *
      * @param logDamage called for each lost range of the log
      */
-    public void reportTo(Runnable logDamage, DiskWatch people) {
+    public void reportTo(Runnable logDamage, DiskMonitor people) {
         control.execute(() -> {
             onLogDamage = logDamage;
             watch = people;
@@ -42,7 +42,7 @@ public final class DamageReports implements EngineEvents {
     }
 
     @Override
-    public void onRoom(DiskRoom now) {
+    public void onRoom(DiskSpaceState now) {
         control.execute(() -> {
             room = now;
             if (watch != null) {

@@ -1,6 +1,6 @@
 package io.gramme.node.repair;
 
-import io.gramme.node.repair.RecordRescue.Result;
+import io.gramme.node.repair.RecordRepair.Result;
 import io.gramme.node.storage.RecordStore;
 import io.gramme.ring.Key;
 import java.util.LinkedHashMap;
@@ -20,7 +20,7 @@ public final class DamagedRecords {
     private final Listener listener;
     private final Map<Key, Integer> waiting = new LinkedHashMap<>();
     private @Nullable RecordStore records;
-    private @Nullable RecordRescue rescue;
+    private @Nullable RecordRepair rescue;
     private boolean busy;
     private boolean resting;
 
@@ -43,7 +43,7 @@ public final class DamagedRecords {
     /** Stops repairing before the store closes. */
     public void stop() {
         records = null;
-        RecordRescue present = rescue;
+        RecordRepair present = rescue;
         if (present != null) {
             present.abandon();
         }
@@ -76,7 +76,7 @@ public final class DamagedRecords {
         int partition = first.getValue();
         waiting.remove(key);
         Consumer<Result> onEnd = result -> ports.timers().schedule(0, () -> ended(key, partition, result));
-        RecordRescue begun = new RecordRescue(ports, into, partition, key, onEnd);
+        RecordRepair begun = new RecordRepair(ports, into, partition, key, onEnd);
         rescue = begun;
         begun.start();
     }

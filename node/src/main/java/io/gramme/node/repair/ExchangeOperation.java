@@ -10,12 +10,12 @@ import io.gramme.node.repair.ExchangeEffect.Pull;
 import io.gramme.node.repair.ExchangeEffect.PushRecords;
 import io.gramme.node.repair.PartitionContents.Interrupted;
 import io.gramme.node.storage.RecordStore;
-import io.gramme.node.transport.AntiEntropyMessage.AskKeys;
-import io.gramme.node.transport.AntiEntropyMessage.AskLeaves;
-import io.gramme.node.transport.AntiEntropyMessage.AskRecords;
 import io.gramme.node.transport.AntiEntropyMessage.CompareRoot;
 import io.gramme.node.transport.AntiEntropyMessage.KeyList;
+import io.gramme.node.transport.AntiEntropyMessage.LeafKeysRequest;
+import io.gramme.node.transport.AntiEntropyMessage.LeavesRequest;
 import io.gramme.node.transport.AntiEntropyMessage.RecordList;
+import io.gramme.node.transport.AntiEntropyMessage.RecordsRequest;
 import io.gramme.node.transport.AntiEntropyMessage.TreeNodes;
 import io.gramme.node.transport.Failure;
 import io.gramme.node.transport.Outcome;
@@ -49,7 +49,7 @@ final class ExchangeOperation {
     final Member peer;
     private final RecordStore records;
     private final ExchangeCore core;
-    private final Consumer<Exchanged> onEnd;
+    private final Consumer<ExchangeResult> onEnd;
     private final long began;
     private long pulled;
     private long pushed;
@@ -71,7 +71,8 @@ final class ExchangeOperation {
     /** The shard's local data that an exchange compares. */
     record Holdings(RecordStore records, PartitionContents contents) {}
 
-    ExchangeOperation(ExchangePorts ports, Holdings holdings, Terms terms, Member peer, Consumer<Exchanged> onEnd) {
+    ExchangeOperation(
+            ExchangePorts ports, Holdings holdings, Terms terms, Member peer, Consumer<ExchangeResult> onEnd) {
         this.ports = ports;
         this.records = holdings.records;
         this.contents = holdings.contents;
@@ -123,7 +124,7 @@ final class ExchangeOperation {
             ask(new CompareRoot(terms.partition, terms.epoch, encode(root)), this::onBranches);
         } else if (effect instanceof AskLeafSums wanted) {
             differing = true;
-            AskLeaves question = new AskLeaves(terms.partition, terms.epoch, wanted.leaves());
+            LeavesRequest question = new LeavesRequest(terms.partition, terms.epoch, wanted.leaves());
             ask(question, reply -> onLeaves(wanted.leaves(), reply));
         } else if (effect instanceof Pause pause) {
             rest(pause.millis());
@@ -185,7 +186,8 @@ final class ExchangeOperation {
         if (nanos() > LONG_NANOS) {
             core.endSoon();
         }
-        AskKeys question = new AskKeys(terms.partition, terms.epoch, wanted.leaves(), wanted.resumes(), wanted.after());
+        LeafKeysRequest question =
+                new LeafKeysRequest(terms.partition, terms.epoch, wanted.leaves(), wanted.resumes(), wanted.after());
         ask(question, reply -> {
             if (!(reply instanceof KeyList theirs)) {
                 fail("unexpected response");
@@ -201,7 +203,7 @@ final class ExchangeOperation {
     }
 
     private void pull(Pull pull) {
-        AskRecords question = new AskRecords(terms.partition, terms.epoch, pull.keyHashes());
+        RecordsRequest question = new RecordsRequest(terms.partition, terms.epoch, pull.keyHashes());
         ask(question, reply -> {
             if (reply instanceof RecordList list && list.answered() <= pull.keyHashes().length) {
                 skipped += list.unreadable();
@@ -258,7 +260,7 @@ final class ExchangeOperation {
             }
             if (isBusy(outcome)) {
                 over = true;
-                onEnd.accept(Exchanged.postponed(bytes));
+                onEnd.accept(ExchangeResult.postponed(bytes));
                 return;
             }
             if (outcome instanceof Failure failure) {
@@ -297,13 +299,14 @@ final class ExchangeOperation {
     void fail(String why) {
         if (!over) {
             over = true;
-            onEnd.accept(new Exchanged(pulled, pushed, bytes, false, false, why));
+            onEnd.accept(new ExchangeResult(pulled, pushed, bytes, false, false, why));
         }
     }
 
     private void end(End end) {
         over = true;
         @Nullable String failure = skipped == 0 ? null : skipped + " records could not be read or merged";
-        onEnd.accept(new Exchanged(pulled, pushed, bytes, end.complete() && skipped == 0, end.treeSuspect(), failure));
+        onEnd.accept(
+                new ExchangeResult(pulled, pushed, bytes, end.complete() && skipped == 0, end.treeSuspect(), failure));
     }
 }

@@ -3,12 +3,12 @@ package io.gramme.node.repair;
 import io.gramme.node.membership.ClusterView;
 import io.gramme.node.metrics.BackgroundMetrics.Task;
 import io.gramme.node.repair.PartitionContents.Interrupted;
-import io.gramme.node.transport.AntiEntropyMessage.AskKeys;
-import io.gramme.node.transport.AntiEntropyMessage.AskLeaves;
-import io.gramme.node.transport.AntiEntropyMessage.AskRecords;
+import io.gramme.node.transport.AntiEntropyMessage.AntiEntropyRequest;
 import io.gramme.node.transport.AntiEntropyMessage.CompareRoot;
-import io.gramme.node.transport.AntiEntropyMessage.Question;
+import io.gramme.node.transport.AntiEntropyMessage.LeafKeysRequest;
+import io.gramme.node.transport.AntiEntropyMessage.LeavesRequest;
 import io.gramme.node.transport.AntiEntropyMessage.RecordList;
+import io.gramme.node.transport.AntiEntropyMessage.RecordsRequest;
 import io.gramme.node.transport.AntiEntropyMessage.TreeNodes;
 import io.gramme.node.transport.Refusal;
 import io.gramme.node.transport.Refusal.NotServed;
@@ -32,7 +32,7 @@ final class ExchangeService {
 
     private final ExchangePorts ports;
     private final OwnRounds own;
-    private final PeerRounds rounds = new PeerRounds();
+    private final ActivePeerExchanges rounds = new ActivePeerExchanges();
     private IntPredicate mayCompare = partition -> true;
     private @Nullable PartitionContents contents;
 
@@ -57,9 +57,9 @@ final class ExchangeService {
     /** Registers the handlers, which reject all requests until {@link #seat} is called. */
     void listen() {
         ports.transport().handle(CompareRoot.class, this::onCompare);
-        ports.transport().handle(AskLeaves.class, this::onLeaves);
-        ports.transport().handle(AskKeys.class, this::onKeys);
-        ports.transport().handle(AskRecords.class, this::onRecords);
+        ports.transport().handle(LeavesRequest.class, this::onLeaves);
+        ports.transport().handle(LeafKeysRequest.class, this::onKeys);
+        ports.transport().handle(RecordsRequest.class, this::onRecords);
     }
 
     void mayCompare(IntPredicate partitions) {
@@ -100,7 +100,7 @@ final class ExchangeService {
         }
     }
 
-    private void onLeaves(AskLeaves ask, Responder responder) {
+    private void onLeaves(LeavesRequest ask, Responder responder) {
         if (contents != null && !contents.hasLeaves(ask.leaves())) {
             responder.refuse(new NotServed(Refusal.Reason.MALFORMED));
             return;
@@ -111,7 +111,7 @@ final class ExchangeService {
                 held -> new TreeNodes(ExchangeOperation.encode(held.leaves(ask.partition(), ask.leaves()))));
     }
 
-    private void onKeys(AskKeys ask, Responder responder) {
+    private void onKeys(LeafKeysRequest ask, Responder responder) {
         if (contents != null && !contents.hasLeaves(ask.leaves())) {
             responder.refuse(new NotServed(Refusal.Reason.MALFORMED));
             return;
@@ -119,11 +119,11 @@ final class ExchangeService {
         answer(ask, responder, held -> held.keys(ask.partition(), ask.leaves(), ask.resumes(), ask.after()));
     }
 
-    private void onRecords(AskRecords ask, Responder responder) {
+    private void onRecords(RecordsRequest ask, Responder responder) {
         answer(ask, responder, held -> held.records(ask.partition(), ask.keyHashes()));
     }
 
-    private void answer(Question ask, Responder responder, Answer answer) {
+    private void answer(AntiEntropyRequest ask, Responder responder, Answer answer) {
         PartitionContents held = held(ask, responder);
         Member from = memberOf(responder);
         if (held == null || from == null) {
@@ -138,7 +138,7 @@ final class ExchangeService {
     }
 
     /** Returns the data to serve a request from, or {@code null} if the request was rejected. */
-    private @Nullable PartitionContents held(Question ask, Responder responder) {
+    private @Nullable PartitionContents held(AntiEntropyRequest ask, Responder responder) {
         Refusal refusal = refusal(ask.partition(), ask.epoch(), responder);
         PartitionContents held = contents;
         if (refusal != null || held == null) {

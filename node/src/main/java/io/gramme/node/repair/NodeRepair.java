@@ -76,7 +76,7 @@ public final class NodeRepair {
         }
         pairs.sort(Comparator.comparingInt(PairView::partition).thenComparingInt(PairView::peer));
         untrusted.sort(Comparator.naturalOrder());
-        StoreAudit.Progress audit = new StoreAudit.Progress(passes, done, partitions, records);
+        Scrubber.Progress audit = new Scrubber.Progress(passes, done, partitions, records);
         return new RepairView(ports.budget().state(), totals, audit, due, pairs, untrusted, damaged);
     }
 

@@ -40,7 +40,7 @@ final class RepairRun {
 
     private record Wanted(int shard, int partition, int peer, int tries) {
         /** Only failures count as attempts; an exchange that merely yielded to others is resumed without limit. */
-        Wanted after(Exchanged how) {
+        Wanted after(ExchangeResult how) {
             return new Wanted(shard, partition, peer, how.failure() == null ? tries : tries + 1);
         }
     }
@@ -98,7 +98,7 @@ final class RepairRun {
                         how -> ports.control().execute(() -> ended(wanted, how))));
     }
 
-    private void ended(Wanted wanted, Exchanged how) {
+    private void ended(Wanted wanted, ExchangeResult how) {
         working.clear(wanted.shard);
         repaired += how.repaired();
         bytes += how.bytes();

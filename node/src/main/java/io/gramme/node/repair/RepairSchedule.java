@@ -40,7 +40,7 @@ final class RepairSchedule {
         private boolean dueAgain;
         private int failures;
         private long restsUntilNanos;
-        private @Nullable Exchanged last;
+        private @Nullable ExchangeResult last;
 
         State(boolean begins, long lastRoundNanos) {
             this.begins = begins;
@@ -60,7 +60,7 @@ final class RepairSchedule {
             boolean due,
             boolean running,
             long secondsAgo,
-            @Nullable Exchanged last) {}
+            @Nullable ExchangeResult last) {}
 
     /** @param intervalNanos the time within which every pair is compared, if there is no other work */
     RepairSchedule(long intervalNanos, Randomness randomness) {
@@ -150,7 +150,7 @@ final class RepairSchedule {
     }
 
     /** Records the end of an exchange that this node started. */
-    void ended(Pair pair, Exchanged how, long nowNanos) {
+    void ended(Pair pair, ExchangeResult how, long nowNanos) {
         State state = pairs.get(pair);
         if (state == null) {
             return;

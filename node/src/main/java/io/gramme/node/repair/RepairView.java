@@ -13,7 +13,7 @@ import java.util.List;
 public record RepairView(
         BudgetState budget,
         AntiEntropy.Totals totals,
-        StoreAudit.Progress audit,
+        Scrubber.Progress audit,
         int due,
         List<AntiEntropy.PairView> pairs,
         List<Integer> untrusted,

@@ -14,12 +14,12 @@ import java.util.function.Consumer;
  * Assembles one shard's repair: anti-entropy, the scrub, and the repair of damaged records. Confined to the shard's
  * event loop.
  */
-public final class ShardRepair implements StoreAudit.Listener {
+public final class ShardRepair implements Scrubber.Listener {
     private final ExchangePorts ports;
     private final Consumer<String> alarm;
     private final ShardTrust trust;
     private final AntiEntropy exchanges;
-    private final StoreAudit audit;
+    private final Scrubber audit;
     private final DamagedRecords damaged;
 
     /** The intervals of anti-entropy and the scrub. */
@@ -28,7 +28,7 @@ public final class ShardRepair implements StoreAudit.Listener {
     /** A snapshot of a shard's repair status. */
     record View(
             AntiEntropy.Totals totals,
-            StoreAudit.Progress audit,
+            Scrubber.Progress audit,
             int due,
             List<PairView> pairs,
             List<Integer> untrusted,
@@ -45,7 +45,7 @@ public final class ShardRepair implements StoreAudit.Listener {
         this.alarm = alarm;
         this.trust = trust;
         this.exchanges = new AntiEntropy(ports, settings.exchanges);
-        this.audit = new StoreAudit(ports, settings.auditInterval, this);
+        this.audit = new Scrubber(ports, settings.auditInterval, this);
         this.damaged = new DamagedRecords(ports, this::onRescued);
         exchanges.onRound(this::onRound);
         exchanges.mayCompare(partition -> !trust.holdsBack(partition));
@@ -96,7 +96,7 @@ public final class ShardRepair implements StoreAudit.Listener {
                 damaged.waiting());
     }
 
-    private void onRound(int partition, int peer, Exchanged how) {
+    private void onRound(int partition, int peer, ExchangeResult how) {
         if (how.treeSuspect()) {
             audit.suspect(partition);
         }
@@ -109,7 +109,7 @@ public final class ShardRepair implements StoreAudit.Listener {
     public void onDrift(int partition, int leaves) {
         alarm.accept("the Merkle tree of partition " + partition + " did not match the store in " + leaves
                 + " leaves; it was recomputed, and the partition will be compared with its other owners."
- + " This is a bug:"
+                + " This is a bug:"
                 + " please report it");
         exchanges.markDue(partition);
     }

@@ -1,11 +1,11 @@
 package io.gramme.node.repair;
 
-import io.gramme.node.transport.AntiEntropyMessage.AskKeys;
-import io.gramme.node.transport.AntiEntropyMessage.AskLeaves;
-import io.gramme.node.transport.AntiEntropyMessage.AskRecords;
 import io.gramme.node.transport.AntiEntropyMessage.KeyList;
 import io.gramme.node.transport.AntiEntropyMessage.Keyed;
+import io.gramme.node.transport.AntiEntropyMessage.LeafKeysRequest;
+import io.gramme.node.transport.AntiEntropyMessage.LeavesRequest;
 import io.gramme.node.transport.AntiEntropyMessage.RecordList;
+import io.gramme.node.transport.AntiEntropyMessage.RecordsRequest;
 import io.gramme.node.transport.AntiEntropyMessage.TreeNodes;
 import io.gramme.node.transport.ReplicaMessage.ReplicaWrite;
 
@@ -17,15 +17,15 @@ final class WireSize {
     private WireSize() {}
 
     static long of(Object message) {
-        if (message instanceof AskLeaves ask) {
+        if (message instanceof LeavesRequest ask) {
             return OTHER_BYTES + ask.leaves().length;
         } else if (message instanceof TreeNodes nodes) {
             return OTHER_BYTES + nodes.nodes().length;
-        } else if (message instanceof AskKeys ask) {
+        } else if (message instanceof LeafKeysRequest ask) {
             return OTHER_BYTES + ask.leaves().length;
         } else if (message instanceof KeyList list) {
             return OTHER_BYTES + 2L * Long.BYTES * list.size();
-        } else if (message instanceof AskRecords ask) {
+        } else if (message instanceof RecordsRequest ask) {
             return OTHER_BYTES + (long) Long.BYTES * ask.keyHashes().length;
         } else if (message instanceof RecordList list) {
             long bytes = OTHER_BYTES;

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The phase in which a request spent the most time.
  *
- * @param phase {@code queue}, {@code answer}, a replica's {@link Phases.Deed}, or {@code all} if no detail is known
+ * @param phase {@code queue}, {@code answer}, a replica's {@link Phases.ReplicaAction}, or {@code all} if no detail is known
  * @param node the replica, or {@code null} for a phase on this node
  */
 public record Bottleneck(String phase, @Nullable String node, long nanos) {
@@ -38,7 +38,7 @@ public record Bottleneck(String phase, @Nullable String node, long nanos) {
             if (replica.answeredNanos() != Phases.NOT_YET) {
                 last = Math.max(last, replica.answeredNanos());
             }
-            if (replica.deed() == Phases.Deed.WRITE_HINT || replica.deed() == Phases.Deed.READ_HINT) {
+            if (replica.deed() == Phases.ReplicaAction.WRITE_HINT || replica.deed() == Phases.ReplicaAction.READ_HINT) {
                 before = Math.max(before, replica.askedNanos() - phases.begunNanos());
             }
         }

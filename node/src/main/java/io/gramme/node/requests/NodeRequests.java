@@ -1,8 +1,8 @@
 package io.gramme.node.requests;
 
+import io.gramme.node.requests.ObjectiveTracker.BucketBudgets;
 import io.gramme.node.requests.RecentRequests.Bucket;
 import io.gramme.node.requests.RecentRequests.Top;
-import io.gramme.node.requests.ServedBuckets.Standing;
 import io.gramme.node.runtime.Clock;
 import io.gramme.node.runtime.Gather;
 import io.gramme.node.runtime.SerialExecutor;
@@ -44,7 +44,7 @@ public final class NodeRequests {
      *
      * @param silent the numbers of the shards that did not respond in time
      */
-    public record Heard<T>(T what, List<Integer> silent) {}
+    public record ShardResults<T>(T what, List<Integer> silent) {}
 
     /**
      * The buckets' performance against their objectives.
@@ -52,7 +52,7 @@ public final class NodeRequests {
      * @param nanos the period covered, up to 30 days
      * @param buckets the results by bucket; the empty name stands for all buckets not tracked individually
      */
-    public record Served(long nanos, Map<Bucket, Standing> buckets) {}
+    public record Served(long nanos, Map<Bucket, BucketBudgets> buckets) {}
 
     /**
      * @param timers the control loop's timers
@@ -70,7 +70,7 @@ public final class NodeRequests {
     }
 
     /** Collects the slowest requests of the last hour, slowest first. */
-    public void slow(Consumer<Heard<List<SlowRequest>>> onSlow) {
+    public void slow(Consumer<ShardResults<List<SlowRequest>>> onSlow) {
         gather(
                 RecentRequests::slow,
                 parts -> parts.stream()
@@ -88,23 +88,23 @@ public final class NodeRequests {
     }
 
     /** Collects the most requested recent keys. Each key is counted by only one shard. */
-    public void keys(Consumer<Heard<Top<Key>>> onKeys) {
+    public void keys(Consumer<ShardResults<Top<Key>>> onKeys) {
         gather(RecentRequests::keys, parts -> sum(parts, Counts::beside), onKeys);
     }
 
     /** Collects the most requested recent buckets. */
-    public void buckets(Consumer<Heard<Top<Bucket>>> onBuckets) {
+    public void buckets(Consumer<ShardResults<Top<Bucket>>> onBuckets) {
         gather(RecentRequests::buckets, parts -> sum(parts, Counts::and), onBuckets);
     }
 
     /** Collects each bucket's performance against its objectives. */
-    public void served(Consumer<Heard<Served>> onServed) {
+    public void served(Consumer<ShardResults<Served>> onServed) {
         gather(
                 RecentRequests::standings,
                 parts -> {
-                    Map<Bucket, Standing> all = new HashMap<>();
-                    parts.forEach(
-                            part -> part.forEach((bucket, standing) -> all.merge(bucket, standing, Standing::and)));
+                    Map<Bucket, BucketBudgets> all = new HashMap<>();
+                    parts.forEach(part ->
+                            part.forEach((bucket, standing) -> all.merge(bucket, standing, BucketBudgets::and)));
                     return new Served(Math.min(MONTH, clock.monotonicNanos() - sinceNanos), all);
                 },
                 onServed);
@@ -116,13 +116,13 @@ public final class NodeRequests {
     }
 
     private <P, T> void gather(
-            BiFunction<RecentRequests, Long, P> part, Function<List<P>, T> together, Consumer<Heard<T>> onAll) {
+            BiFunction<RecentRequests, Long, P> part, Function<List<P>, T> together, Consumer<ShardResults<T>> onAll) {
         List<Integer> numbers = IntStream.range(0, shards.size()).boxed().toList();
         Gather.<Integer, Optional<P>>each(numbers, (shard, answer) -> ask(shard, part, answer), parts -> {
             List<Integer> silent =
                     numbers.stream().filter(shard -> parts.get(shard).isEmpty()).toList();
             List<P> heard = parts.stream().flatMap(Optional::stream).toList();
-            onAll.accept(new Heard<>(together.apply(heard), silent));
+            onAll.accept(new ShardResults<>(together.apply(heard), silent));
         });
     }
 

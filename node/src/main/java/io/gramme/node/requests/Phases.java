@@ -35,7 +35,7 @@ public final class Phases {
     private final @Nullable OpenSpan span;
     private long begunNanos = NOT_YET;
     private long reachedNanos = NOT_YET;
-    private @Nullable Asked newest;
+    private @Nullable PendingReplicaRequest newest;
 
     /**
      * @param arrivedNanos when the request's headers arrived
@@ -58,7 +58,7 @@ public final class Phases {
     }
 
     /** The kind of request sent to a replica. */
-    public enum Deed {
+    public enum ReplicaAction {
         /** A read from an owner. */
         READ("read"),
         /** A read of a fallback's hints, in place of an unresponsive or unreachable owner. */
@@ -74,7 +74,7 @@ public final class Phases {
 
         private final String text;
 
-        Deed(String text) {
+        ReplicaAction(String text) {
             this.text = text;
         }
 
@@ -92,7 +92,7 @@ public final class Phases {
      * @param failure the reason for a failure in two or three words, or {@code null}
      */
     public record Replica(
-            Deed deed,
+            ReplicaAction deed,
             String node,
             long askedNanos,
             long answeredNanos,
@@ -118,8 +118,8 @@ public final class Phases {
     }
 
     /** Records a replica request. The caller reports its outcome on the returned object. */
-    public Asked ask(Deed deed, String node, long nowNanos) {
-        Asked asked = new Asked(this, deed, node, nowNanos);
+    public PendingReplicaRequest ask(ReplicaAction deed, String node, long nowNanos) {
+        PendingReplicaRequest asked = new PendingReplicaRequest(this, deed, node, nowNanos);
         if (!isOver()) {
             asked.before = newest;
             newest = asked;
@@ -128,17 +128,17 @@ public final class Phases {
     }
 
     /** A pending replica request. Confined to the coordinator's event loop. */
-    public static final class Asked {
+    public static final class PendingReplicaRequest {
         private final Phases phases;
-        private final Deed deed;
+        private final ReplicaAction deed;
         private final String node;
         private final long askedNanos;
         private final @Nullable OpenSpan span;
         private long answeredNanos = NOT_YET;
         private @Nullable String failure;
-        private @Nullable Asked before;
+        private @Nullable PendingReplicaRequest before;
 
-        private Asked(Phases phases, Deed deed, String node, long askedNanos) {
+        private PendingReplicaRequest(Phases phases, ReplicaAction deed, String node, long askedNanos) {
             this.phases = phases;
             this.deed = deed;
             this.node = node;
@@ -195,7 +195,7 @@ public final class Phases {
     /** Returns the replica requests that were sent before the result, in order. */
     public List<Replica> replicas() {
         List<Replica> replicas = new ArrayList<>();
-        for (Asked one = newest; one != null; one = one.before) {
+        for (PendingReplicaRequest one = newest; one != null; one = one.before) {
             replicas.add(new Replica(one.deed, one.node, one.askedNanos, one.answeredNanos, one.failure));
         }
         Collections.reverse(replicas);

@@ -15,12 +15,12 @@ public final class RecentRequests {
     private final Slowest<SlowRequest> slow = new Slowest<>();
     private final TopList<Key> keys = new TopList<>(KEYS);
     private final TopList<Bucket> buckets = new TopList<>(BUCKETS);
-    private final ServedBuckets served;
+    private final ObjectiveTracker served;
     private Bucket latest = new Bucket(NOTHING);
 
     /** @param levels the buckets' objectives */
     public RecentRequests(ServiceLevels levels, ObjectiveMetrics metrics) {
-        served = new ServedBuckets(levels, metrics);
+        served = new ObjectiveTracker(levels, metrics);
     }
 
     /** A bucket name that can be used as a map key. The array must not be modified. */
@@ -73,7 +73,7 @@ public final class RecentRequests {
         served.served(bucket, answered, nanos, nowNanos);
     }
 
-    Map<Bucket, ServedBuckets.Standing> standings(long nowNanos) {
+    Map<Bucket, ObjectiveTracker.BucketBudgets> standings(long nowNanos) {
         return served.standings(nowNanos);
     }
 

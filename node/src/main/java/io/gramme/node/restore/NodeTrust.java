@@ -30,7 +30,7 @@ public final class NodeTrust {
     private final Ports ports;
     private final Membership membership;
     private final List<OfShard> shards;
-    private final DoubtStore doubts;
+    private final UntrustedPartitionStore doubts;
     private final byte[] left;
     private boolean damaged;
     private boolean fromSnapshot;
@@ -65,7 +65,7 @@ public final class NodeTrust {
         // After a restart during the checks, continue with the stored term.
         this.firstTerm = RestoredTerm.in(left);
         this.fromSnapshot = firstTerm != 0;
-        this.doubts = new DoubtStore(ports.cell(), shards.size(), firstTerm);
+        this.doubts = new UntrustedPartitionStore(ports.cell(), shards.size(), firstTerm);
     }
 
     /** Passes the previous process's untrusted partitions to the shards. Call once the node is assembled. */
@@ -163,7 +163,7 @@ public final class NodeTrust {
      * @param before whether it was in contact with them at the previous check
      */
     private void hear(boolean before) {
-        boolean now = isWithDeciders();
+        boolean now = reachesVoterMajority();
         if (!before || !now) {
             ports.timers().schedule(HEARING_MILLIS, () -> hear(now));
             return;
@@ -174,7 +174,7 @@ public final class NodeTrust {
         }
     }
 
-    private boolean isWithDeciders() {
+    private boolean reachesVoterMajority() {
         Ring ring = membership.ring();
         if (ring == null) {
             return false;

@@ -16,7 +16,7 @@ import java.util.TreeSet;
  * every change.
  */
 public final class PartitionTrust {
-    private final Map<Integer, Doubt> doubts = new TreeMap<>();
+    private final Map<Integer, UntrustedPartition> doubts = new TreeMap<>();
     private Runnable onChange = () -> {};
 
     /** The trust level of a partition. */
@@ -29,7 +29,7 @@ public final class PartitionTrust {
         NOTHING
     }
 
-    private record Doubt(Level level, TreeSet<Integer> done) {}
+    private record UntrustedPartition(Level level, TreeSet<Integer> done) {}
 
     /** Sets the listener that runs on this event loop after each change. Call once. */
     public void onChange(Runnable listener) {
@@ -41,7 +41,7 @@ public final class PartitionTrust {
         if (doubts.isEmpty()) {
             return Level.FULL;
         }
-        Doubt doubt = doubts.get(partition);
+        UntrustedPartition doubt = doubts.get(partition);
         return doubt == null ? Level.FULL : doubt.level;
     }
 
@@ -54,7 +54,8 @@ public final class PartitionTrust {
     public void doubt(int[] partitions, Level level) {
         for (int partition : partitions) {
             Level before = level(partition);
-            doubts.put(partition, new Doubt(level.compareTo(before) > 0 ? level : before, new TreeSet<>()));
+            doubts.put(
+                    partition, new UntrustedPartition(level.compareTo(before) > 0 ? level : before, new TreeSet<>()));
         }
         onChange.run();
     }
@@ -65,7 +66,7 @@ public final class PartitionTrust {
      * @param others the other owners in the current ring
      */
     public void onRound(int partition, int peer, int[] others) {
-        Doubt doubt = doubts.get(partition);
+        UntrustedPartition doubt = doubts.get(partition);
         if (doubt != null && doubt.done.add(peer)) {
             settle(partition, others);
             onChange.run();
@@ -80,7 +81,7 @@ public final class PartitionTrust {
     }
 
     private boolean settle(int partition, int[] others) {
-        Doubt doubt = doubts.get(partition);
+        UntrustedPartition doubt = doubts.get(partition);
         if (doubt == null) {
             return false;
         }
@@ -131,11 +132,12 @@ public final class PartitionTrust {
                     done.add((int) bytes.getShort());
                 }
                 if (mine.contains(partition)) {
-                    doubts.put(partition, new Doubt(level, done));
+                    doubts.put(partition, new UntrustedPartition(level, done));
                 }
             }
         } catch (java.nio.BufferUnderflowException cut) {
-            throw new IllegalArgumentException("the list of untrusted partitions is truncated at " + encoded.length + " bytes", cut);
+            throw new IllegalArgumentException(
+                    "the list of untrusted partitions is truncated at " + encoded.length + " bytes", cut);
         }
     }
 }

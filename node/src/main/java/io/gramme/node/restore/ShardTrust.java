@@ -72,13 +72,13 @@ public final class ShardTrust implements ReadTrust {
         onView(ports.views().current());
         restored.with(Check.inOrder(List.of(
                 new Rehash(records, ports.background(), () -> stopped),
-                recall(new KeptRecords(records, Space.LIVE)),
-                recall(new KeptRecords(records, Space.RETIRED)),
-                recall(new KeptRecords.Hinted(records, hints)))));
+                recall(new KeySpaceRecords(records, Space.LIVE)),
+                recall(new KeySpaceRecords(records, Space.RETIRED)),
+                recall(new KeySpaceRecords.Hinted(records, hints)))));
     }
 
-    private Check recall(RecallCheck.Subject subject) {
-        RecallCheck.Ports checking = new RecallCheck.Ports(
+    private Check recall(PurgedRecordCheck.Subject subject) {
+        PurgedRecordCheck.Ports checking = new PurgedRecordCheck.Ports(
                 ports.peers(),
                 ports.views(),
                 ports.background(),
@@ -86,7 +86,7 @@ public final class ShardTrust implements ReadTrust {
                 ports.purged(),
                 this::awaits,
                 () -> stopped);
-        return (partition, onEnd) -> RecallCheck.start(checking, subject, partition, onEnd);
+        return (partition, onEnd) -> PurgedRecordCheck.start(checking, subject, partition, onEnd);
     }
 
     /**
@@ -96,7 +96,7 @@ public final class ShardTrust implements ReadTrust {
      *     restarted
      */
     public void checkRetired(RecordStore records, int partition, Consumer<Boolean> onEnd) {
-        recall(new KeptRecords(records, Space.RETIRED)).start(partition, onEnd);
+        recall(new KeySpaceRecords(records, Space.RETIRED)).start(partition, onEnd);
     }
 
     /** Stops before the store closes. A check in progress never completes. */
@@ -217,7 +217,7 @@ public final class ShardTrust implements ReadTrust {
     private int @Nullable [] others(int partition) {
         Ring ring = ports.views().current().ring();
         int self = ports.views().current().selfIndex();
-        if (ring == null || self == ClusterView.NO_SEAT) {
+        if (ring == null || self == ClusterView.NOT_JOINED) {
             return null;
         }
         if (!ring.isOwnerOrTarget(partition, self)) {

@@ -9,7 +9,7 @@
  *       other packages. {@code PartitionTrust} holds the state, which survives a restart.
  *   <li>An untrusted partition does not count in reads or take part in repair, and its hints are not delivered.
  *   <li>{@code RestoredCheck} processes the partition. Records hashed with another cluster's key are rehashed
- *       ({@code Rehash}), and {@code RecallCheck} queries the other owners about every record. Records that they may
+ *       ({@code Rehash}), and {@code PurgedRecordCheck} queries the other owners about every record. Records that they may
  *       have purged are moved from the store to quarantine ({@code QuarantineFiles}).
  *   <li>Anti-entropy may now compare the partition. It is trusted after one complete exchange with each other owner.
  * </ol>
@@ -18,7 +18,7 @@
  * exchanges are complete. The retired records of a former owner that becomes an owner again go through the same check
  * ({@code ShardTrust.checkRetired}).
  *
- * <p>Thread rule: a shard's state is confined to its event loop; {@code NodeTrust} and {@code SeatlessData} are
+ * <p>Thread rule: a shard's state is confined to its event loop; {@code NodeTrust} and {@code UnjoinedDataDetector} are
  * confined to the control loop.
  */
 @NullMarked

@@ -6,13 +6,13 @@ import io.gramme.node.membership.Membership;
 import io.gramme.node.runtime.Clock;
 import io.gramme.node.runtime.SerialExecutor;
 import io.gramme.node.storage.engine.ClusterManifest;
-import io.gramme.node.storage.engine.Companion;
 import io.gramme.node.storage.engine.Engine;
 import io.gramme.node.storage.engine.Engine.SnapshotSummary;
+import io.gramme.node.storage.engine.SnapshotCompanion;
 import io.gramme.node.topology.RingService;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Ring;
-import io.gramme.ring.text.FileFaults;
+import io.gramme.ring.text.FileErrors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -30,7 +30,7 @@ public final class Snapshots {
 
     private final Ports ports;
     private final Path dataDirectory;
-    private final List<Companion> companions;
+    private final List<SnapshotCompanion> companions;
 
     /**
      * The dependencies.
@@ -56,7 +56,7 @@ public final class Snapshots {
             SnapshotSummary summary, String path, @Nullable Epoch epoch) {}
 
     /** @param companions the files to include besides the data, the ring first */
-    public Snapshots(Ports ports, Path dataDirectory, List<Companion> companions) {
+    public Snapshots(Ports ports, Path dataDirectory, List<SnapshotCompanion> companions) {
         this.ports = ports;
         this.dataDirectory = dataDirectory;
         this.companions = List.copyOf(companions);
@@ -90,7 +90,7 @@ public final class Snapshots {
 
                 @Override
                 public void onFailed(IOException fault) {
-                    ports.control().execute(() -> task.failed(FileFaults.words(fault)));
+                    ports.control().execute(() -> task.failed(FileErrors.words(fault)));
                 }
             });
         }

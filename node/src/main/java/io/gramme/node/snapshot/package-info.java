@@ -4,7 +4,7 @@
  * <p>Invariant: a part that is not marked complete cannot be restored.
  *
  * <p>Thread rule: {@code Snapshots} is confined to the control loop and does its I/O in the background.
- * {@code SnapshotFolders} blocks and is used outside a running node.
+ * {@code SnapshotMerger} blocks and is used outside a running node.
  */
 @NullMarked
 package io.gramme.node.snapshot;

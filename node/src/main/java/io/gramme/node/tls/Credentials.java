@@ -39,8 +39,9 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
         if (!belong(own, key)) {
             for (int at = 1; at < chain.size(); at++) {
                 if (belong(chain.get(at), key)) {
-                    throw new PemFault("has its certificates in the wrong order: the certificate for the node's key is number "
-                            + (at + 1) + "; put it first, followed by its issuer's");
+                    throw new PemFault(
+                            "has its certificates in the wrong order: the certificate for the node's key is number "
+                                    + (at + 1) + "; put it first, followed by its issuer's");
                 }
             }
             throw new PemFault("does not belong to the private key: it is the certificate of " + name(own)

@@ -28,7 +28,7 @@ public final class Pem {
     /** The error message for a file that is not PEM. */
     public static final String NO_TEXT = "is not in PEM format (-----BEGIN ...); convert a DER certificate with"
             + " openssl x509 -inform der, a DER key with openssl pkey -inform der, or a PKCS#12 file"
- + " with openssl pkcs12 -nodes";
+            + " with openssl pkcs12 -nodes";
 
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----\\s(.*?)-----END \\1-----", Pattern.DOTALL);
@@ -115,8 +115,9 @@ public final class Pem {
                 return key;
             }
         }
-        throw new PemFault("contains a private key that is malformed or of a type that Java does not support: use RSA, or EC"
-                + " with the curve P-256 or P-384");
+        throw new PemFault(
+                "contains a private key that is malformed or of a type that Java does not support: use RSA, or EC"
+                        + " with the curve P-256 or P-384");
     }
 
     /** Returns {@code null} if the key uses another algorithm. */

@@ -1,7 +1,7 @@
 package io.gramme.node.topology;
 
-import io.gramme.node.membership.SpokenLevels;
-import io.gramme.node.membership.SpokenLevels.Speaker;
+import io.gramme.node.membership.SupportedLevels;
+import io.gramme.node.membership.SupportedLevels.NodeLevel;
 import io.gramme.node.runtime.Clock;
 import io.gramme.node.runtime.Timers;
 import io.gramme.ring.Epoch;
@@ -30,7 +30,7 @@ public final class LevelService {
 
     private final Ports ports;
     private final RingProposer changer;
-    private final SpokenLevels spoken;
+    private final SupportedLevels spoken;
     private final FeatureLevel speaks;
     private final boolean auto;
     private long ableSinceMillis = NEVER;
@@ -48,7 +48,8 @@ public final class LevelService {
      * @param holders the nodes that do not support {@code newest}: ring members, including dead ones, and live nodes
      *     that have not joined
      */
-    public record Standing(FeatureLevel level, FeatureLevel possible, FeatureLevel newest, List<Speaker> holders) {
+    public record FeatureLevelStatus(
+            FeatureLevel level, FeatureLevel possible, FeatureLevel newest, List<NodeLevel> holders) {
         public boolean mayRise() {
             return possible.number() > level.number();
         }
@@ -61,7 +62,7 @@ public final class LevelService {
     public LevelService(Ports ports, RingProposer changer, FeatureLevel speaks, boolean auto) {
         this.ports = ports;
         this.changer = changer;
-        this.spoken = new SpokenLevels(changer.membership());
+        this.spoken = new SupportedLevels(changer.membership());
         this.speaks = speaks;
         this.auto = auto;
     }
@@ -76,21 +77,21 @@ public final class LevelService {
     }
 
     /** Returns the status, or {@code null} before a ring is known. */
-    public @Nullable Standing standing() {
+    public @Nullable FeatureLevelStatus standing() {
         Ring ring = changer.ring();
         if (ring == null) {
             return null;
         }
-        List<Speaker> holders = new ArrayList<>();
+        List<NodeLevel> holders = new ArrayList<>();
         int all = speaks.number();
-        for (Speaker one : spoken.all(ring)) {
+        for (NodeLevel one : spoken.all(ring)) {
             if (one.speaks() < speaks.number()) {
                 holders.add(one);
                 all = Math.min(all, one.speaks());
             }
         }
         FeatureLevel possible = all > ring.level().number() ? speaks.atMost(all) : ring.level();
-        return new Standing(ring.level(), possible, speaks, holders);
+        return new FeatureLevelStatus(ring.level(), possible, speaks, holders);
     }
 
     private void look() {
@@ -99,7 +100,7 @@ public final class LevelService {
         }
         ports.timers().schedule(LOOK_MILLIS, this::look);
         Ring ring = changer.ring();
-        Standing now = standing();
+        FeatureLevelStatus now = standing();
         if (ring == null || now == null) {
             return;
         }
@@ -132,39 +133,42 @@ public final class LevelService {
      *
      * @param onAnswer called once on this loop, within about a minute
      */
-    public void raise(Consumer<PlanAnswer> onAnswer) {
+    public void raise(Consumer<PlanResult> onAnswer) {
         raise(onAnswer, TRIES);
     }
 
-    private void raise(Consumer<PlanAnswer> onAnswer, int triesLeft) {
-        Standing now = standing();
+    private void raise(Consumer<PlanResult> onAnswer, int triesLeft) {
+        FeatureLevelStatus now = standing();
         Ring ring = changer.ring();
         if (now == null || ring == null) {
-            onAnswer.accept(new PlanAnswer.Refused("no-ring", "this node has no ring yet"));
+            onAnswer.accept(new PlanResult.Refused("no-ring", "this node has no ring yet"));
             return;
         }
         if (!now.mayRise()) {
-            onAnswer.accept(now.holders().isEmpty() ? new PlanAnswer.Decided(ring.epoch()) : refusal(now));
+            onAnswer.accept(now.holders().isEmpty() ? new PlanResult.Decided(ring.epoch()) : refusal(now));
             return;
         }
         changer.propose(newest -> RingChanges.raise(newest, now.possible(), changer.unreliable(newest)), proposed -> {
-            if (proposed instanceof Proposed.Decided decided) {
+            if (proposed instanceof ProposalResult.Decided decided) {
                 Epoch epoch = decided.ring().epoch();
-                changer.keeper().onceAt(epoch, () -> onAnswer.accept(new PlanAnswer.Decided(epoch)));
-            } else if (proposed instanceof Proposed.Unknown unknown) {
-                onAnswer.accept(new PlanAnswer.Unknown(unknown.mayTakeEffect()));
+                changer.keeper().onceAt(epoch, () -> onAnswer.accept(new PlanResult.Decided(epoch)));
+            } else if (proposed instanceof ProposalResult.Unknown unknown) {
+                onAnswer.accept(new PlanResult.Unknown(unknown.mayTakeEffect()));
             } else if (triesLeft > 0 && !changer.keeper().isDisputed()) {
                 ports.timers().schedule(AGAIN_MILLIS, () -> raise(onAnswer, triesLeft - 1));
             } else {
-                String why = proposed instanceof Proposed.NotPossible not ? not.why() : "concurrent ring changes were committed first";
-                onAnswer.accept(new PlanAnswer.Refused("conflict", why));
+                String why = proposed instanceof ProposalResult.NotPossible not
+                        ? not.why()
+                        : "concurrent ring changes were committed first";
+                onAnswer.accept(new PlanResult.Refused("conflict", why));
             }
         });
     }
 
-    private static PlanAnswer refusal(Standing now) {
-        String who = String.join("; ", now.holders().stream().map(Speaker::text).toList());
-        return new PlanAnswer.Refused(
+    private static PlanResult refusal(FeatureLevelStatus now) {
+        String who =
+                String.join("; ", now.holders().stream().map(NodeLevel::text).toList());
+        return new PlanResult.Refused(
                 "older-members",
                 "the cluster stays at feature level " + now.level() + ": " + who
                         + ". Upgrade each listed node to this release, or remove it from the ring");

@@ -1,10 +1,10 @@
 package io.gramme.node.topology;
 
-import io.gramme.node.membership.UnseatedNodes;
+import io.gramme.node.membership.JoinCandidates;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
 import io.gramme.ring.plan.Edit;
-import io.gramme.ring.plan.Newcomer;
+import io.gramme.ring.plan.JoiningNode;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -40,19 +40,19 @@ public sealed interface PlanEdit {
     default boolean concernsSameAs(PlanEdit other) {
         return getClass() == other.getClass()
                 && Objects.equals(member(), other.member())
-                && (member() != null || Objects.equals(newcomer(), other.newcomer()));
+                && (member() != null || Objects.equals(joiningNode(), other.joiningNode()));
     }
 
     /** Resolves the names against the ring, or returns {@code null} if one is unknown. */
-    default @Nullable Edit edit(Ring ring, UnseatedNodes unseated) {
+    default @Nullable Edit edit(Ring ring, JoinCandidates joinCandidates) {
         if (this instanceof Join join) {
-            Newcomer newcomer = unseated.find(join.node);
-            return newcomer == null ? null : new Edit.Join(newcomer);
+            JoiningNode joiningNode = joinCandidates.find(join.node);
+            return joiningNode == null ? null : new Edit.Join(joiningNode);
         }
         if (this instanceof Replace replace) {
-            Newcomer newcomer = unseated.find(replace.by);
+            JoiningNode joiningNode = joinCandidates.find(replace.by);
             Integer old = index(ring, replace.node);
-            return newcomer == null || old == null ? null : new Edit.Replace(old, newcomer);
+            return joiningNode == null || old == null ? null : new Edit.Replace(old, joiningNode);
         }
         if (this instanceof Leave leave) {
             Integer node = index(ring, leave.node);
@@ -70,16 +70,17 @@ public sealed interface PlanEdit {
     /** Explains why the names could not be resolved. */
     default String unknown(Ring ring) {
         String member = member();
-        String newcomer = newcomer();
+        String joiningNode = joiningNode();
         if (member != null && index(ring, member) == null) {
             return "the ring has no member " + member;
-        } else if (newcomer != null && index(ring, newcomer) != null) {
-            return newcomer + " is already a ring member";
+        } else if (joiningNode != null && index(ring, joiningNode) != null) {
+            return joiningNode + " is already a ring member";
         }
-        return "no node " + newcomer + " is waiting to join the ring; gramme cluster status lists the nodes that are";
+        return "no node " + joiningNode
+                + " is waiting to join the ring; gramme cluster status lists the nodes that are";
     }
 
-    private @Nullable String newcomer() {
+    private @Nullable String joiningNode() {
         if (this instanceof Join join) {
             return join.node;
         }

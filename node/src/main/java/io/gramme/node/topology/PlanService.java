@@ -1,6 +1,6 @@
 package io.gramme.node.topology;
 
-import io.gramme.node.membership.UnseatedNodes;
+import io.gramme.node.membership.JoinCandidates;
 import io.gramme.node.runtime.Timers;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Member;
@@ -38,7 +38,7 @@ public final class PlanService {
     private final RingProposer changer;
     private final Consumer<Consumer<SizeEstimates>> survey;
     private final Timers timers;
-    private final UnseatedNodes unseated;
+    private final JoinCandidates joinCandidates;
     private final long bytesPerSecond;
     private final List<PlanEdit> wishes = new ArrayList<>();
     private @Nullable Draft draft;
@@ -53,12 +53,12 @@ public final class PlanService {
             RingProposer changer,
             Timers timers,
             Consumer<Consumer<SizeEstimates>> survey,
-            UnseatedNodes unseated,
+            JoinCandidates joinCandidates,
             long bytesPerSecond) {
         this.changer = changer;
         this.timers = timers;
         this.survey = survey;
-        this.unseated = unseated;
+        this.joinCandidates = joinCandidates;
         this.bytesPerSecond = bytesPerSecond;
     }
 
@@ -66,16 +66,16 @@ public final class PlanService {
      * Adds an edit to the staged plan. If the resulting plan is invalid, the previous one is kept. A duplicate edit
      * changes nothing and returns a warning.
      */
-    public void stage(PlanEdit wish, Consumer<PlanAnswer> onAnswer) {
+    public void stage(PlanEdit wish, Consumer<PlanResult> onAnswer) {
         if (isStaged(wish)) {
             show(answer -> onAnswer.accept(
-                    answer instanceof PlanAnswer.Staged staged
-                            ? new PlanAnswer.Staged(staged.plan().warning(wish.text() + " was already staged"))
+                    answer instanceof PlanResult.Staged staged
+                            ? new PlanResult.Staged(staged.plan().warning(wish.text() + " was already staged"))
                             : answer));
             return;
         }
         wishes.add(wish);
-        PlanAnswer.Refused refused = replan();
+        PlanResult.Refused refused = replan();
         if (refused != null) {
             wishes.remove(wishes.size() - 1);
             if (!wishes.isEmpty()) {
@@ -97,22 +97,22 @@ public final class PlanService {
     }
 
     /** Returns the staged plan, recomputed if the ring has changed. */
-    public void show(Consumer<PlanAnswer> onAnswer) {
+    public void show(Consumer<PlanResult> onAnswer) {
         Draft staged = draft;
         Ring ring = changer.ring();
         if (staged == null || ring == null) {
-            onAnswer.accept(new PlanAnswer.NothingStaged());
+            onAnswer.accept(new PlanResult.NothingStaged());
             return;
         }
         if (!staged.plan.fits(ring)) {
-            PlanAnswer.Refused refused = replan();
+            PlanResult.Refused refused = replan();
             if (refused != null) {
                 onAnswer.accept(refused);
                 return;
             }
         }
         Draft current = draft == null ? staged : draft;
-        survey.accept(sizes -> onAnswer.accept(new PlanAnswer.Staged(view(current, sizes))));
+        survey.accept(sizes -> onAnswer.accept(new PlanResult.Staged(view(current, sizes))));
     }
 
     /** The staged edits as text. */
@@ -128,17 +128,17 @@ public final class PlanService {
         return was;
     }
 
-    private PlanAnswer.@Nullable Refused replan() {
+    private PlanResult.@Nullable Refused replan() {
         draft = null;
         Ring ring = changer.ring();
         if (ring == null) {
-            return new PlanAnswer.Refused("no-ring", "this node has no ring yet");
+            return new PlanResult.Refused("no-ring", "this node has no ring yet");
         }
         List<Edit> edits = new ArrayList<>();
         for (PlanEdit wish : wishes) {
-            Edit edit = wish.edit(ring, unseated);
+            Edit edit = wish.edit(ring, joinCandidates);
             if (edit == null) {
-                return new PlanAnswer.Refused("unknown-node", wish.text() + ": " + wish.unknown(ring));
+                return new PlanResult.Refused("unknown-node", wish.text() + ": " + wish.unknown(ring));
             }
             edits.add(edit);
         }
@@ -161,8 +161,8 @@ public final class PlanService {
         return null;
     }
 
-    private static PlanAnswer.Refused refused(Refusal refusal) {
-        return new PlanAnswer.Refused(refusal.reason().text(), refusal.text());
+    private static PlanResult.Refused refused(Refusal refusal) {
+        return new PlanResult.Refused(refusal.reason().text(), refusal.text());
     }
 
     private PlanView view(Draft staged, SizeEstimates sizes) {
@@ -180,9 +180,9 @@ public final class PlanService {
         List<String> warnings = new ArrayList<>();
         Plan plan = staged.plan;
         int replicas = plan.base().shape().replicas();
-        int seated = plan.members().seated().size();
-        if (seated < replicas) {
-            warnings.add("only " + seated + " nodes would be left and N is " + replicas
+        int activeInRing = plan.members().activeInRing().size();
+        if (activeInRing < replicas) {
+            warnings.add("only " + activeInRing + " nodes would be left and N is " + replicas
                     + ": every partition would have fewer than N owners; commit with --allow-fewer");
         }
         int poor = rowsWithFewZones(plan);
@@ -199,7 +199,7 @@ public final class PlanService {
                 warnings.add(load.name() + " would receive " + incoming + " bytes but its free space is " + free);
             }
             Member member = plan.members().at(load.node());
-            if (load.before() == 0 && load.after() == 0 && member != null && member.seated()) {
+            if (load.before() == 0 && load.after() == 0 && member != null && member.activeInRing()) {
                 warnings.add(load.name() + " would own nothing: its zone has enough nodes");
             }
         }
@@ -208,8 +208,10 @@ public final class PlanService {
 
     /** Counts the replica sets that span fewer zones than the number of zones and owners allows. */
     private static int rowsWithFewZones(Plan plan) {
-        long there =
-                plan.members().seated().stream().map(Member::zone).distinct().count();
+        long there = plan.members().activeInRing().stream()
+                .map(Member::zone)
+                .distinct()
+                .count();
         int rows = 0;
         for (int p = 0; p < plan.wanted().partitions(); p++) {
             Set<String> zones = new HashSet<>();
@@ -231,21 +233,22 @@ public final class PlanService {
      * @param etag identifies the plan that the operator reviewed
      * @param onAnswer called once on this loop, within about a minute
      */
-    public void commit(String etag, boolean allowFewer, Consumer<PlanAnswer> onAnswer) {
+    public void commit(String etag, boolean allowFewer, Consumer<PlanResult> onAnswer) {
         Draft staged = draft;
         if (staged == null) {
-            onAnswer.accept(new PlanAnswer.NothingStaged());
+            onAnswer.accept(new PlanResult.NothingStaged());
         } else if (!staged.etag.equals(etag)) {
-            onAnswer.accept(new PlanAnswer.OtherPlan(staged.etag));
+            onAnswer.accept(new PlanResult.OtherPlan(staged.etag));
         } else if (staged.needsAllowFewer && !allowFewer) {
-            onAnswer.accept(new PlanAnswer.Refused(
-                    "too-few-nodes", "replica sets would have fewer than N owners; commit with --allow-fewer if this is intended"));
+            onAnswer.accept(new PlanResult.Refused(
+                    "too-few-nodes",
+                    "replica sets would have fewer than N owners; commit with --allow-fewer if this is intended"));
         } else {
             propose(new Commit(staged, onAnswer), TRIES);
         }
     }
 
-    private record Commit(Draft staged, Consumer<PlanAnswer> onAnswer) {}
+    private record Commit(Draft staged, Consumer<PlanResult> onAnswer) {}
 
     /** Retries on the newer ring if the proposal lost only to partition switches; any other change voids it. */
     private void propose(Commit commit, int triesLeft) {
@@ -255,30 +258,32 @@ public final class PlanService {
             return;
         }
         changer.propose(ring -> RingChanges.commit(ring, commit.staged.plan, changer.unreliable(ring)), proposed -> {
-            if (proposed instanceof Proposed.Decided decided) {
+            if (proposed instanceof ProposalResult.Decided decided) {
                 forget(commit.staged);
                 answer(decided, commit.onAnswer);
-            } else if (proposed instanceof Proposed.Unknown unknown) {
-                commit.onAnswer.accept(new PlanAnswer.Unknown(unknown.mayTakeEffect()));
-            } else if (proposed instanceof Proposed.Lost lost && !commit.staged.plan.fits(lost.to())) {
+            } else if (proposed instanceof ProposalResult.Unknown unknown) {
+                commit.onAnswer.accept(new PlanResult.Unknown(unknown.mayTakeEffect()));
+            } else if (proposed instanceof ProposalResult.Lost lost && !commit.staged.plan.fits(lost.to())) {
                 onLost(commit);
             } else if (triesLeft > 0 && !changer.keeper().isDisputed()) {
                 timers.schedule(AGAIN_MILLIS, () -> propose(commit, triesLeft - 1));
             } else {
-                String why = proposed instanceof Proposed.NotPossible not ? not.why() : "concurrent ring changes were committed first";
-                commit.onAnswer.accept(new PlanAnswer.Refused("conflict", why));
+                String why = proposed instanceof ProposalResult.NotPossible not
+                        ? not.why()
+                        : "concurrent ring changes were committed first";
+                commit.onAnswer.accept(new PlanResult.Refused("conflict", why));
             }
         });
     }
 
     /** Responds once this node uses the new ring, so that the operator's next edit applies to it. */
-    private void answer(Proposed.Decided decided, Consumer<PlanAnswer> onAnswer) {
+    private void answer(ProposalResult.Decided decided, Consumer<PlanResult> onAnswer) {
         Epoch epoch = decided.ring().epoch();
-        changer.keeper().onceAt(epoch, () -> onAnswer.accept(new PlanAnswer.Decided(epoch)));
+        changer.keeper().onceAt(epoch, () -> onAnswer.accept(new PlanResult.Decided(epoch)));
     }
 
     private void onLost(Commit commit) {
-        commit.onAnswer.accept(new PlanAnswer.Lost(
+        commit.onAnswer.accept(new PlanResult.Lost(
                 "another ring change was committed first; the plan has been recomputed, so review it again"));
     }
 
@@ -290,11 +295,11 @@ public final class PlanService {
     }
 
     /** Drops all target replica sets, so partitions stay with their current owners. */
-    public void cancelMoves(Consumer<PlanAnswer> onAnswer) {
+    public void cancelMoves(Consumer<PlanResult> onAnswer) {
         cancelMoves(onAnswer, TRIES);
     }
 
-    private void cancelMoves(Consumer<PlanAnswer> onAnswer, int triesLeft) {
+    private void cancelMoves(Consumer<PlanResult> onAnswer, int triesLeft) {
         Ring ring = changer.ring();
         Change change = ring == null ? null : RingChanges.cancel(ring, changer.unreliable(ring));
         if (change instanceof Change.Refused refused) {
@@ -302,14 +307,14 @@ public final class PlanService {
             return;
         }
         changer.propose(now -> RingChanges.cancel(now, changer.unreliable(now)), proposed -> {
-            if (proposed instanceof Proposed.Decided decided) {
+            if (proposed instanceof ProposalResult.Decided decided) {
                 answer(decided, onAnswer);
-            } else if (proposed instanceof Proposed.Unknown unknown) {
-                onAnswer.accept(new PlanAnswer.Unknown(unknown.mayTakeEffect()));
+            } else if (proposed instanceof ProposalResult.Unknown unknown) {
+                onAnswer.accept(new PlanResult.Unknown(unknown.mayTakeEffect()));
             } else if (triesLeft > 0) {
                 timers.schedule(AGAIN_MILLIS, () -> cancelMoves(onAnswer, triesLeft - 1));
             } else {
-                onAnswer.accept(new PlanAnswer.Refused("conflict", "concurrent ring changes were committed first"));
+                onAnswer.accept(new PlanResult.Refused("conflict", "concurrent ring changes were committed first"));
             }
         });
     }
@@ -320,19 +325,19 @@ public final class PlanService {
      *
      * @param names the lost members
      */
-    public PlanAnswer recover(List<String> names) {
+    public PlanResult recover(List<String> names) {
         Ring ring = changer.ring();
         if (ring == null) {
-            return new PlanAnswer.Refused("no-ring", "this node has no ring yet");
+            return new PlanResult.Refused("no-ring", "this node has no ring yet");
         }
         Set<Integer> lost = new TreeSet<>();
         for (String name : names) {
             Member member = ring.members().byName(name).orElse(null);
             if (member == null) {
-                return new PlanAnswer.Refused("unknown-node", "no member is named " + name);
+                return new PlanResult.Refused("unknown-node", "no member is named " + name);
             }
             if (member.id().equals(changer.membership().self())) {
-                return new PlanAnswer.Refused("invalid-value", name + " is the node that received this request");
+                return new PlanResult.Refused("invalid-value", name + " is the node that received this request");
             }
             lost.add(member.index());
         }
@@ -342,6 +347,6 @@ public final class PlanService {
         }
         Ring next = ((Change.Changed) change).next();
         changer.membership().onRecovery(() -> changer.keeper().offer(next));
-        return new PlanAnswer.Decided(next.epoch());
+        return new PlanResult.Decided(next.epoch());
     }
 }

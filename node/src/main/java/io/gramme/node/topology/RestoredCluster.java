@@ -7,8 +7,8 @@ import io.gramme.node.runtime.Timers;
 import io.gramme.ring.Addresses;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Member;
+import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
-import io.gramme.ring.Row;
 import io.gramme.ring.change.Change;
 import io.gramme.ring.change.Recovery;
 import java.util.Map;
@@ -87,7 +87,7 @@ final class RestoredCluster {
 
     private Set<Integer> missing(Ring ring) {
         Set<Integer> missing = new TreeSet<>();
-        for (Member member : ring.members().seated()) {
+        for (Member member : ring.members().activeInRing()) {
             boolean there = member.id().equals(ports.membership().self())
                     || ports.membership().liveness(member.id()).isPresent();
             if (!there) {
@@ -117,7 +117,7 @@ final class RestoredCluster {
         Ring ring = known.ring();
         int shorter = 0;
         for (int p = 0; p < ring.shape().partitions().count(); p++) {
-            Row row = ring.current(p);
+            ReplicaSet row = ring.current(p);
             shorter += missing.stream().anyMatch(row::contains) ? 1 : 0;
         }
         String names = String.join(

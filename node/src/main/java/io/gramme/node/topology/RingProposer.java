@@ -1,9 +1,9 @@
 package io.gramme.node.topology;
 
 import io.gramme.node.membership.ClusterView;
+import io.gramme.node.membership.ClusterViewPublisher;
 import io.gramme.node.membership.KnownRing;
 import io.gramme.node.membership.Membership;
-import io.gramme.node.membership.ViewBoard;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
 import io.gramme.ring.change.Change;
@@ -21,9 +21,9 @@ public final class RingProposer {
     private final RingStore keeper;
     private final RingRegister register;
     private final Membership membership;
-    private final ViewBoard board;
+    private final ClusterViewPublisher board;
 
-    public RingProposer(RingStore keeper, RingRegister register, Membership membership, ViewBoard board) {
+    public RingProposer(RingStore keeper, RingRegister register, Membership membership, ClusterViewPublisher board) {
         this.keeper = keeper;
         this.register = register;
         this.membership = membership;
@@ -68,18 +68,18 @@ public final class RingProposer {
     }
 
     /** Applies {@code step} to the newest ring and proposes the result. */
-    public void propose(Function<Ring, Change> step, Consumer<Proposed> onProposed) {
+    public void propose(Function<Ring, Change> step, Consumer<ProposalResult> onProposed) {
         Ring ring = ring();
         if (ring == null) {
-            onProposed.accept(new Proposed.NotPossible("no ring is known"));
+            onProposed.accept(new ProposalResult.NotPossible("no ring is known"));
             return;
         }
         Change change = step.apply(ring);
         if (change instanceof Change.Changed changed) {
             register.propose(changed.next(), onProposed);
         } else {
-            onProposed.accept(
-                    new Proposed.NotPossible(((Change.Refused) change).refusal().text()));
+            onProposed.accept(new ProposalResult.NotPossible(
+                    ((Change.Refused) change).refusal().text()));
         }
     }
 }

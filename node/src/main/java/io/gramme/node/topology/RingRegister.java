@@ -66,11 +66,11 @@ public final class RingRegister {
      * @param next a ring whose epoch is the next number in the known ring's term
      * @param onProposed called once on this loop, within about 5 s
      */
-    public void propose(Ring next, Consumer<Proposed> onProposed) {
+    public void propose(Ring next, Consumer<ProposalResult> onProposed) {
         KnownRing known = keeper.known();
         String obstacle = obstacle(known, next);
         if (known == null || obstacle != null) {
-            onProposed.accept(new Proposed.NotPossible(obstacle == null ? "no ring is known" : obstacle));
+            onProposed.accept(new ProposalResult.NotPossible(obstacle == null ? "no ring is known" : obstacle));
             return;
         }
         propose(known, next, known.ring().group().nodes(), BUDGET_MILLIS, onProposed);
@@ -80,16 +80,16 @@ public final class RingRegister {
      * Proposes a ring in the next term to members that lost their promises of this term in a restore. It needs a
      * majority of all members, because a minority might have been left behind by a running cluster.
      */
-    void proposeTerm(Ring next, Consumer<Proposed> onProposed) {
+    void proposeTerm(Ring next, Consumer<ProposalResult> onProposed) {
         KnownRing known = keeper.known();
         if (known == null
                 || proposing
                 || !isSilent(known.ring())
                 || !next.epoch().equals(known.ring().epoch().nextTerm())) {
-            onProposed.accept(new Proposed.NotPossible("there is no new term to decide"));
+            onProposed.accept(new ProposalResult.NotPossible("there is no new term to decide"));
             return;
         }
-        List<Integer> members = known.ring().members().seated().stream()
+        List<Integer> members = known.ring().members().activeInRing().stream()
                 .map(Member::index)
                 .limit(ProposalPlan.MAX_ACCEPTORS)
                 .toList();
@@ -97,20 +97,24 @@ public final class RingRegister {
     }
 
     private void propose(
-            KnownRing known, Ring next, List<Integer> acceptors, int budgetMillis, Consumer<Proposed> onProposed) {
+            KnownRing known,
+            Ring next,
+            List<Integer> acceptors,
+            int budgetMillis,
+            Consumer<ProposalResult> onProposed) {
         proposing = true;
         ProposalPlan plan = new ProposalPlan(
                 idOf(known.ring(), next.epoch()),
                 acceptors,
                 Value.of(RingCodec.encode(next)),
-                Math.max(0, seatIn(known.ring())),
+                Math.max(0, ownIndexIn(known.ring())),
                 ports.proposals().randomness().nextLong(),
                 budgetMillis,
                 PHASE_MILLIS);
         ProposalShell.start(plan, ports.proposals(), courier(known.ring()), outcome -> {
             proposing = false;
             if (outcome instanceof Outcome.Decided decided) {
-                tellNewcomers(known.ring(), new Decision(plan.id(), decided.value()));
+                notifyNewMembers(known.ring(), new Decision(plan.id(), decided.value()));
             }
             onProposed.accept(proposed(next, outcome));
         });
@@ -120,7 +124,7 @@ public final class RingRegister {
      * Sends the decision to new ring members, which receive requests as soon as the ring is in effect anywhere. Voters
      * learn it from the proposal, and other members by gossip.
      */
-    private void tellNewcomers(Ring before, Decision decision) {
+    private void notifyNewMembers(Ring before, Decision decision) {
         if (!(RingCodec.decode(decision.value().bytes()) instanceof Decoded.Valid<Ring> after)) {
             return;
         }
@@ -149,23 +153,25 @@ public final class RingRegister {
                         + known.ring().epoch();
     }
 
-    private Proposed proposed(Ring next, Outcome outcome) {
+    private ProposalResult proposed(Ring next, Outcome outcome) {
         if (outcome instanceof Outcome.Decided decided) {
             return settled(next, decided.value());
         }
         if (outcome instanceof Outcome.Superseded superseded) {
             return settled(next, superseded.newest().value());
         }
-        return new Proposed.Unknown(outcome instanceof Outcome.Unknown unknown && unknown.mayTakeEffect());
+        return new ProposalResult.Unknown(outcome instanceof Outcome.Unknown unknown && unknown.mayTakeEffect());
     }
 
-    private Proposed settled(Ring next, Value value) {
+    private ProposalResult settled(Ring next, Value value) {
         Decoded<Ring> decoded = RingCodec.decode(value.bytes());
         if (decoded instanceof Decoded.Valid<Ring> valid) {
             keeper.offer(valid.value());
-            return valid.value().equals(next) ? new Proposed.Decided(next) : new Proposed.Lost(valid.value());
+            return valid.value().equals(next)
+                    ? new ProposalResult.Decided(next)
+                    : new ProposalResult.Lost(valid.value());
         }
-        return new Proposed.Unknown(false);
+        return new ProposalResult.Unknown(false);
     }
 
     private AcceptorClient courier(Ring ring) {
@@ -230,7 +236,7 @@ public final class RingRegister {
         }
         Ring ring = known.ring();
         return id.equals(idOf(ring, ring.epoch().next()))
-                && ring.group().contains(seatIn(ring))
+                && ring.group().contains(ownIndexIn(ring))
                 && !ports.identity().current().isSilentAfter(ring.epoch().packed());
     }
 
@@ -249,11 +255,11 @@ public final class RingRegister {
     /** Returns the live voters that cannot vote because their disks were restored. */
     Set<Integer> silent(Ring ring) {
         Set<Integer> silent = new TreeSet<>();
-        for (int decider : ring.group().nodes()) {
-            Member member = ring.member(decider);
+        for (int voter : ring.group().nodes()) {
+            Member member = ring.member(voter);
             boolean isSelf = member != null && member.id().equals(self());
             if (isSelf ? isSilent(ring) : member != null && ports.withoutVote().test(member.id())) {
-                silent.add(decider);
+                silent.add(voter);
             }
         }
         return silent;
@@ -265,7 +271,7 @@ public final class RingRegister {
         return !keeper.isDisputed()
                 && votesAfter != DiskIdentity.VOTES_OPEN
                 && ports.identity().current().isSilentAfter(ring.epoch().packed())
-                && seatIn(ring) != ClusterView.NO_SEAT;
+                && ownIndexIn(ring) != ClusterView.NOT_JOINED;
     }
 
     /** Closes the registers up to an adopted ring, however this node learned of it. */
@@ -275,8 +281,8 @@ public final class RingRegister {
         acceptor.handle(new Request.Learn(new Decision(id, value)), false, reply -> {});
     }
 
-    private int seatIn(Ring ring) {
-        return ring.members().byId(self()).map(Member::index).orElse(ClusterView.NO_SEAT);
+    private int ownIndexIn(Ring ring) {
+        return ring.members().byId(self()).map(Member::index).orElse(ClusterView.NOT_JOINED);
     }
 
     private NodeId self() {

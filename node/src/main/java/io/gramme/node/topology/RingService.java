@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class RingService {
     private final RingStore keeper;
     private final RingRegister register;
-    private final FoundingService founding;
+    private final BootstrapService founding;
     private final RingPulls pulls;
     private final RestoredCluster returned;
 
@@ -49,25 +49,27 @@ public final class RingService {
             Membership membership,
             ClusterEvents events,
             CellWriter acceptor,
-            CellWriter foundingAcceptor,
-            CellWriter founders) {}
+            CellWriter bootstrapAcceptor,
+            CellWriter initialMembers) {}
 
     /**
      * The register state on disk.
      *
      * @param acceptor this node's acceptor state for ring changes
      * @param founding its acceptor state for bootstrap
-     * @param founders the node ids seen at each seed address
+     * @param initialMembers the node ids seen at each seed address
      */
-    public record Stored(AcceptorState acceptor, AcceptorState founding, SeenFounders founders) {
+    public record Stored(AcceptorState acceptor, AcceptorState founding, SeenInitialMembers initialMembers) {
         /**
          * Reads the cells. Blocks.
          *
          * @throws IOException if the disk fails or a cell is unreadable
          */
-        public static Stored read(DurableCell acceptor, DurableCell founding, DurableCell founders) throws IOException {
-            Optional<byte[]> kept = founders.read();
-            SeenFounders book = kept.isPresent() ? SeenFounders.decode(kept.get()) : new SeenFounders();
+        public static Stored read(DurableCell acceptor, DurableCell founding, DurableCell initialMembers)
+                throws IOException {
+            Optional<byte[]> kept = initialMembers.read();
+            SeenInitialMembers book =
+                    kept.isPresent() ? SeenInitialMembers.decode(kept.get()) : new SeenInitialMembers();
             return new Stored(AcceptorShell.read(acceptor), AcceptorShell.read(founding), book);
         }
     }
@@ -80,13 +82,13 @@ public final class RingService {
                 new RingRegister.Ports(proposals, ports.control(), parts.identity(), parts.membership()::isWithoutVote),
                 keeper,
                 new AcceptorShell(stored.acceptor(), parts.acceptor()));
-        this.founding = new FoundingService(
-                new FoundingService.Ports(proposals, ports.control(), parts.events()),
+        this.founding = new BootstrapService(
+                new BootstrapService.Ports(proposals, ports.control(), parts.events()),
                 keeper,
-                new FoundingService.Memory(
-                        new AcceptorShell(stored.founding(), parts.foundingAcceptor()),
-                        stored.founders(),
-                        parts.founders()),
+                new BootstrapService.Memory(
+                        new AcceptorShell(stored.founding(), parts.bootstrapAcceptor()),
+                        stored.initialMembers(),
+                        parts.initialMembers()),
                 parts.identity().current().node());
         this.pulls = new RingPulls(proposals, ports.control(), keeper, parts.membership());
         this.returned = new RestoredCluster(
@@ -129,7 +131,7 @@ public final class RingService {
     }
 
     /** Joins or bootstraps a cluster unless a ring is already known, then keeps the ring up to date. */
-    public void start(SeedList seeds, RingStore.Wish wish, NodeProfile own) {
+    public void start(SeedList seeds, RingStore.ConfiguredShape wish, NodeProfile own) {
         founding.start(seeds, wish, own);
         pulls.start();
         returned.start();
@@ -184,7 +186,7 @@ public final class RingService {
             responder.refuse(new NotServed(Reason.MALFORMED));
             return;
         }
-        if (founding.isOfFounding(request)) {
+        if (founding.isBootstrapRequest(request)) {
             founding.handle(request, reply -> responder.reply(new RegisterReply(MessageCodec.encode(reply))));
         } else if (register.isOfCluster(request.id())) {
             register.handle(request, reply -> responder.reply(new RegisterReply(MessageCodec.encode(reply))));

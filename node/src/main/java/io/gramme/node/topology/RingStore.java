@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RingStore {
     private final CellWriter cell;
-    private final Wish wish;
+    private final ConfiguredShape wish;
     private final int speaks;
     private final ClusterEvents events;
     private final FatalHandler fatal;
@@ -41,7 +41,7 @@ public final class RingStore {
     private record Awaiting(Epoch epoch, Runnable task) {}
 
     /** This node's configured values of the settings that bootstrap fixes. */
-    public record Wish(int partitions, int replicas) {
+    public record ConfiguredShape(int partitions, int replicas) {
         /** Describes the mismatch with a cluster's ring for the operator, or returns {@code null} if there is none. */
         public @Nullable String differenceFrom(Ring ring) {
             int q = ring.shape().partitions().count();
@@ -52,8 +52,8 @@ public final class RingStore {
             }
             return n == replicas
                     ? null
-                    : "replication.n is " + replicas + " in this node's configuration, but the cluster was bootstrapped with "
-                            + n;
+                    : "replication.n is " + replicas
+                            + " in this node's configuration, but the cluster was bootstrapped with " + n;
         }
     }
 
@@ -63,7 +63,8 @@ public final class RingStore {
      * @param wish the settings to check against the first ring
      * @param speaks the highest feature level that this release supports
      */
-    public record Ports(CellWriter cell, Wish wish, FeatureLevel speaks, ClusterEvents events, FatalHandler fatal) {}
+    public record Ports(
+            CellWriter cell, ConfiguredShape wish, FeatureLevel speaks, ClusterEvents events, FatalHandler fatal) {}
 
     /** @param stored the ring found on disk at startup, or {@code null} */
     public RingStore(Ports ports, @Nullable Ring stored) {
@@ -207,7 +208,9 @@ public final class RingStore {
     private boolean isRefused(Ring first) {
         String difference = wish.differenceFrom(first);
         if (difference != null) {
-            fatal.onFatal(difference + "; correct the configuration and restart the node", new IllegalStateException(difference));
+            fatal.onFatal(
+                    difference + "; correct the configuration and restart the node",
+                    new IllegalStateException(difference));
         }
         return difference != null;
     }
@@ -222,7 +225,7 @@ public final class RingStore {
             known = next;
             deltas.add(next.ring());
             events.tell("ring " + next.ring().epoch() + " is in force: "
-                    + next.ring().members().seated().size() + " nodes, "
+                    + next.ring().members().activeInRing().size() + " nodes, "
                     + next.ring().ownership().pending() + " partitions to move");
             if (before != null
                     && next.ring().level().number() > before.ring().level().number()) {

@@ -51,29 +51,30 @@ public sealed interface AdminMessage extends Message {
 
     /**
      * Forwards an admin request to the node that it targets. The sender has already authorized the caller. The reply is
-     * {@link AdminAnswer}.
+     * {@link ForwardedAdminReply}.
      *
      * @param head the request head, in the admin port's encoding, which is opaque to the transport
      * @param body the unmodified request body
      */
-    record AdminAsk(byte[] head, byte[] body) implements AdminMessage, Request {
+    record ForwardedAdminRequest(byte[] head, byte[] body) implements AdminMessage, Request {
         /** The maximum head size: enough for the largest accepted HTTP head, encoded as JSON. */
         public static final int MAX_HEAD_BYTES = 128 * 1024;
 
         /** The maximum body size. */
         public static final int MAX_BODY_BYTES = 1024 * 1024;
 
-        public AdminAsk {
+        public ForwardedAdminRequest {
             if (head.length > MAX_HEAD_BYTES || body.length > MAX_BODY_BYTES) {
-                throw new IllegalArgumentException("admin request too large: head of " + head.length + " bytes, body of " + body.length);
+                throw new IllegalArgumentException(
+                        "admin request too large: head of " + head.length + " bytes, body of " + body.length);
             }
         }
     }
 
     /** The target node's response, also as head and body. */
-    record AdminAnswer(byte[] head, byte[] body) implements AdminMessage, Reply {
-        public AdminAnswer {
-            if (head.length > AdminAsk.MAX_HEAD_BYTES) {
+    record ForwardedAdminReply(byte[] head, byte[] body) implements AdminMessage, Reply {
+        public ForwardedAdminReply {
+            if (head.length > ForwardedAdminRequest.MAX_HEAD_BYTES) {
                 throw new IllegalArgumentException("admin response head too large: " + head.length + " bytes");
             }
             WireLimits.body(body);

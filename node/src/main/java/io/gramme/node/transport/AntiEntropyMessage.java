@@ -21,7 +21,7 @@ public sealed interface AntiEntropyMessage extends Message {
     int MAX_RECORD_BYTES = 256 * 1024;
 
     /** A request about one partition. */
-    sealed interface Question extends AntiEntropyMessage, Request {
+    sealed interface AntiEntropyRequest extends AntiEntropyMessage, Request {
         /** The epoch of the ring from which the sender took the replica sets. */
         Epoch epoch();
     }
@@ -31,7 +31,7 @@ public sealed interface AntiEntropyMessage extends Message {
      *
      * @param root one encoded node
      */
-    record CompareRoot(int partition, Epoch epoch, byte[] root) implements Question {
+    record CompareRoot(int partition, Epoch epoch, byte[] root) implements AntiEntropyRequest {
         public CompareRoot {
             WireLimits.partition(partition);
             if (root.length != NODE_BYTES) {
@@ -45,8 +45,8 @@ public sealed interface AntiEntropyMessage extends Message {
      *
      * @param leaves ascending and distinct
      */
-    record AskLeaves(int partition, Epoch epoch, int[] leaves) implements Question {
-        public AskLeaves {
+    record LeavesRequest(int partition, Epoch epoch, int[] leaves) implements AntiEntropyRequest {
+        public LeavesRequest {
             WireLimits.partition(partition);
             requireLeaves(leaves);
         }
@@ -68,8 +68,9 @@ public sealed interface AntiEntropyMessage extends Message {
      * @param resumes whether the keys up to {@code after} have already been listed
      * @param after the last listed key hash, or 0 if there is none
      */
-    record AskKeys(int partition, Epoch epoch, int[] leaves, boolean resumes, long after) implements Question {
-        public AskKeys {
+    record LeafKeysRequest(int partition, Epoch epoch, int[] leaves, boolean resumes, long after)
+            implements AntiEntropyRequest {
+        public LeafKeysRequest {
             WireLimits.partition(partition);
             requireLeaves(leaves);
         }
@@ -106,8 +107,8 @@ public sealed interface AntiEntropyMessage extends Message {
      *
      * @param keyHashes ascending and distinct
      */
-    record AskRecords(int partition, Epoch epoch, long[] keyHashes) implements Question {
-        public AskRecords {
+    record RecordsRequest(int partition, Epoch epoch, long[] keyHashes) implements AntiEntropyRequest {
+        public RecordsRequest {
             WireLimits.partition(partition);
             if (keyHashes.length == 0 || keyHashes.length > MAX_WANTED) {
                 throw new IllegalArgumentException("invalid request for the records of " + keyHashes.length + " keys");

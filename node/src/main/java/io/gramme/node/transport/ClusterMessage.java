@@ -15,27 +15,27 @@ public sealed interface ClusterMessage extends Message {
     }
 
     /**
-     * Requests the cluster name. The reply is {@link NameIs}.
+     * Requests the cluster name. The reply is {@link ClusterNameReply}.
      *
      * @param name the sender's configured cluster name
      */
-    record NameAsk(String name) implements ClusterMessage, Request {
-        public NameAsk {
+    record ClusterNameRequest(String name) implements ClusterMessage, Request {
+        public ClusterNameRequest {
             check(name);
         }
 
         @Override
-        public boolean allowedUnfounded() {
+        public boolean allowedWithoutClusterId() {
             return true;
         }
     }
 
-    /** Requests the hash keys that all replicas share. The reply is {@link KeysAre}. */
-    record KeysAsk() implements ClusterMessage, Request {}
+    /** Requests the hash keys that all replicas share. The reply is {@link HashKeysReply}. */
+    record HashKeysRequest() implements ClusterMessage, Request {}
 
     /** @param keys {@link #KEYS_BYTES} bytes */
-    record KeysAre(byte[] keys) implements ClusterMessage, Reply {
-        public KeysAre {
+    record HashKeysReply(byte[] keys) implements ClusterMessage, Reply {
+        public HashKeysReply {
             if (keys.length != KEYS_BYTES) {
                 throw new IllegalArgumentException("invalid hash key length: " + keys.length + " bytes");
             }
@@ -43,8 +43,8 @@ public sealed interface ClusterMessage extends Message {
     }
 
     /** @param name the responder's configured cluster name */
-    record NameIs(String name) implements ClusterMessage, Reply {
-        public NameIs {
+    record ClusterNameReply(String name) implements ClusterMessage, Reply {
+        public ClusterNameReply {
             check(name);
         }
     }

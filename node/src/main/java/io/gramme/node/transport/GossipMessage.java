@@ -9,7 +9,7 @@ public sealed interface GossipMessage extends Message {
         }
 
         @Override
-        public boolean allowedUnfounded() {
+        public boolean allowedWithoutClusterId() {
             return true;
         }
     }
@@ -24,7 +24,7 @@ public sealed interface GossipMessage extends Message {
     /** A probe sent alongside the indirect ones, for networks that drop only UDP. The reply is {@link TcpPong}. */
     record TcpPing(long sequence) implements GossipMessage, Request {
         @Override
-        public boolean allowedUnfounded() {
+        public boolean allowedWithoutClusterId() {
             return true;
         }
     }

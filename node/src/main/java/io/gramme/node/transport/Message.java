@@ -18,7 +18,7 @@ public sealed interface Message
                 RegisterMessage,
                 GossipMessage,
                 BucketMessage,
-                TokenMessage,
+                AccessTokenMessage,
                 PurgeMessage,
                 TransferMessage,
                 AdminMessage,

@@ -86,8 +86,8 @@ public sealed interface PurgeMessage extends Message {
      *
      * @param epoch the epoch of the ring from which the sender took the replica sets
      */
-    record HoldingsQuestion(int partition, Epoch epoch) implements PurgeMessage, Request {
-        public HoldingsQuestion {
+    record HoldingsRequest(int partition, Epoch epoch) implements PurgeMessage, Request {
+        public HoldingsRequest {
             WireLimits.partition(partition);
         }
     }
@@ -112,10 +112,10 @@ public sealed interface PurgeMessage extends Message {
      * @param hlc the highest timestamp that it covers
      * @param dots the encoded context of exactly its live dots; empty to compare only the hash
      */
-    record RecallItem(Key key, long versionHash, long hlc, byte[] dots) {}
+    record PurgeCheckItem(Key key, long versionHash, long hlc, byte[] dots) {}
 
-    /** An owner's verdict on a {@link RecallItem}. The codes must never change. */
-    enum Recall {
+    /** An owner's verdict on a {@link PurgeCheckItem}. The codes must never change. */
+    enum PurgeCheckResult {
         /** The owner holds this version, or one that covers all of its dots. */
         KNOWN(0),
         /** The owner holds another version; deciding requires the dots. */
@@ -131,7 +131,7 @@ public sealed interface PurgeMessage extends Message {
 
         private final int code;
 
-        Recall(int code) {
+        PurgeCheckResult(int code) {
             this.code = code;
         }
 
@@ -142,20 +142,20 @@ public sealed interface PurgeMessage extends Message {
     }
 
     /**
-     * Checks whether these records are known or may have been purged. Read-only. The reply is {@link RecallReport}.
+     * Checks whether these records are known or may have been purged. Read-only. The reply is {@link PurgeCheckReply}.
      *
      * @param epoch the epoch of the ring from which the sender took the replica sets
      */
-    record RecallQuestion(int partition, Epoch epoch, List<RecallItem> items) implements PurgeMessage, Request {
-        public RecallQuestion {
+    record PurgeCheckRequest(int partition, Epoch epoch, List<PurgeCheckItem> items) implements PurgeMessage, Request {
+        public PurgeCheckRequest {
             WireLimits.partition(partition);
             items = bounded(items);
         }
     }
 
     /** One verdict per item, in request order. */
-    record RecallReport(List<Recall> each) implements PurgeMessage, Reply {
-        public RecallReport {
+    record PurgeCheckReply(List<PurgeCheckResult> each) implements PurgeMessage, Reply {
+        public PurgeCheckReply {
             each = bounded(each);
         }
     }

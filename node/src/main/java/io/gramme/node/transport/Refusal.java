@@ -48,7 +48,7 @@ public sealed interface Refusal extends Message {
         /** The frame was intact, but its message was invalid. */
         MALFORMED(5, "malformed"),
         /** This connection allows only bootstrap and join messages. */
-        UNFOUNDED(6, "unfounded"),
+        NO_CLUSTER_ID(6, "unfounded"),
         /** Another node is running the same operation; retry later. */
         BUSY(7, "busy");
 

@@ -10,7 +10,7 @@ public sealed interface RegisterMessage extends Message {
 
         /** The nodes that decide the first ring version do not know their cluster id yet. */
         @Override
-        public boolean allowedUnfounded() {
+        public boolean allowedWithoutClusterId() {
             return true;
         }
     }

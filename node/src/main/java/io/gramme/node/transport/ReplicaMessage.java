@@ -15,7 +15,7 @@ public sealed interface ReplicaMessage extends Message {
      */
     record ReplicaWrite(
             int partition,
-            RowVersion rows,
+            ReplicaSetVersion rows,
             WriteKind kind,
             int[] keptFor,
             int needed,
@@ -123,14 +123,14 @@ public sealed interface ReplicaMessage extends Message {
      * @param rows the version of the replica sets that the sender uses
      * @param known with {@link ReadMode#UNLESS_KNOWN}, the version hash of the sender's record; otherwise 0
      */
-    record ReplicaRead(int partition, RowVersion rows, ReadMode mode, long known, Key key)
+    record ReplicaRead(int partition, ReplicaSetVersion rows, ReadMode mode, long known, Key key)
             implements ReplicaMessage, Request {
         public ReplicaRead {
             WireLimits.partition(partition);
         }
 
         /** Creates a read for a sender that has no record to compare. */
-        public ReplicaRead(int partition, RowVersion rows, ReadMode mode, Key key) {
+        public ReplicaRead(int partition, ReplicaSetVersion rows, ReadMode mode, Key key) {
             this(partition, rows, mode, 0, key);
         }
     }

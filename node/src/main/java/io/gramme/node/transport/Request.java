@@ -17,7 +17,7 @@ public non-sealed interface Request extends Message {
      * Whether the request is allowed while either node has no cluster id. True only for the messages that bootstrap and
      * joining need.
      */
-    default boolean allowedUnfounded() {
+    default boolean allowedWithoutClusterId() {
         return false;
     }
 }

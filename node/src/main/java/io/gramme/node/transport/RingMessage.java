@@ -11,7 +11,7 @@ public sealed interface RingMessage extends Message {
      */
     record RingPull(Epoch have) implements RingMessage, Request {
         @Override
-        public boolean allowedUnfounded() {
+        public boolean allowedWithoutClusterId() {
             return true;
         }
     }

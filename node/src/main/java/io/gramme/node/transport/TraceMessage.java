@@ -21,8 +21,8 @@ public sealed interface TraceMessage extends Message {
             boolean known =
                     request instanceof ReplicaWrite || request instanceof ReplicaRead || request instanceof Forward;
             if (!known || !caller.sampled()) {
-                throw new IllegalArgumentException(
-                        "unsampled trace or untraceable request: " + request.getClass().getSimpleName());
+                throw new IllegalArgumentException("unsampled trace or untraceable request: "
+                        + request.getClass().getSimpleName());
             }
         }
 

@@ -16,7 +16,7 @@ public sealed interface TransferMessage extends Message {
     int MAX_ITEMS = 1024;
 
     /** Requests a node's rebalancing progress. The reply is {@link MovesState}. */
-    record MovesAsk() implements TransferMessage, Request {}
+    record MovesRequest() implements TransferMessage, Request {}
 
     /**
      * A node's rebalancing progress.
@@ -74,8 +74,8 @@ public sealed interface TransferMessage extends Message {
      * Asks an owner to seal partitions: to confirm that it accepted no more missed writes than stated, and to reject
      * further ones until the replica sets change. The reply is {@link Sealed}.
      */
-    record SealAsk(List<Owned> wanted) implements TransferMessage, Request {
-        public SealAsk {
+    record SealRequest(List<Owned> wanted) implements TransferMessage, Request {
+        public SealRequest {
             wanted = List.copyOf(wanted);
             atMost(wanted.size(), Partitions.MAX, "partitions to seal");
         }
@@ -95,10 +95,10 @@ public sealed interface TransferMessage extends Message {
      *
      * @param branch the branch whose leaves are requested, or {@link #BRANCHES}
      */
-    record SumsAsk(int partition, Epoch epoch, int branch) implements TransferMessage, Request {
+    record TreeSumsRequest(int partition, Epoch epoch, int branch) implements TransferMessage, Request {
         public static final int BRANCHES = -1;
 
-        public SumsAsk {
+        public TreeSumsRequest {
             WireLimits.partition(partition);
             if (branch < BRANCHES || branch >= Partitions.MAX) {
                 throw new IllegalArgumentException("invalid branch " + branch);
@@ -145,7 +145,7 @@ public sealed interface TransferMessage extends Message {
      * @param after the key after which to continue, or {@code null} to start
      * @param maxBytes the size at which a page is full; it holds at least one item
      */
-    record PageAsk(
+    record TransferPageRequest(
             int partition,
             Epoch epoch,
             PageKind kind,
@@ -154,7 +154,7 @@ public sealed interface TransferMessage extends Message {
             int maxBytes) implements TransferMessage, Request {
         public static final int ALL_LEAVES = -1;
 
-        public PageAsk {
+        public TransferPageRequest {
             WireLimits.partition(partition);
             if (leaf < ALL_LEAVES || leaf >= 1 << 16) {
                 throw new IllegalArgumentException("invalid leaf " + leaf);

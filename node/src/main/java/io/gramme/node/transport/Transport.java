@@ -22,7 +22,7 @@ public interface Transport {
 
     /**
      * Like {@link #request}, but sends to an address, for seeds and members whose id is not known yet. Only for
-     * messages that are {@link Request#allowedUnfounded()}.
+     * messages that are {@link Request#allowedWithoutClusterId()}.
      */
     void requestAt(PeerAddress address, Request message, int budgetMillis, OnOutcome onOutcome);
 

@@ -15,7 +15,7 @@ public final class WireLimits {
      * The largest datagram on the wire: gossip's 1,200 bytes plus the encryption overhead. It fits the minimum IPv6 MTU
      * (1,280 bytes, less 48 for headers) without fragmentation.
      */
-    public static final int MAX_DATAGRAM_BYTES = 1200 + SealedDatagrams.OVERHEAD_BYTES;
+    public static final int MAX_DATAGRAM_BYTES = 1200 + EncryptedDatagrams.OVERHEAD_BYTES;
     /** The maximum number of owners for one hint: a partition's current and target replica sets. */
     public static final int MAX_KEPT_FOR = 64;
     /** The largest time budget of a request. */

@@ -6,7 +6,7 @@ import java.util.Map;
 public final class OpenBook {
     private OpenBook() {}
 
-    public static TokenBook get() {
-        return new TokenBook(Map.of(), true, false);
+    public static AccessTokenTable get() {
+        return new AccessTokenTable(Map.of(), true, false);
     }
 }

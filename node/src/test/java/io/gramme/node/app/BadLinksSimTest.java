@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
-import io.gramme.node.membership.PeerTrouble;
+import io.gramme.node.membership.PeerProblem;
 import io.gramme.node.transport.sim.Link;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ class BadLinksSimTest {
         cluster.run(Duration.ofSeconds(3));
     }
 
-    private static Set<PeerTrouble> troubles(Process at, Process with) {
+    private static Set<PeerProblem> troubles(Process at, Process with) {
         return at.node
                 .views(0)
                 .current()
@@ -73,15 +73,16 @@ class BadLinksSimTest {
         Process other = nodes.get(1);
         cluster.net.oneWay(List.of(host(mute)), List.of(host(other)));
         cluster.run(Duration.ofSeconds(7));
-        assertThat(troubles(other, mute)).contains(PeerTrouble.UNHEARD);
-        assertThat(troubles(mute, other)).contains(PeerTrouble.DEAF);
-        assertThat(other.alarms()).anyMatch(text -> text.startsWith("n1 reaches other nodes, but its packets do not reach n2"));
+        assertThat(troubles(other, mute)).contains(PeerProblem.UNHEARD);
+        assertThat(troubles(mute, other)).contains(PeerProblem.DEAF);
+        assertThat(other.alarms())
+                .anyMatch(text -> text.startsWith("n1 reaches other nodes, but its packets do not reach n2"));
         assertThat(mute.alarms()).anyMatch(text -> text.startsWith("n2 is alive, but receives no packets from n1"));
         assertThat(troubles(nodes.get(2), mute)).isEmpty();
         cluster.net.heal();
         cluster.run(Duration.ofSeconds(10));
-        assertThat(troubles(mute, other)).doesNotContain(PeerTrouble.DEAF);
-        assertThat(troubles(other, mute)).doesNotContain(PeerTrouble.UNHEARD);
+        assertThat(troubles(mute, other)).doesNotContain(PeerProblem.DEAF);
+        assertThat(troubles(other, mute)).doesNotContain(PeerProblem.UNHEARD);
     }
 
     @Test
@@ -102,7 +103,8 @@ class BadLinksSimTest {
         assertThat(nodes.get(0).alarms())
                 .hasSize(2)
                 .anyMatch(text -> text.matches("n2 \\(.*\\) is dead"))
-                .anyMatch(text -> text.startsWith("n1 cannot reach a majority of the nodes: no contact with n2, n3; either they are down or"));
+                .anyMatch(text -> text.startsWith(
+                        "n1 cannot reach a majority of the nodes: no contact with n2, n3; either they are down or"));
     }
 
     @Test

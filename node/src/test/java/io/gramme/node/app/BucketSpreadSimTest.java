@@ -184,10 +184,11 @@ class BucketSpreadSimTest {
             first.control().execute(() -> first.bucketEditor(0).replace(BUCKET, LWW, edited -> {}));
             cluster.runUntil(
                     "the settings are everywhere", () -> nodes.stream().allMatch(BucketSpreadSimTest::hasSettings));
-            Process newcomer = RingMoves.newcomer(cluster, 4);
+            Process joiningNode = RingMoves.joiningNode(cluster, 4);
             cluster.runUntil(
-                    "it may coordinate", () -> newcomer.node.views(0).current().mayCoordinate());
-            assertThat(hasSettings(newcomer)).as("seed %d", seed).isTrue();
+                    "it may coordinate",
+                    () -> joiningNode.node.views(0).current().mayCoordinate());
+            assertThat(hasSettings(joiningNode)).as("seed %d", seed).isTrue();
         }
     }
 }

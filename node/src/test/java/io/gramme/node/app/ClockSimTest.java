@@ -8,7 +8,7 @@ import io.gramme.node.causality.HybridClock;
 import io.gramme.node.causality.KeyRecord;
 import io.gramme.node.clocks.PeerClocks;
 import io.gramme.node.coordinator.ReadResult;
-import io.gramme.node.membership.Bar;
+import io.gramme.node.membership.WriteBlock;
 import io.gramme.ring.Key;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -74,11 +74,11 @@ class ClockSimTest {
         scene.run(Duration.ofSeconds(6));
         assertThat(jumped.alarms())
                 .anyMatch(text -> text.matches("this node's clock is 3(600|599) s ahead of its peers.*"));
-        assertThat(jumped.node.board().bars()).contains(Bar.CLOCK);
+        assertThat(jumped.node.board().bars()).contains(WriteBlock.CLOCK);
 
         jumped.clock.stepWall(-HOUR_MILLIS);
         scene.run(Duration.ofSeconds(6));
-        assertThat(jumped.node.board().bars()).doesNotContain(Bar.CLOCK);
+        assertThat(jumped.node.board().bars()).doesNotContain(WriteBlock.CLOCK);
         scene.put(0, Key.of("cart", "again"), "v");
     }
 
@@ -98,7 +98,7 @@ class ClockSimTest {
         process(scene, 1).clock.stepWall(2 * HOUR_MILLIS);
         scene.run(Duration.ofSeconds(10));
         assertThat(List.of(0, 1, 2))
-                .filteredOn(node -> process(scene, node).node.board().bars().contains(Bar.CLOCK))
+                .filteredOn(node -> process(scene, node).node.board().bars().contains(WriteBlock.CLOCK))
                 .containsExactly(1);
     }
 

@@ -7,10 +7,10 @@ import io.gramme.node.app.SimCluster.Spec;
 import io.gramme.node.coordinator.ReadResult;
 import io.gramme.node.coordinator.WriteResult;
 import io.gramme.node.runtime.sim.SimFiles;
-import io.gramme.node.storage.engine.Companion;
 import io.gramme.node.storage.engine.Engine;
 import io.gramme.node.storage.engine.Restore;
-import io.gramme.node.topology.PlanAnswer;
+import io.gramme.node.storage.engine.SnapshotCompanion;
+import io.gramme.node.topology.PlanResult;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.io.IOException;
@@ -64,7 +64,7 @@ class ClusterRestoreSimTest {
         return backedUp(node, SnapshotCells.ALL);
     }
 
-    private SimFiles backedUp(Process node, List<Companion> companions) throws IOException {
+    private SimFiles backedUp(Process node, List<SnapshotCompanion> companions) throws IOException {
         List<String> results = new ArrayList<>();
         Engine engine = Objects.requireNonNull(node.node.store()).engine();
         engine.snapshot("dr", companions, new Engine.SnapshotListener() {
@@ -133,8 +133,8 @@ class ClusterRestoreSimTest {
         List<Process> all = new ArrayList<>(nodes);
         all.add(more);
         RingMoves.untilBalanced(cluster, all);
-        assertThat(more.knownRing().members().seated())
-                .hasSize(nodes.get(0).knownRing().members().seated().size());
+        assertThat(more.knownRing().members().activeInRing())
+                .hasSize(nodes.get(0).knownRing().members().activeInRing().size());
         untilServed(all);
     }
 
@@ -321,12 +321,12 @@ class ClusterRestoreSimTest {
     void oneNodeThatCameBackAloneChangesItsRingOnceTheOthersAreGivenUp() throws Exception {
         Process alone = restore(found(3), 0).get(0);
         cluster.run(Duration.ofSeconds(5));
-        List<PlanAnswer> recovered = new ArrayList<>();
+        List<PlanResult> recovered = new ArrayList<>();
         alone.node
                 .control()
                 .execute(() -> recovered.add(alone.node.moves().plans().recover(List.of("n2", "n3"))));
         cluster.runUntil("an answer", () -> !recovered.isEmpty());
-        assertThat(recovered.get(0)).isInstanceOf(PlanAnswer.Decided.class);
+        assertThat(recovered.get(0)).isInstanceOf(PlanResult.Decided.class);
         for (int i = 0; i < KEYS; i++) {
             int at = i;
             cluster.runUntil("key" + i, () -> RingMoves.get(cluster, alone, key(at), 1) instanceof ReadResult.Found);
@@ -367,9 +367,9 @@ class ClusterRestoreSimTest {
     @Test
     void aClusterWhoseDecidersWereRestoredOneByOneChangesItsRing() throws Exception {
         List<Process> nodes = found(6);
-        for (int decider : nodes.get(0).knownRing().group().nodes().subList(0, 2)) {
+        for (int voter : nodes.get(0).knownRing().group().nodes().subList(0, 2)) {
             Process victim = nodes.stream()
-                    .filter(node -> RingMoves.index(node) == decider)
+                    .filter(node -> RingMoves.index(node) == voter)
                     .findFirst()
                     .orElseThrow();
             SimFiles old = backedUp(victim);
@@ -409,7 +409,8 @@ class ClusterRestoreSimTest {
         cluster.runUntil(
                 "all say who has keys and no seat",
                 () -> back.stream()
-                        .allMatch(node -> node.node.membership().seatlessData().equals(List.of("n4", "n5", "n6"))));
+                        .allMatch(node ->
+                                node.node.membership().unjoinedWithKeys().equals(List.of("n4", "n5", "n6"))));
         assertThat(back.get(4).alarms()).anyMatch(text -> text.contains("holds keys but has not joined the ring"));
     }
 }

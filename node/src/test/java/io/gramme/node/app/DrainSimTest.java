@@ -128,6 +128,7 @@ class DrainSimTest {
         assertThat(task.detail()).isEqualTo("not serving clients; delivering hints to " + other);
         scene.run(Duration.ofSeconds(60));
         assertThat(task.state()).isEqualTo(Task.State.DONE);
-        assertThat(task.detail()).endsWith("7 hints stay here until they can be delivered: " + other + " accepts no hints");
+        assertThat(task.detail())
+                .endsWith("7 hints stay here until they can be delivered: " + other + " accepts no hints");
     }
 }

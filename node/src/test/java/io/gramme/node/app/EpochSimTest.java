@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
-import io.gramme.node.membership.Bar;
+import io.gramme.node.membership.WriteBlock;
 import io.gramme.node.runtime.sim.Crash;
 import io.gramme.node.runtime.sim.DiskLatency;
 import io.gramme.node.runtime.sim.SimFiles;
 import io.gramme.node.runtime.sim.SimLoop;
-import io.gramme.node.topology.Proposed;
+import io.gramme.node.topology.ProposalResult;
 import io.gramme.ring.Addresses;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Ring;
@@ -42,8 +42,8 @@ class EpochSimTest {
         return ((Change.Changed) RingChanges.readdress(by.knownRing(), member, addresses, Set.of())).next();
     }
 
-    private static List<Proposed> propose(Process by, Ring next) {
-        List<Proposed> results = new ArrayList<>();
+    private static List<ProposalResult> propose(Process by, Ring next) {
+        List<ProposalResult> results = new ArrayList<>();
         by.node.control().execute(() -> by.node.register().propose(next, results::add));
         return results;
     }
@@ -53,9 +53,9 @@ class EpochSimTest {
         SimCluster cluster = new SimCluster(41);
         List<Process> nodes = three(cluster);
         Ring next = readdressed(nodes.get(0), 1, 9999);
-        List<Proposed> result = propose(nodes.get(0), next);
+        List<ProposalResult> result = propose(nodes.get(0), next);
         cluster.runUntil("decided", () -> !result.isEmpty());
-        assertThat(result.get(0)).isEqualTo(new Proposed.Decided(next));
+        assertThat(result.get(0)).isEqualTo(new ProposalResult.Decided(next));
         cluster.runUntil("everywhere", () -> nodes.stream().allMatch(one -> next.equals(one.ring())));
         cluster.runUntil(
                 "in every view",
@@ -67,11 +67,13 @@ class EpochSimTest {
     void ofTwoProposersThatRaceOneWinsAndTheOtherLearnsToWhom() throws Exception {
         SimCluster cluster = new SimCluster(42);
         List<Process> nodes = three(cluster);
-        List<Proposed> one = propose(nodes.get(0), readdressed(nodes.get(0), 0, 9001));
-        List<Proposed> other = propose(nodes.get(1), readdressed(nodes.get(1), 1, 9002));
+        List<ProposalResult> one = propose(nodes.get(0), readdressed(nodes.get(0), 0, 9001));
+        List<ProposalResult> other = propose(nodes.get(1), readdressed(nodes.get(1), 1, 9002));
         cluster.runUntil("both told", () -> !one.isEmpty() && !other.isEmpty());
-        Proposed.Decided won = (Proposed.Decided) (one.get(0) instanceof Proposed.Decided ? one.get(0) : other.get(0));
-        Proposed.Lost lost = (Proposed.Lost) (one.get(0) instanceof Proposed.Lost ? one.get(0) : other.get(0));
+        ProposalResult.Decided won =
+                (ProposalResult.Decided) (one.get(0) instanceof ProposalResult.Decided ? one.get(0) : other.get(0));
+        ProposalResult.Lost lost =
+                (ProposalResult.Lost) (one.get(0) instanceof ProposalResult.Lost ? one.get(0) : other.get(0));
         assertThat(lost.to()).isEqualTo(won.ring());
     }
 
@@ -81,9 +83,9 @@ class EpochSimTest {
         List<Process> nodes = three(cluster);
         nodes.get(1).kill();
         nodes.get(2).kill();
-        List<Proposed> result = propose(nodes.get(0), readdressed(nodes.get(0), 1, 9999));
+        List<ProposalResult> result = propose(nodes.get(0), readdressed(nodes.get(0), 1, 9999));
         cluster.runUntil("told", () -> !result.isEmpty());
-        assertThat(result.get(0)).isEqualTo(new Proposed.Unknown(false));
+        assertThat(result.get(0)).isEqualTo(new ProposalResult.Unknown(false));
         assertThat(nodes.get(0).knownRing().epoch()).isEqualTo(Epoch.FIRST);
     }
 
@@ -94,9 +96,9 @@ class EpochSimTest {
         nodes.get(1).kill();
         nodes.get(2).spec.files.slowDown(new SlowFsyncs(cluster.loop, Duration.ofMillis(600)));
         Ring next = readdressed(nodes.get(0), 1, 9999);
-        List<Proposed> result = propose(nodes.get(0), next);
+        List<ProposalResult> result = propose(nodes.get(0), next);
         cluster.runUntil("told", () -> !result.isEmpty());
-        assertThat(result.get(0)).isEqualTo(new Proposed.Decided(next));
+        assertThat(result.get(0)).isEqualTo(new ProposalResult.Decided(next));
     }
 
     private record SlowFsyncs(SimLoop loop, Duration each) implements DiskLatency {
@@ -138,24 +140,24 @@ class EpochSimTest {
         cluster.runUntil(
                 "restored",
                 () -> restored.node.identity().current().generation() == 1
-                        && !restored.node.board().bars().contains(Bar.RESTORED));
+                        && !restored.node.board().bars().contains(WriteBlock.RESTORED));
         cluster.run(Duration.ofSeconds(3));
 
         cluster.cut(List.of(nodes.get(1).spec.at), List.of(nodes.get(0).spec.at, restored.spec.at));
-        List<Proposed> alone = propose(nodes.get(0), readdressed(nodes.get(0), 1, 9999));
+        List<ProposalResult> alone = propose(nodes.get(0), readdressed(nodes.get(0), 1, 9999));
         cluster.runUntil("told", () -> !alone.isEmpty());
-        assertThat(alone.get(0)).isInstanceOf(Proposed.Unknown.class);
+        assertThat(alone.get(0)).isInstanceOf(ProposalResult.Unknown.class);
 
         cluster.net.heal();
         cluster.run(Duration.ofSeconds(20));
-        List<Proposed> together = propose(nodes.get(0), readdressed(nodes.get(0), 0, 9998));
+        List<ProposalResult> together = propose(nodes.get(0), readdressed(nodes.get(0), 0, 9998));
         cluster.runUntil("told", () -> !together.isEmpty());
-        assertThat(together.get(0)).isInstanceOf(Proposed.Decided.class);
+        assertThat(together.get(0)).isInstanceOf(ProposalResult.Decided.class);
 
         cluster.run(Duration.ofSeconds(3));
         cluster.cut(List.of(nodes.get(1).spec.at), List.of(nodes.get(0).spec.at, restored.spec.at));
-        List<Proposed> again = propose(nodes.get(0), readdressed(nodes.get(0), 0, 9997));
+        List<ProposalResult> again = propose(nodes.get(0), readdressed(nodes.get(0), 0, 9997));
         cluster.runUntil("told", () -> !again.isEmpty());
-        assertThat(again.get(0)).isInstanceOf(Proposed.Decided.class);
+        assertThat(again.get(0)).isInstanceOf(ProposalResult.Decided.class);
     }
 }

@@ -9,8 +9,8 @@ import io.gramme.node.membership.Liveness;
 import io.gramme.node.runtime.Randomness;
 import io.gramme.node.runtime.SeededRandomness;
 import io.gramme.node.runtime.sim.SimFiles;
-import io.gramme.node.transport.ClockMessage.ClockAsk;
-import io.gramme.node.transport.ClockMessage.ClockIs;
+import io.gramme.node.transport.ClockMessage.ClockReply;
+import io.gramme.node.transport.ClockMessage.ClockRequest;
 import io.gramme.node.transport.Outcome;
 import io.gramme.node.transport.sim.Link;
 import io.gramme.ring.ClusterId;
@@ -64,7 +64,7 @@ class FoundingSimTest {
         untilReady(cluster, seeds);
 
         Ring ring = seeds.get(0).knownRing();
-        assertThat(ring.members().seated()).hasSize(count);
+        assertThat(ring.members().activeInRing()).hasSize(count);
         assertThat(seeds).allSatisfy(one -> assertThat(one.ring()).isEqualTo(ring));
         assertThat(seeds).allSatisfy(one -> assertThat(one.alarms()).isEmpty());
         cluster.runUntil(
@@ -120,7 +120,7 @@ class FoundingSimTest {
         ClusterId id = nodes.get(4).knownRing().shape().cluster();
         assertThat(nodes)
                 .allSatisfy(one -> assertThat(one.knownRing().shape().cluster()).isEqualTo(id));
-        assertThat(nodes.get(0).knownRing().members().seated()).hasSize(3);
+        assertThat(nodes.get(0).knownRing().members().activeInRing()).hasSize(3);
     }
 
     @ParameterizedTest
@@ -306,11 +306,14 @@ class FoundingSimTest {
                             .execute(() -> from.node
                                     .transport(0)
                                     .request(
-                                            to.node.identity().current().node(), new ClockAsk(), 1_000, outcomes::add));
+                                            to.node.identity().current().node(),
+                                            new ClockRequest(),
+                                            1_000,
+                                            outcomes::add));
                 }
             }
         }
         cluster.run(Duration.ofSeconds(2));
-        assertThat(outcomes).hasSize(6).allMatch(outcome -> outcome instanceof ClockIs);
+        assertThat(outcomes).hasSize(6).allMatch(outcome -> outcome instanceof ClockReply);
     }
 }

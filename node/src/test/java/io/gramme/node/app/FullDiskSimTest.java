@@ -147,8 +147,7 @@ class FullDiskSimTest {
         fill(nodes.get(0), 1);
         assertThatThrownBy(() -> cluster.start(nodes.get(0).spec))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining(
-                        "the disk of node.dataDir is full (0 KiB free): free a few MiB and start again");
+                .hasMessageContaining("the disk of node.dataDir is full (0 KiB free): free a few MiB and start again");
     }
 
     private WriteResult write(Process at, Key key, boolean delete) {

@@ -7,7 +7,7 @@ import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
 import io.gramme.node.membership.ClusterViews;
 import io.gramme.node.membership.Liveness;
-import io.gramme.node.membership.PeerTrouble;
+import io.gramme.node.membership.PeerProblem;
 import io.gramme.node.transport.PeerAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -129,7 +129,7 @@ class HostNamesSimTest {
                 "n2 is heard and not reached",
                 () -> !seen.current().peer(seat).troubles().isEmpty());
         cluster.run(Duration.ofSeconds(30));
-        assertThat(seen.current().peer(seat).troubles()).contains(PeerTrouble.FLAPPING);
+        assertThat(seen.current().peer(seat).troubles()).contains(PeerProblem.FLAPPING);
         assertThat(nodes.get(0).alarms()).anyMatch(text -> text.startsWith("n2 is repeatedly suspected"));
 
         cluster.names.put("n2.example", List.of("10.0.1.2"));
@@ -158,9 +158,9 @@ class HostNamesSimTest {
     void oneNameForAllNodesIsSeedEnough() throws Exception {
         SimCluster cluster = new SimCluster(75);
         List<Process> nodes = three(cluster);
-        Spec newcomer = named(cluster, 4).with("cluster.seeds", "all.example:7072");
+        Spec joiningNode = named(cluster, 4).with("cluster.seeds", "all.example:7072");
         cluster.names.put("all.example", List.of("10.0.0.4", "10.0.0.1", "10.0.0.2"));
-        Process fourth = cluster.start(newcomer);
+        Process fourth = cluster.start(joiningNode);
         cluster.runUntil("n4 knows the ring", () -> fourth.ring() != null);
         cluster.runUntil(
                 "n1 sees n4", () -> nodes.get(0).node.membership().members().size() == 4);

@@ -7,7 +7,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
-import io.gramme.node.topology.PlanAnswer;
+import io.gramme.node.topology.PlanResult;
 import io.gramme.ring.FeatureLevel;
 import java.io.IOException;
 import java.time.Duration;
@@ -46,11 +46,11 @@ class LevelOrdersSimTest {
     /**
      * What somebody does, and how it ends.
      *
-     * @param founders a letter for each node, O of the older release, N of the newer
+     * @param initialMembers a letter for each node, O of the older release, N of the newer
      * @param steps a node's number and the release that it is started with, {@code kill} and a number, or {@code raise}
      * @param says of the last step; those before it work
      */
-    record Order(String founders, String steps, String says) {}
+    record Order(String initialMembers, String steps, String says) {}
 
     static Stream<Order> orders() {
         String upgraded = "1 new, 2 new, 3 new, ";
@@ -61,10 +61,19 @@ class LevelOrdersSimTest {
                 new Order("OOO", "1 new, 4 old", WORKS),
                 new Order("OOO", upgraded + "1 old", WORKS),
                 new Order("OOO", upgraded + "1 old, 2 old, 3 old", WORKS),
-                new Order("OOO", upgraded + "1 old, raise", "n1 (alive) runs a release that supports only feature level 1"),
+                new Order(
+                        "OOO",
+                        upgraded + "1 old, raise",
+                        "n1 (alive) runs a release that supports only feature level 1"),
                 new Order("OOO", "1 new, 2 new, raise", "n3 (alive) runs a release that supports only feature level 1"),
-                new Order("OOO", "1 new, 2 new, kill 3, raise", "n3 (dead) runs a release that supports only feature level 1"),
-                new Order("OOO", upgraded + "4 old, raise", "n4 (alive) runs a release that supports only feature level 1"),
+                new Order(
+                        "OOO",
+                        "1 new, 2 new, kill 3, raise",
+                        "n3 (dead) runs a release that supports only feature level 1"),
+                new Order(
+                        "OOO",
+                        upgraded + "4 old, raise",
+                        "n4 (alive) runs a release that supports only feature level 1"),
                 new Order("OOO", upgraded + "raise, raise", WORKS),
                 new Order("OOO", upgraded + "raise, 4 new", WORKS),
                 new Order("OOO", upgraded + "raise, 3 old", "start release 0.2 or a newer one"),
@@ -78,7 +87,7 @@ class LevelOrdersSimTest {
     @MethodSource("orders")
     void worksOrIsRefusedAndSaysWhy(Order order) throws Exception {
         for (int i = 0; i < 3; i++) {
-            nodes.put(i + 1, cluster.start(spec(i + 1, order.founders.charAt(i) == 'O')));
+            nodes.put(i + 1, cluster.start(spec(i + 1, order.initialMembers.charAt(i) == 'O')));
         }
         cluster.runUntil("all serve", () -> nodes.values().stream().allMatch(LevelOrdersSimTest::serves));
         cluster.run(Duration.ofSeconds(5));
@@ -135,11 +144,11 @@ class LevelOrdersSimTest {
     }
 
     private String raised() {
-        List<PlanAnswer> answers = new ArrayList<>();
+        List<PlanResult> answers = new ArrayList<>();
         Process desk = nodes.get(2);
         desk.node.control().execute(() -> desk.node.moves().levels().raise(answers::add));
         cluster.runUntil("it is answered", () -> !answers.isEmpty());
-        return answers.get(0) instanceof PlanAnswer.Refused refused ? refused.text() : WORKS;
+        return answers.get(0) instanceof PlanResult.Refused refused ? refused.text() : WORKS;
     }
 
     private String said() {

@@ -7,7 +7,7 @@ import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
 import io.gramme.node.runtime.Files;
 import io.gramme.node.topology.LevelService;
-import io.gramme.node.topology.PlanAnswer;
+import io.gramme.node.topology.PlanResult;
 import io.gramme.ring.FeatureLevel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -55,8 +55,8 @@ class LevelSimTest {
         return again;
     }
 
-    private static PlanAnswer raise(SimCluster cluster, Process node) {
-        List<PlanAnswer> answers = new ArrayList<>();
+    private static PlanResult raise(SimCluster cluster, Process node) {
+        List<PlanResult> answers = new ArrayList<>();
         node.node.control().execute(() -> node.node.moves().levels().raise(answers::add));
         cluster.runUntil("it is answered", () -> !answers.isEmpty());
         return answers.get(0);
@@ -66,7 +66,7 @@ class LevelSimTest {
         return node.knownRing().level().number();
     }
 
-    private static LevelService.Standing standing(Process node) {
+    private static LevelService.FeatureLevelStatus standing(Process node) {
         return Objects.requireNonNull(node.node.moves().levels().standing());
     }
 
@@ -95,7 +95,7 @@ class LevelSimTest {
         nodes.set(2, cluster.start(nodes.get(2).spec));
         cluster.runUntil("all speak it", () -> standing(nodes.get(0)).mayRise());
         var owners = nodes.get(0).knownRing().ownership().current();
-        assertThat(raise(cluster, nodes.get(0))).isInstanceOf(PlanAnswer.Decided.class);
+        assertThat(raise(cluster, nodes.get(0))).isInstanceOf(PlanResult.Decided.class);
         cluster.runUntil("all are there", () -> nodes.stream().allMatch(node -> level(node) == 2));
         assertThat(nodes.get(0).knownRing().ownership().current()).isEqualTo(owners);
         cluster.run(Duration.ofSeconds(5));
@@ -106,8 +106,8 @@ class LevelSimTest {
                         .anyMatch(event -> event.text().contains("is now at feature level 2")));
     }
 
-    private static void assertRefusedFor(PlanAnswer answer, String holder) {
-        assertThat(answer).isInstanceOfSatisfying(PlanAnswer.Refused.class, refused -> {
+    private static void assertRefusedFor(PlanResult answer, String holder) {
+        assertThat(answer).isInstanceOfSatisfying(PlanResult.Refused.class, refused -> {
             assertThat(refused.reason()).isEqualTo("older-members");
             assertThat(refused.text()).contains(holder).doesNotContain("n1", "n2");
         });
@@ -141,7 +141,7 @@ class LevelSimTest {
         }
         cluster.run(Duration.ofMinutes(15));
         assertThat(nodes).allMatch(node -> level(node) == 1 && standing(node).mayRise());
-        assertThat(raise(cluster, nodes.get(1))).isInstanceOf(PlanAnswer.Decided.class);
+        assertThat(raise(cluster, nodes.get(1))).isInstanceOf(PlanResult.Decided.class);
         assertThat(level(nodes.get(1))).isEqualTo(2);
     }
 
@@ -155,7 +155,7 @@ class LevelSimTest {
         cluster.run(Duration.ofSeconds(5));
         nodes.get(2).kill();
         cluster.run(Duration.ofSeconds(30));
-        assertThat(raise(cluster, nodes.get(0))).isInstanceOf(PlanAnswer.Decided.class);
+        assertThat(raise(cluster, nodes.get(0))).isInstanceOf(PlanResult.Decided.class);
         Process slept = cluster.start(nodes.get(2).spec);
         cluster.runUntil("it is there too", () -> slept.ring() != null && level(slept) == 2 && serves(slept));
         assertThat(slept.node.membership().members()).hasSize(3);

@@ -4,8 +4,8 @@ import io.gramme.node.config.ConfigLoader;
 import io.gramme.node.config.ConfigResult;
 import io.gramme.node.config.ConfigSources;
 import io.gramme.node.http.RawHttp;
-import io.gramme.node.transport.ClockMessage.ClockAsk;
-import io.gramme.node.transport.ClockMessage.ClockIs;
+import io.gramme.node.transport.ClockMessage.ClockReply;
+import io.gramme.node.transport.ClockMessage.ClockRequest;
 import io.gramme.node.transport.Outcome;
 import io.gramme.ring.NodeId;
 import java.io.IOException;
@@ -110,7 +110,7 @@ public final class LiveCluster implements AutoCloseable {
             NodeId to = node(i).views(0).current().self();
             if (!to.equals(from.views(0).current().self())) {
                 Awaiting.until(
-                        "n" + (i + 1) + " answers", PATIENCE, () -> askClock(from, to), ClockIs.class::isInstance);
+                        "n" + (i + 1) + " answers", PATIENCE, () -> askClock(from, to), ClockReply.class::isInstance);
             }
         }
     }
@@ -122,7 +122,7 @@ public final class LiveCluster implements AutoCloseable {
 
     private static Outcome askClock(Node from, NodeId to) throws Exception {
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-        from.control().execute(() -> from.transport(0).request(to, new ClockAsk(), 5_000, outcome::complete));
+        from.control().execute(() -> from.transport(0).request(to, new ClockRequest(), 5_000, outcome::complete));
         return outcome.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 

@@ -56,7 +56,7 @@ class MoveRulesSimTest {
         for (int i = 0; i < 40; i++) {
             RingMoves.put(cluster, three.get(0), Key.of("b", "key" + i), "v", 2);
         }
-        Process fourth = RingMoves.newcomer(cluster, 4);
+        Process fourth = RingMoves.joiningNode(cluster, 4);
         cluster.run(Duration.ofSeconds(2));
         Process late = three.get(2);
         cluster.cut(List.of(late.spec.at), List.of(three.get(0).spec.at, three.get(1).spec.at, fourth.spec.at));
@@ -83,8 +83,8 @@ class MoveRulesSimTest {
             RingMoves.put(cluster, nodes.get(0), Key.of("b", "key" + i), new String(large, US_ASCII), 2);
         }
         Process first = nodes.get(0);
-        nodes.add(RingMoves.newcomer(cluster, 4));
-        nodes.add(RingMoves.newcomer(cluster, 5));
+        nodes.add(RingMoves.joiningNode(cluster, 4));
+        nodes.add(RingMoves.joiningNode(cluster, 5));
         cluster.run(Duration.ofSeconds(2));
         Ring ring = RingMoves.commit(cluster, first, RingMoves.join(nodes.get(3), nodes.get(4)));
         List<Integer> quarterSeconds = new ArrayList<>();
@@ -104,7 +104,7 @@ class MoveRulesSimTest {
     void whatOnlyACutOffOwnerTookIsPushedWhenItHearsThatItIsNoOwnerAnyMore() throws Exception {
         SimCluster cluster = new SimCluster(92);
         List<Process> three = RingMoves.three(cluster);
-        Process fourth = RingMoves.newcomer(cluster, 4);
+        Process fourth = RingMoves.joiningNode(cluster, 4);
         cluster.run(Duration.ofSeconds(2));
         Process cutOff = three.get(2);
         List<Process> others = List.of(three.get(0), three.get(1), fourth);
@@ -142,7 +142,7 @@ class MoveRulesSimTest {
     void whatAFormerOwnerKeptIsGoneBeforeThePartitionComesBack() throws Exception {
         SimCluster cluster = new SimCluster(93);
         List<Process> three = RingMoves.three(cluster);
-        Process fourth = RingMoves.newcomer(cluster, 4);
+        Process fourth = RingMoves.joiningNode(cluster, 4);
         Ring moving = RingMoves.commit(cluster, three.get(0), RingMoves.join(fourth));
         Process former = three.get(1);
         int index = RingMoves.index(former);
@@ -187,7 +187,7 @@ class MoveRulesSimTest {
         for (int i = 0; i < 40; i++) {
             RingMoves.put(cluster, three.get(0), Key.of("b", "key" + i), "v", 2);
         }
-        Process fourth = RingMoves.newcomer(cluster, 4);
+        Process fourth = RingMoves.joiningNode(cluster, 4);
         Ring moving = RingMoves.commit(cluster, three.get(0), RingMoves.join(fourth));
         fourth.kill();
         cluster.run(Duration.ofSeconds(15));
@@ -209,7 +209,7 @@ class MoveRulesSimTest {
     void aMemberThatAPlanTookOutIsRefusedWhenItComesBack() throws Exception {
         SimCluster cluster = new SimCluster(95);
         List<Process> three = RingMoves.three(cluster);
-        Process fourth = RingMoves.newcomer(cluster, 4);
+        Process fourth = RingMoves.joiningNode(cluster, 4);
         RingMoves.commit(cluster, three.get(0), RingMoves.join(fourth));
         RingMoves.untilBalanced(cluster, cluster.alive());
         fourth.kill();

@@ -45,7 +45,7 @@ class MovesUnderDeathSimTest {
         }
 
         void join(int number) throws Exception {
-            nodes.add(RingMoves.newcomer(cluster, number));
+            nodes.add(RingMoves.joiningNode(cluster, number));
             RingMoves.commit(cluster, anyAlive(), RingMoves.join(nodes.get(nodes.size() - 1)));
         }
 
@@ -157,12 +157,14 @@ class MovesUnderDeathSimTest {
                 RingMoves.propose(run.cluster, run.nodes.get(0), cancelled);
             }
             run.pause(MOVE_MILLIS);
-            Process fifth = RingMoves.newcomer(run.cluster, 5);
+            Process fifth = RingMoves.joiningNode(run.cluster, 5);
             run.nodes.add(fifth);
-            boolean seated = Objects.requireNonNull(run.nodes.get(0).knownRing().member(3))
-                            .state()
-                    == MemberState.SEATED;
-            Edit edit = seated ? new Edit.Replace(3, RingMoves.card(fifth)) : new Edit.Join(RingMoves.card(fifth));
+            boolean activeInRing =
+                    Objects.requireNonNull(run.nodes.get(0).knownRing().member(3))
+                                    .state()
+                            == MemberState.SEATED;
+            Edit edit =
+                    activeInRing ? new Edit.Replace(3, RingMoves.card(fifth)) : new Edit.Join(RingMoves.card(fifth));
             RingMoves.commit(run.cluster, run.nodes.get(0), PlanRequest.of(edit), Set.of(3));
         });
     }
@@ -176,7 +178,7 @@ class MovesUnderDeathSimTest {
             int index = RingMoves.index(run.nodes.get(victim));
             run.nodes.get(victim).kill();
             run.pause(15_000);
-            Process fifth = RingMoves.newcomer(run.cluster, 5);
+            Process fifth = RingMoves.joiningNode(run.cluster, 5);
             run.nodes.add(fifth);
             Edit edit = new Edit.Replace(index, RingMoves.card(fifth));
             RingMoves.commit(run.cluster, run.anyAlive(), PlanRequest.of(edit), Set.of(index));

@@ -3,8 +3,8 @@ package io.gramme.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
-import io.gramme.node.topology.PlanAnswer;
 import io.gramme.node.topology.PlanEdit;
+import io.gramme.node.topology.PlanResult;
 import io.gramme.node.topology.PlanService;
 import io.gramme.node.topology.PlanView;
 import io.gramme.ring.MemberState;
@@ -18,31 +18,31 @@ import org.junit.jupiter.api.Test;
 
 /** What operators stage and commit, on whole nodes. */
 class PlanServiceSimTest {
-    private static List<PlanAnswer> ask(Process at, BiConsumer<PlanService, Consumer<PlanAnswer>> what) {
-        List<PlanAnswer> answers = new ArrayList<>();
+    private static List<PlanResult> ask(Process at, BiConsumer<PlanService, Consumer<PlanResult>> what) {
+        List<PlanResult> answers = new ArrayList<>();
         at.node.control().execute(() -> what.accept(at.node.moves().plans(), answers::add));
         return answers;
     }
 
-    private static PlanAnswer answer(
-            SimCluster cluster, Process at, BiConsumer<PlanService, Consumer<PlanAnswer>> what) {
-        List<PlanAnswer> answers = ask(at, what);
+    private static PlanResult answer(
+            SimCluster cluster, Process at, BiConsumer<PlanService, Consumer<PlanResult>> what) {
+        List<PlanResult> answers = ask(at, what);
         cluster.runUntil("an answer", () -> !answers.isEmpty());
         return answers.get(0);
     }
 
     private static PlanView staged(SimCluster cluster, Process at, PlanEdit wish) {
-        PlanAnswer answer = answer(cluster, at, (desk, then) -> desk.stage(wish, then));
-        assertThat(answer).isInstanceOf(PlanAnswer.Staged.class);
-        return ((PlanAnswer.Staged) answer).plan();
+        PlanResult answer = answer(cluster, at, (desk, then) -> desk.stage(wish, then));
+        assertThat(answer).isInstanceOf(PlanResult.Staged.class);
+        return ((PlanResult.Staged) answer).plan();
     }
 
     @Test
     void aPlanShowsWhatItCostsAndIsCommittedByItsTag() throws Exception {
         SimCluster cluster = new SimCluster(71);
         List<Process> nodes = RingMoves.three(cluster);
-        RingMoves.newcomer(cluster, 4);
-        RingMoves.newcomer(cluster, 5);
+        RingMoves.joiningNode(cluster, 4);
+        RingMoves.joiningNode(cluster, 5);
         cluster.run(Duration.ofSeconds(3));
         Process at = nodes.get(1);
         PlanView one = staged(cluster, at, new PlanEdit.Join("n4"));
@@ -52,10 +52,10 @@ class PlanServiceSimTest {
         assertThat(both.cost().moves()).isGreaterThan(one.cost().moves());
         assertThat(both.etag()).isNotEqualTo(one.etag());
         assertThat(answer(cluster, at, (desk, then) -> desk.commit(one.etag(), false, then)))
-                .isEqualTo(new PlanAnswer.OtherPlan(both.etag()));
+                .isEqualTo(new PlanResult.OtherPlan(both.etag()));
         assertThat(answer(cluster, at, (desk, then) -> desk.commit(both.etag(), false, then)))
-                .isInstanceOf(PlanAnswer.Decided.class);
-        assertThat(answer(cluster, at, PlanService::show)).isInstanceOf(PlanAnswer.NothingStaged.class);
+                .isInstanceOf(PlanResult.Decided.class);
+        assertThat(answer(cluster, at, PlanService::show)).isInstanceOf(PlanResult.NothingStaged.class);
         RingMoves.untilBalanced(cluster, cluster.alive());
         int[] loads = at.knownRing().ownership().current().loads(5);
         for (int load : loads) {
@@ -73,20 +73,20 @@ class PlanServiceSimTest {
                 .startsWith("join n9: no node n9 is waiting to join the ring");
         assertThat(refusal(cluster, at, new PlanEdit.Replace("n2", "n9")))
                 .startsWith("replace n2 by n9: no node n9 is waiting to join the ring");
-        assertThat(answer(cluster, at, PlanService::show)).isInstanceOf(PlanAnswer.NothingStaged.class);
+        assertThat(answer(cluster, at, PlanService::show)).isInstanceOf(PlanResult.NothingStaged.class);
     }
 
     private static String refusal(SimCluster cluster, Process at, PlanEdit wish) {
-        PlanAnswer answer = answer(cluster, at, (desk, then) -> desk.stage(wish, then));
-        assertThat(answer).isInstanceOf(PlanAnswer.Refused.class);
-        return ((PlanAnswer.Refused) answer).text();
+        PlanResult answer = answer(cluster, at, (desk, then) -> desk.stage(wish, then));
+        assertThat(answer).isInstanceOf(PlanResult.Refused.class);
+        return ((PlanResult.Refused) answer).text();
     }
 
     @Test
     void theSameWishTwiceIsStagedOnceAndTheAnswerSaysSo() throws Exception {
         SimCluster cluster = new SimCluster(77);
         Process at = RingMoves.three(cluster).get(0);
-        RingMoves.newcomer(cluster, 4);
+        RingMoves.joiningNode(cluster, 4);
         cluster.run(Duration.ofSeconds(3));
         staged(cluster, at, new PlanEdit.Join("n4"));
         PlanView once = staged(cluster, at, new PlanEdit.Leave("n3"));
@@ -96,7 +96,7 @@ class PlanServiceSimTest {
         assertThat(twice.warnings()).containsExactly("leave n3 was already staged");
         assertThat(staged(cluster, at, new PlanEdit.Join("n4")).etag()).isEqualTo(once.etag());
         assertThat(answer(cluster, at, (desk, then) -> desk.commit(twice.etag(), false, then)))
-                .isInstanceOf(PlanAnswer.Decided.class);
+                .isInstanceOf(PlanResult.Decided.class);
         assertThat(refusal(cluster, at, new PlanEdit.Leave("n3"))).isEqualTo("n3 is already leaving");
     }
 
@@ -106,15 +106,15 @@ class PlanServiceSimTest {
         Process at = RingMoves.three(cluster).get(0);
         PlanView half = staged(cluster, at, new PlanEdit.Weight("n2", 50));
         PlanEdit back = new PlanEdit.Weight("n2", 100);
-        PlanAnswer next = answer(
+        PlanResult next = answer(
                 cluster,
                 at,
                 (desk, then) -> desk.commit(half.etag(), false, committed -> {
-                    assertThat(committed).isInstanceOf(PlanAnswer.Decided.class);
+                    assertThat(committed).isInstanceOf(PlanResult.Decided.class);
                     desk.stage(back, then);
                 }));
-        assertThat(next).isInstanceOf(PlanAnswer.Staged.class);
-        assertThat(((PlanAnswer.Staged) next).plan().edits()).containsExactly("weight of n2 1.0");
+        assertThat(next).isInstanceOf(PlanResult.Staged.class);
+        assertThat(((PlanResult.Staged) next).plan().edits()).containsExactly("weight of n2 1.0");
     }
 
     @Test
@@ -131,24 +131,24 @@ class PlanServiceSimTest {
     void ofTwoOperatorsWhoCommitAtOnceOneWinsAndTheOtherIsTold() throws Exception {
         SimCluster cluster = new SimCluster(72);
         List<Process> nodes = RingMoves.three(cluster);
-        RingMoves.newcomer(cluster, 4);
-        RingMoves.newcomer(cluster, 5);
+        RingMoves.joiningNode(cluster, 4);
+        RingMoves.joiningNode(cluster, 5);
         cluster.run(Duration.ofSeconds(3));
         PlanView one = staged(cluster, nodes.get(0), new PlanEdit.Join("n4"));
         PlanView other = staged(cluster, nodes.get(1), new PlanEdit.Join("n5"));
-        List<PlanAnswer> first = ask(nodes.get(0), (desk, then) -> desk.commit(one.etag(), false, then));
-        List<PlanAnswer> second = ask(nodes.get(1), (desk, then) -> desk.commit(other.etag(), false, then));
+        List<PlanResult> first = ask(nodes.get(0), (desk, then) -> desk.commit(one.etag(), false, then));
+        List<PlanResult> second = ask(nodes.get(1), (desk, then) -> desk.commit(other.etag(), false, then));
         cluster.runUntil("both answers", () -> !first.isEmpty() && !second.isEmpty());
         assertThat(List.of(first.get(0), second.get(0)))
-                .hasAtLeastOneElementOfType(PlanAnswer.Decided.class)
-                .hasAtLeastOneElementOfType(PlanAnswer.Lost.class);
+                .hasAtLeastOneElementOfType(PlanResult.Decided.class)
+                .hasAtLeastOneElementOfType(PlanResult.Lost.class);
     }
 
     @Test
     void aPlanAskedOfANodeWhoseStoreIsClosedMeasuresNothingThere() throws Exception {
         SimCluster cluster = new SimCluster(76);
         Process at = RingMoves.three(cluster).get(0);
-        RingMoves.newcomer(cluster, 4);
+        RingMoves.joiningNode(cluster, 4);
         cluster.run(Duration.ofSeconds(3));
         List<String> ended = new ArrayList<>();
         at.node.stop(() -> ended.add("closed"));
@@ -162,7 +162,7 @@ class PlanServiceSimTest {
     void aPlanMadeBeforeSwitchesIsCommittedAfterThem() throws Exception {
         SimCluster cluster = new SimCluster(73);
         List<Process> nodes = RingMoves.three(cluster);
-        Process fourth = RingMoves.newcomer(cluster, 4);
+        Process fourth = RingMoves.joiningNode(cluster, 4);
         cluster.run(Duration.ofSeconds(3));
         RingMoves.commit(cluster, nodes.get(0), RingMoves.join(fourth));
         cluster.run(Duration.ofMillis(200));
@@ -170,7 +170,7 @@ class PlanServiceSimTest {
         RingMoves.untilBalanced(cluster, cluster.alive());
         assertThat(nodes.get(0).knownRing().epoch().isAfter(weight.base())).isTrue();
         assertThat(answer(cluster, nodes.get(0), (desk, then) -> desk.commit(weight.etag(), false, then)))
-                .isInstanceOf(PlanAnswer.Decided.class);
+                .isInstanceOf(PlanResult.Decided.class);
     }
 
     @Test
@@ -184,9 +184,9 @@ class PlanServiceSimTest {
         assertThat(plan.needsAllowFewer()).isTrue();
         assertThat(plan.warnings()).isNotEmpty();
         assertThat(answer(cluster, nodes.get(0), (desk, then) -> desk.commit(plan.etag(), false, then)))
-                .isInstanceOf(PlanAnswer.Refused.class);
+                .isInstanceOf(PlanResult.Refused.class);
         assertThat(answer(cluster, nodes.get(0), (desk, then) -> desk.commit(plan.etag(), true, then)))
-                .isInstanceOf(PlanAnswer.Decided.class);
+                .isInstanceOf(PlanResult.Decided.class);
         RingMoves.untilBalanced(cluster, nodes.subList(0, 2));
         load.use(nodes.subList(0, 2)::contains);
         assertThat(nodes.get(0).knownRing().current(0).size()).isEqualTo(2);
@@ -198,10 +198,10 @@ class PlanServiceSimTest {
     void movesAreCancelled() throws Exception {
         SimCluster cluster = new SimCluster(75);
         List<Process> nodes = RingMoves.three(cluster);
-        Process fourth = RingMoves.newcomer(cluster, 4);
+        Process fourth = RingMoves.joiningNode(cluster, 4);
         cluster.run(Duration.ofSeconds(3));
         RingMoves.commit(cluster, nodes.get(0), RingMoves.join(fourth));
-        assertThat(answer(cluster, nodes.get(2), PlanService::cancelMoves)).isInstanceOf(PlanAnswer.Decided.class);
+        assertThat(answer(cluster, nodes.get(2), PlanService::cancelMoves)).isInstanceOf(PlanResult.Decided.class);
         RingMoves.untilBalanced(cluster, cluster.alive());
         assertThat(nodes.get(0).knownRing().isOwner(0, 3)).isFalse();
     }
@@ -214,17 +214,17 @@ class PlanServiceSimTest {
         nodes.get(1).kill();
         nodes.get(2).kill();
         cluster.run(Duration.ofSeconds(20));
-        List<PlanAnswer> recovered = ask(alone, (desk, then) -> then.accept(desk.recover(List.of("n2"))));
+        List<PlanResult> recovered = ask(alone, (desk, then) -> then.accept(desk.recover(List.of("n2"))));
         cluster.runUntil("an answer", () -> !recovered.isEmpty());
-        assertThat(recovered.get(0)).as("a majority is left without n2").isInstanceOf(PlanAnswer.Refused.class);
-        PlanAnswer both = answer(cluster, alone, (desk, then) -> then.accept(desk.recover(List.of("n2", "n3"))));
-        assertThat(both).isInstanceOf(PlanAnswer.Decided.class);
+        assertThat(recovered.get(0)).as("a majority is left without n2").isInstanceOf(PlanResult.Refused.class);
+        PlanResult both = answer(cluster, alone, (desk, then) -> then.accept(desk.recover(List.of("n2", "n3"))));
+        assertThat(both).isInstanceOf(PlanResult.Decided.class);
         cluster.runUntil("the higher term", () -> alone.knownRing().epoch().term() == 2);
         assertThat(Objects.requireNonNull(alone.knownRing().member(RingMoves.index(alone)))
                         .state())
                 .isEqualTo(MemberState.SEATED);
-        Process fourth = RingMoves.newcomer(cluster, 4);
-        Process fifth = RingMoves.newcomer(cluster, 5);
+        Process fourth = RingMoves.joiningNode(cluster, 4);
+        Process fifth = RingMoves.joiningNode(cluster, 5);
         cluster.run(Duration.ofSeconds(3));
         RingMoves.commit(cluster, alone, RingMoves.join(fourth, fifth));
         RingMoves.untilBalanced(cluster, List.of(alone, fourth, fifth));

@@ -19,8 +19,8 @@ import io.gramme.node.storage.Storage;
 import io.gramme.node.transport.Outcome;
 import io.gramme.node.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.node.transport.ReplicaMessage.WriteKind;
+import io.gramme.node.transport.ReplicaSetVersion;
 import io.gramme.node.transport.Request;
-import io.gramme.node.transport.RowVersion;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.nio.charset.StandardCharsets;
@@ -171,7 +171,7 @@ public final class PurgeScene {
                 to,
                 new ReplicaWrite(
                         ring().partition(key),
-                        RowVersion.of(ring(), ring().partition(key)),
+                        ReplicaSetVersion.of(ring(), ring().partition(key)),
                         kind,
                         new int[0],
                         0,
@@ -187,7 +187,7 @@ public final class PurgeScene {
                 at,
                 new ReplicaWrite(
                         ring().partition(key),
-                        RowVersion.exactly(ring().epoch()),
+                        ReplicaSetVersion.exactly(ring().epoch()),
                         WriteKind.FOREGROUND,
                         new int[] {owner},
                         2,

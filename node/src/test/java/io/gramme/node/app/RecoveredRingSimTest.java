@@ -8,7 +8,7 @@ import io.gramme.node.coordinator.ReadResult;
 import io.gramme.node.coordinator.WriteResult;
 import io.gramme.node.storage.Space;
 import io.gramme.node.storage.Storage;
-import io.gramme.node.topology.PlanAnswer;
+import io.gramme.node.topology.PlanResult;
 import io.gramme.node.transport.PeerAddress;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
@@ -37,7 +37,7 @@ class RecoveredRingSimTest {
         for (int i = 0; i < KEYS; i++) {
             assertThat(RingMoves.put(cluster, nodes.get(0), key(i), "v", 3)).isInstanceOf(WriteResult.Written.class);
         }
-        Process sixth = RingMoves.newcomer(cluster, 6);
+        Process sixth = RingMoves.joiningNode(cluster, 6);
         Ring before = nodes.get(0).knownRing();
         List<Process> deciders = before.group().nodes().stream()
                 .map(index -> nodes.stream()
@@ -66,12 +66,12 @@ class RecoveredRingSimTest {
         List<Process> dead = List.of(deciders.get(1), deciders.get(2), sixth);
         dead.forEach(Process::kill);
         List<String> names = List.of(deciders.get(1).spec.name, deciders.get(2).spec.name);
-        List<PlanAnswer> recovered = new ArrayList<>();
+        List<PlanResult> recovered = new ArrayList<>();
         cutOff.node
                 .control()
                 .execute(() -> recovered.add(cutOff.node.moves().plans().recover(names)));
         cluster.runUntil("an answer", () -> !recovered.isEmpty());
-        assertThat(recovered.get(0)).isInstanceOf(PlanAnswer.Decided.class);
+        assertThat(recovered.get(0)).isInstanceOf(PlanResult.Decided.class);
         cluster.net.heal();
         cluster.runUntil("the recovered ring", () -> former.knownRing().epoch().term() == 2);
         cluster.runUntil(

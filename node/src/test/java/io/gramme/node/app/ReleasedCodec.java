@@ -1,9 +1,9 @@
 package io.gramme.node.app;
 
+import io.gramme.node.transport.AccessTokenMessage;
 import io.gramme.node.transport.ClusterMessage;
 import io.gramme.node.transport.Message;
 import io.gramme.node.transport.MessageCodec;
-import io.gramme.node.transport.TokenMessage;
 import io.gramme.node.transport.kryo.KryoCodec;
 
 /** What a node of the first release makes of messages that came later. */
@@ -23,7 +23,7 @@ final class ReleasedCodec implements MessageCodec {
     @Override
     public Message decode(byte[] bytes, int offset, int length) throws MalformedMessage {
         Message message = codec.decode(bytes, offset, length);
-        if (message instanceof ClusterMessage || message instanceof TokenMessage) {
+        if (message instanceof ClusterMessage || message instanceof AccessTokenMessage) {
             throw new MalformedMessage("unknown message number");
         }
         return message;

@@ -10,7 +10,7 @@ import io.gramme.node.runtime.sim.Crash;
 import io.gramme.node.runtime.sim.SimFiles;
 import io.gramme.node.storage.Space;
 import io.gramme.node.storage.Storage;
-import io.gramme.node.topology.Proposed;
+import io.gramme.node.topology.ProposalResult;
 import io.gramme.node.transport.PurgeMessage.Holding;
 import io.gramme.node.transport.PurgeMessage.PurgeApply;
 import io.gramme.node.transport.PurgeMessage.PurgeHoldings;
@@ -19,8 +19,8 @@ import io.gramme.node.transport.ReplicaMessage.WriteKind;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ownership;
+import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
-import io.gramme.ring.Row;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -216,16 +216,16 @@ class ResurrectionSimTest {
         Process by = scene.nodes.get(0);
         Ring ring = by.knownRing();
         int partition = ring.partition(KEY);
-        Row target =
-                Row.of(ring.current(partition).owner(0), ring.current(partition).owner(1));
-        Ownership.Rows rows = new Ownership.Rows(ring.current(partition), target);
+        ReplicaSet target = ReplicaSet.of(
+                ring.current(partition).owner(0), ring.current(partition).owner(1));
+        Ownership.ReplicaSets rows = new Ownership.ReplicaSets(ring.current(partition), target);
         Epoch epoch = ring.epoch().next();
         Ownership ownership = ring.ownership().with(Map.of(partition, rows), epoch);
         Ring next = new Ring(ring.shape(), epoch, ring.members(), ownership, ring.group(), ring.level());
-        List<Proposed> results = new ArrayList<>();
+        List<ProposalResult> results = new ArrayList<>();
         by.node.control().execute(() -> by.node.register().propose(next, results::add));
         scene.cluster.runUntil("decided", () -> !results.isEmpty());
-        assertThat(results.get(0)).isInstanceOf(Proposed.Decided.class);
+        assertThat(results.get(0)).isInstanceOf(ProposalResult.Decided.class);
         scene.cluster.runUntil(
                 "everywhere",
                 () -> scene.nodes.stream()

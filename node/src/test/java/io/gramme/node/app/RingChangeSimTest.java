@@ -24,7 +24,7 @@ class RingChangeSimTest {
         SimLoad load = new SimLoad(cluster, 81, 100, 10);
         load.start();
         cluster.run(Duration.ofSeconds(5));
-        Process fourth = RingMoves.newcomer(cluster, 4);
+        Process fourth = RingMoves.joiningNode(cluster, 4);
         List<Process> four = List.of(three.get(0), three.get(1), three.get(2), fourth);
         Ring moving = RingMoves.commit(cluster, three.get(1), RingMoves.join(fourth));
         assertThat(moving.ownership().pending()).isPositive();
@@ -57,7 +57,7 @@ class RingChangeSimTest {
         int dead = RingMoves.index(nodes.get(2));
         nodes.get(2).kill();
         cluster.run(Duration.ofSeconds(10));
-        Process fourth = RingMoves.newcomer(cluster, 4);
+        Process fourth = RingMoves.joiningNode(cluster, 4);
         List<Process> left = List.of(nodes.get(0), nodes.get(1), fourth);
         Ring moving = RingMoves.commit(
                 cluster, nodes.get(0), PlanRequest.of(new Edit.Replace(dead, RingMoves.card(fourth))), Set.of(dead));

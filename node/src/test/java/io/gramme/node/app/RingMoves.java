@@ -8,7 +8,7 @@ import io.gramme.node.coordinator.ReadRequest;
 import io.gramme.node.coordinator.ReadResult;
 import io.gramme.node.coordinator.WriteRequest;
 import io.gramme.node.coordinator.WriteResult;
-import io.gramme.node.topology.Proposed;
+import io.gramme.node.topology.ProposalResult;
 import io.gramme.ring.Addresses;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
@@ -16,7 +16,7 @@ import io.gramme.ring.Ring;
 import io.gramme.ring.change.Change;
 import io.gramme.ring.change.RingChanges;
 import io.gramme.ring.plan.Edit;
-import io.gramme.ring.plan.Newcomer;
+import io.gramme.ring.plan.JoiningNode;
 import io.gramme.ring.plan.PlanRequest;
 import io.gramme.ring.plan.Planner;
 import io.gramme.ring.plan.Planning;
@@ -50,19 +50,19 @@ public final class RingMoves {
     }
 
     /** A further node that has no seat yet. */
-    public static Process newcomer(SimCluster cluster, int number) throws Exception {
+    public static Process joiningNode(SimCluster cluster, int number) throws Exception {
         Process process = cluster.start(new Spec("n" + number, 7072 + 100 * (number - 1), PORTS));
         cluster.runUntil("the newcomer has the ring", () -> process.ring() != null);
         return process;
     }
 
-    static Newcomer card(Process process) {
+    static JoiningNode card(Process process) {
         int port = process.spec.at.port();
         Addresses addresses = new Addresses(
                 SimCluster.address(port - 2).toString(),
                 SimCluster.address(port - 1).toString(),
                 process.spec.at.toString());
-        return new Newcomer(
+        return new JoiningNode(
                 process.node.membership().self(),
                 process.spec.name,
                 process.spec.flags.getOrDefault("node.zone", "a"),
@@ -104,16 +104,16 @@ public final class RingMoves {
             throw new AssertionError(refused.refusal().toString());
         }
         Ring next = ((Change.Changed) change).next();
-        List<Proposed> results = new ArrayList<>();
+        List<ProposalResult> results = new ArrayList<>();
         by.node.control().execute(() -> by.node.register().propose(next, results::add));
         cluster.runUntil("a word of the register", () -> !results.isEmpty());
-        return results.get(0) instanceof Proposed.Decided decided ? decided.ring() : null;
+        return results.get(0) instanceof ProposalResult.Decided decided ? decided.ring() : null;
     }
 
-    static PlanRequest join(Process... newcomers) {
+    static PlanRequest join(Process... incomingNodes) {
         List<Edit> edits = new ArrayList<>();
-        for (Process newcomer : newcomers) {
-            edits.add(new Edit.Join(card(newcomer)));
+        for (Process joiningNode : incomingNodes) {
+            edits.add(new Edit.Join(card(joiningNode)));
         }
         return new PlanRequest(edits, false);
     }

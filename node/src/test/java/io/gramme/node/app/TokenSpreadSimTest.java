@@ -2,15 +2,15 @@ package io.gramme.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.access.TokenBook;
-import io.gramme.node.access.TokenBook.Standing;
-import io.gramme.node.access.TokenEditor.Done;
-import io.gramme.node.access.TokenEditor.Edited;
-import io.gramme.node.access.TokenEditor.Maker;
-import io.gramme.node.access.TokenEditor.Reason;
-import io.gramme.node.access.TokenEditor.Refused;
-import io.gramme.node.access.TokenHash;
-import io.gramme.node.access.TokenTerms;
+import io.gramme.node.access.AccessTokenEditor.AccessTokenCreator;
+import io.gramme.node.access.AccessTokenEditor.Done;
+import io.gramme.node.access.AccessTokenEditor.Edited;
+import io.gramme.node.access.AccessTokenEditor.Reason;
+import io.gramme.node.access.AccessTokenEditor.Refused;
+import io.gramme.node.access.AccessTokenHash;
+import io.gramme.node.access.AccessTokenSpec;
+import io.gramme.node.access.AccessTokenTable;
+import io.gramme.node.access.AccessTokenTable.AccessTokenStatus;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.config.GrammeConfig.Permission;
 import java.time.Duration;
@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tokens on their way to all nodes. */
 class TokenSpreadSimTest {
-    private static TokenTerms terms(String name, Permission... allow) {
-        return new TokenTerms(name, Set.of(allow), List.of(), 0, 0);
+    private static AccessTokenSpec terms(String name, Permission... allow) {
+        return new AccessTokenSpec(name, Set.of(allow), List.of(), 0, 0);
     }
 
     private static List<Edited> create(Process at, String name, Permission... allow) {
@@ -37,10 +37,10 @@ class TokenSpreadSimTest {
                         .maps
                         .tokens()
                         .create(
-                                TokenHash.of(name),
+                                AccessTokenHash.of(name),
                                 terms(name, allow),
                                 lifetimeMillis,
-                                new Maker("anyone", () -> true),
+                                new AccessTokenCreator("anyone", () -> true),
                                 outcome::add));
         return outcome;
     }
@@ -65,13 +65,13 @@ class TokenSpreadSimTest {
         return (Done) edited;
     }
 
-    private static TokenBook book(Process process) {
+    private static AccessTokenTable book(Process process) {
         return process.node.maps.tokens().books(0).get();
     }
 
-    private static Standing standing(Process process, String token) {
+    private static AccessTokenStatus standing(Process process, String token) {
         return book(process)
-                .judge(TokenHash.of(token), process.clock.wallMillis())
+                .judge(AccessTokenHash.of(token), process.clock.wallMillis())
                 .standing();
     }
 
@@ -92,9 +92,9 @@ class TokenSpreadSimTest {
                 String name = "t" + round;
                 Done made = done(scene.cluster, create(scene.nodes.get(round % 3), name, Permission.READ));
                 assertThat(made.reach().pending()).isEmpty();
-                assertThat(scene.nodes).allMatch(node -> standing(node, name) == Standing.GOOD);
+                assertThat(scene.nodes).allMatch(node -> standing(node, name) == AccessTokenStatus.GOOD);
                 done(scene.cluster, revoke(scene.nodes.get((round + 1) % 3), name));
-                assertThat(scene.nodes).allMatch(node -> standing(node, name) == Standing.REVOKED);
+                assertThat(scene.nodes).allMatch(node -> standing(node, name) == AccessTokenStatus.REVOKED);
             }
         }
     }
@@ -132,10 +132,10 @@ class TokenSpreadSimTest {
             scene.cut(2);
             Done revoked = done(scene.cluster, revoke(scene.nodes.get(0), "app"));
             assertThat(revoked.reach().pending()).containsExactly("n3");
-            assertThat(standing(scene.nodes.get(2), "app")).isEqualTo(Standing.GOOD);
+            assertThat(standing(scene.nodes.get(2), "app")).isEqualTo(AccessTokenStatus.GOOD);
             scene.cluster.net.heal();
             scene.run(Duration.ofSeconds(2));
-            assertThat(scene.nodes).allMatch(node -> standing(node, "app") == Standing.REVOKED);
+            assertThat(scene.nodes).allMatch(node -> standing(node, "app") == AccessTokenStatus.REVOKED);
         }
     }
 
@@ -151,11 +151,11 @@ class TokenSpreadSimTest {
             assertThat(book(back).isBehind()).isTrue();
             for (int i = 0; book(back).isBehind(); i++) {
                 assertThat(i).as("it knows within seconds").isLessThan(10_000);
-                assertThat(standing(back, "app")).as("seed %d", seed).isNotEqualTo(Standing.GOOD);
+                assertThat(standing(back, "app")).as("seed %d", seed).isNotEqualTo(AccessTokenStatus.GOOD);
                 scene.run(Duration.ofMillis(1));
             }
-            assertThat(standing(back, "app")).as("seed %d", seed).isEqualTo(Standing.REVOKED);
-            assertThat(standing(back, "root")).isEqualTo(Standing.GOOD);
+            assertThat(standing(back, "app")).as("seed %d", seed).isEqualTo(AccessTokenStatus.REVOKED);
+            assertThat(standing(back, "root")).isEqualTo(AccessTokenStatus.GOOD);
         }
     }
 
@@ -169,8 +169,8 @@ class TokenSpreadSimTest {
         }
         Process alone = scene.cluster.start(scene.nodes.get(1).spec);
         scene.run(Duration.ofSeconds(4));
-        assertThat(standing(alone, "root")).isEqualTo(Standing.GOOD);
-        assertThat(standing(alone, "app")).isEqualTo(Standing.REVOKED);
+        assertThat(standing(alone, "root")).isEqualTo(AccessTokenStatus.GOOD);
+        assertThat(standing(alone, "app")).isEqualTo(AccessTokenStatus.REVOKED);
         assertThat(book(alone).isOpen()).isFalse();
     }
 
@@ -190,16 +190,16 @@ class TokenSpreadSimTest {
                             .maps
                             .tokens()
                             .create(
-                                    TokenHash.of("again"),
+                                    AccessTokenHash.of("again"),
                                     terms("app", Permission.READ),
                                     0,
-                                    new Maker("anyone", () -> true),
+                                    new AccessTokenCreator("anyone", () -> true),
                                     made::add));
             scene.run(Duration.ofSeconds(3));
             assertThat(revoked).hasSize(1).allMatch(Done.class::isInstance);
             assertThat(made).hasSize(1);
-            assertThat(scene.nodes).allMatch(node -> standing(node, "app") == Standing.REVOKED);
-            Standing wanted = made.get(0) instanceof Done ? Standing.GOOD : Standing.UNKNOWN;
+            assertThat(scene.nodes).allMatch(node -> standing(node, "app") == AccessTokenStatus.REVOKED);
+            AccessTokenStatus wanted = made.get(0) instanceof Done ? AccessTokenStatus.GOOD : AccessTokenStatus.UNKNOWN;
             assertThat(scene.nodes).as("seed %d", seed).allMatch(node -> standing(node, "again") == wanted);
         }
     }
@@ -213,12 +213,12 @@ class TokenSpreadSimTest {
         full.spec.files.capacity(64 << 20);
         full.spec.files.takenByOthers(64 << 20);
         assertThat(done(scene.cluster, revoke(full, "app")).reach().waiting()).isTrue();
-        assertThat(standing(full, "app")).isEqualTo(Standing.REVOKED);
+        assertThat(standing(full, "app")).isEqualTo(AccessTokenStatus.REVOKED);
         Edited refused = ended(scene.cluster, create(full, "more", Permission.READ));
         assertThat(((Refused) refused).reason()).isEqualTo(Reason.NO_ROOM);
         full.spec.files.takenByOthers(0);
         scene.run(Duration.ofSeconds(5));
-        assertThat(scene.nodes).allMatch(node -> standing(node, "app") == Standing.REVOKED);
+        assertThat(scene.nodes).allMatch(node -> standing(node, "app") == AccessTokenStatus.REVOKED);
     }
 
     /** What it let in would be let in everywhere once it is back. */
@@ -233,8 +233,8 @@ class TokenSpreadSimTest {
         done(scene.cluster, revoke(scene.nodes.get(2), "app"));
         scene.cluster.net.heal();
         scene.run(Duration.ofSeconds(2));
-        assertThat(scene.nodes).allMatch(node -> standing(node, "app") == Standing.REVOKED);
-        assertThat(scene.nodes).allMatch(node -> standing(node, "more") == Standing.GOOD);
+        assertThat(scene.nodes).allMatch(node -> standing(node, "app") == AccessTokenStatus.REVOKED);
+        assertThat(scene.nodes).allMatch(node -> standing(node, "more") == AccessTokenStatus.GOOD);
     }
 
     /** It was open when it went away, and is asked for a token before it has heard that there are some. */
@@ -253,14 +253,15 @@ class TokenSpreadSimTest {
                         .maps
                         .tokens()
                         .create(
-                                TokenHash.of("thief"),
+                                AccessTokenHash.of("thief"),
                                 terms("thief", Permission.ADMIN),
                                 0,
-                                new Maker("anyone", () -> book(late).isOpen()),
+                                new AccessTokenCreator(
+                                        "anyone", () -> book(late).isOpen()),
                                 made::add));
         assertThat(ended(scene.cluster, made)).isInstanceOf(Refused.class);
         scene.run(Duration.ofSeconds(2));
-        assertThat(scene.nodes).allMatch(node -> standing(node, "thief") == Standing.UNKNOWN);
+        assertThat(scene.nodes).allMatch(node -> standing(node, "thief") == AccessTokenStatus.UNKNOWN);
     }
 
     @Test
@@ -269,10 +270,10 @@ class TokenSpreadSimTest {
             SimCluster cluster = new SimCluster(seed);
             List<Process> nodes = RingMoves.three(cluster);
             done(cluster, create(nodes.get(0), "root", Permission.ADMIN));
-            Process newcomer = RingMoves.newcomer(cluster, 4);
-            for (int i = 0; standing(newcomer, "root") != Standing.GOOD; i++) {
+            Process joiningNode = RingMoves.joiningNode(cluster, 4);
+            for (int i = 0; standing(joiningNode, "root") != AccessTokenStatus.GOOD; i++) {
                 assertThat(i).isLessThan(60_000);
-                assertThat(newcomer.ring() != null && book(newcomer).isOpen())
+                assertThat(joiningNode.ring() != null && book(joiningNode).isOpen())
                         .as("seed %d", seed)
                         .isFalse();
                 cluster.run(Duration.ofMillis(1));
@@ -295,6 +296,6 @@ class TokenSpreadSimTest {
         Done made = done(cluster, create(nodes.get(0), "root", Permission.ADMIN));
         assertThat(made.reach().older()).containsExactly("n3");
         assertThat(made.reach().pending()).isEmpty();
-        assertThat(standing(nodes.get(1), "root")).isEqualTo(Standing.GOOD);
+        assertThat(standing(nodes.get(1), "root")).isEqualTo(AccessTokenStatus.GOOD);
     }
 }

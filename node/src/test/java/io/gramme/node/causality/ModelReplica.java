@@ -5,14 +5,14 @@ import io.gramme.node.causality.CausalHistories.Knowledge;
 /** One node's copy of the model's key: what is applied, what is on disk, its identity, lease and clock. */
 final class ModelReplica {
     /** What a disk or a backup holds. */
-    record Image(byte[] payload, Knowledge knowledge, long leaseEnd) {}
+    record Image(byte[] payload, Knowledge knowledge, long counterRangeEnd) {}
 
     ActorIdentity identity;
     StoredRecord applied;
     Knowledge knowledge = Knowledge.none();
     final HybridClock clock = new HybridClock(0);
     Coordination coordination;
-    private ActorLease lease;
+    private CounterRangeAllocator counterRange;
     private long durableLeaseEnd;
     Image disk;
     Image backup;
@@ -25,14 +25,14 @@ final class ModelReplica {
         backup = disk;
     }
 
-    private void start(long leaseEnd) {
-        lease = new ActorLease(leaseEnd, 0);
-        EpochRange epochs = new EpochRange();
+    private void start(long counterRangeEnd) {
+        counterRange = new CounterRangeAllocator(counterRangeEnd, 0);
+        ShardActorNumbers epochs = new ShardActorNumbers();
         coordination = new Coordination(identity, epochs);
-        var effect = lease.poll();
+        var effect = counterRange.poll();
         durableLeaseEnd = effect.end();
-        lease.onPersisted(effect);
-        epochs.refill(lease.take(1_000));
+        counterRange.onPersisted(effect);
+        epochs.refill(counterRange.take(1_000));
     }
 
     Image image() {
@@ -61,7 +61,7 @@ final class ModelReplica {
     void restore() {
         identity = identity.afterRestore(identity.generation());
         load(backup, true);
-        start(backup.leaseEnd);
+        start(backup.counterRangeEnd);
         sync();
     }
 

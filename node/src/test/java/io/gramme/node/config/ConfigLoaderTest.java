@@ -140,10 +140,10 @@ class ConfigLoaderTest {
         assertThat(loaded.config().replication().pr()).isEqualTo(3);
         assertThat(loaded.shown())
                 .contains(
-                        new ConfigResult.Shown("replication.n", "3", "default"),
-                        new ConfigResult.Shown("replication.r", "1", "gramme.yaml:1"),
-                        new ConfigResult.Shown("replication.w", "2", "environment GRAMME_REPLICATION_W"),
-                        new ConfigResult.Shown("replication.pr", "3", "flag --replication.pr"));
+                        new ConfigResult.EffectiveSetting("replication.n", "3", "default"),
+                        new ConfigResult.EffectiveSetting("replication.r", "1", "gramme.yaml:1"),
+                        new ConfigResult.EffectiveSetting("replication.w", "2", "environment GRAMME_REPLICATION_W"),
+                        new ConfigResult.EffectiveSetting("replication.pr", "3", "flag --replication.pr"));
     }
 
     @Test
@@ -214,7 +214,10 @@ class ConfigLoaderTest {
                 .contains("listen.data")
                 .contains("--insecure");
         Loaded insecure = loaded("", Map.of(), Map.of("listen.data", "10.1.2.3:7070", "listen.insecure", "true"));
-        assertThat(insecure.warnings()).singleElement().asString().contains("listen.data can be reached from other machines");
+        assertThat(insecure.warnings())
+                .singleElement()
+                .asString()
+                .contains("listen.data can be reached from other machines");
         for (String local : List.of("127.0.0.1:1", "127.9.9.9:1", "localhost:1", "[::1]:1", "[0:0:0:0:0:0:0:1]:1")) {
             assertThat(load("", Map.of(), Map.of("listen.data", local))).isInstanceOf(Loaded.class);
         }
@@ -229,7 +232,9 @@ class ConfigLoaderTest {
     void bindsBeyondTheMachineWithWhatKeepsStrangersOut() {
         Map<String, String> open = Map.of("listen.data", "10.1.2.3:7070", "listen.admin", "10.1.2.3:7071");
         String tokens = "auth: {tokens: [{name: app, hash: \"" + HASH + "\", allow: [read]}]}\n";
-        assertThat(problems(tokens, open)).hasSize(2).allMatch(text -> text.contains("requires TLS (tls.cert, tls.key);"));
+        assertThat(problems(tokens, open))
+                .hasSize(2)
+                .allMatch(text -> text.contains("requires TLS (tls.cert, tls.key);"));
         assertThat(problems("tls: off", open)).hasSize(2).allMatch(text -> text.contains("requires auth.tokens;"));
         assertThat(loaded("tls: off\n" + tokens, Map.of(), open).warnings()).isEmpty();
         assertThat(problems("listen: {peer: 'kv1:7072'}", Map.of()))

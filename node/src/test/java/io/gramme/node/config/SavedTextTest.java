@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gramme.node.config.ConfigResult.Loaded;
 import io.gramme.node.config.ConfigResult.Rejected;
 import io.gramme.node.config.ConfigSources.TextFile;
-import io.gramme.ring.text.SavedText;
+import io.gramme.ring.text.TextDecoding;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -45,10 +45,10 @@ class SavedTextTest {
                     "secret", saved(secret).get(i), "tokens", saved(TOKENS).get(i));
             ConfigSources sources = new ConfigSources(
                     Optional.of(new TextFile(
-                            "gramme.yaml", SavedText.of(saved(SETTINGS).get(i)))),
+                            "gramme.yaml", TextDecoding.of(saved(SETTINGS).get(i)))),
                     Map.of(),
                     Map.of("cluster.secretFile", "secret", "auth.tokensFile", "tokens"),
-                    name -> SavedText.of(files.get(name)));
+                    name -> TextDecoding.of(files.get(name)));
             ConfigResult result = ConfigLoader.load(sources);
             assertThat(result).as("saved in way " + i).isInstanceOf(Loaded.class);
             GrammeConfig config = ((Loaded) result).config();
@@ -65,10 +65,10 @@ class SavedTextTest {
     @Test
     void anotherEncodingIsRefusedWithItsLineAndTheRemedy() {
         byte[] windows = ("#\n" + SETTINGS.replace("demo", "é")).getBytes(Charset.forName("windows-1252"));
-        assertThatThrownBy(() -> SavedText.of(windows))
+        assertThatThrownBy(() -> TextDecoding.of(windows))
                 .isInstanceOf(IOException.class)
                 .hasMessage("line 2 is not valid UTF-8; save the text as UTF-8");
-        assertThatThrownBy(() -> SavedText.of(new byte[] {(byte) 0xff, (byte) 0xfe, 65, 0, 66}))
+        assertThatThrownBy(() -> TextDecoding.of(new byte[] {(byte) 0xff, (byte) 0xfe, 65, 0, 66}))
                 .hasMessageContaining("line 1 is not valid UTF-16LE");
     }
 
@@ -98,7 +98,7 @@ class SavedTextTest {
     @Test
     void smallTextsAreWhatTheyAre() throws IOException {
         for (String text : List.of("", "a", "ab", "é", "日本")) {
-            assertThat(SavedText.of(text.getBytes(StandardCharsets.UTF_8))).isEqualTo(text);
+            assertThat(TextDecoding.of(text.getBytes(StandardCharsets.UTF_8))).isEqualTo(text);
         }
     }
 }

@@ -8,7 +8,7 @@ import io.gramme.node.causality.MalformedRecordException;
 import io.gramme.node.coordinator.Explanation.Replica;
 import io.gramme.node.coordinator.Explanation.Role;
 import io.gramme.node.coordinator.TestCluster.TestNode;
-import io.gramme.node.coordinator.replica.AccountCodec;
+import io.gramme.node.coordinator.replica.KeyReplicaStateCodec;
 import io.gramme.node.storage.Space;
 import io.gramme.ring.Key;
 import java.util.Arrays;
@@ -26,7 +26,7 @@ class ExplainSimTest {
         return cluster.await(callback -> node.coordinator.explain(KEY, 2_000, callback));
     }
 
-    private static List<KeyAccount> owners(Explanation explanation) {
+    private static List<KeyReplicaState> owners(Explanation explanation) {
         return explanation.replicas().stream()
                 .filter(replica -> replica.role() == Role.OWNER)
                 .map(replica -> Objects.requireNonNull(replica.account()))
@@ -44,10 +44,10 @@ class ExplainSimTest {
             Explanation explanation = explain(asked);
             assertThat(explanation.replicas()).hasSize(5);
             assertThat(owners(explanation)).hasSize(3).allSatisfy(account -> {
-                KeyAccount.Copy live = Objects.requireNonNull(account.in(Space.LIVE));
-                assertThat(live.versions()).hasSize(2).noneMatch(KeyAccount.Version::tombstone);
+                KeyReplicaState.Copy live = Objects.requireNonNull(account.in(Space.LIVE));
+                assertThat(live.versions()).hasSize(2).noneMatch(KeyReplicaState.Version::tombstone);
                 assertThat(live.versions().stream()
-                                .mapToInt(KeyAccount.Version::bytes)
+                                .mapToInt(KeyReplicaState.Version::bytes)
                                 .sum())
                         .isEqualTo(8);
                 assertThat(live.durable()).isTrue();
@@ -78,7 +78,7 @@ class ExplainSimTest {
                 .orElseThrow();
         assertThat(silent.account()).isNull();
         assertThat(silent.failure()).isEqualTo("unreachable");
-        List<KeyAccount.Copy> hints = explanation.replicas().stream()
+        List<KeyReplicaState.Copy> hints = explanation.replicas().stream()
                 .filter(replica -> replica.role() == Role.FALLBACK && replica.account() != null)
                 .map(replica -> Objects.requireNonNull(replica.account()).in(Space.HINT))
                 .filter(Objects::nonNull)
@@ -102,30 +102,30 @@ class ExplainSimTest {
                 2_000,
                 "d");
         CoordinationSimTest.written(node.put(delete));
-        KeyAccount.Copy copy =
+        KeyReplicaState.Copy copy =
                 Objects.requireNonNull(owners(explain(node)).get(0).in(Space.LIVE));
-        assertThat(copy.versions()).hasSize(1).allMatch(KeyAccount.Version::tombstone);
+        assertThat(copy.versions()).hasSize(1).allMatch(KeyReplicaState.Version::tombstone);
     }
 
     @Test
     void anAccountSurvivesItsEncodingAndDamageIsRefused() throws MalformedRecordException {
         cluster.node(0).put(KEY, "v1", null);
         cluster.runFor(50);
-        KeyAccount made = owners(explain(cluster.node(0))).get(0);
-        KeyAccount account = new KeyAccount(
-                made.copies(), List.of("hint: page 3"), true, 1_700_000_000_000L, KeyAccount.Vote.NO_ABSENCE);
-        byte[] bytes = AccountCodec.encode(account);
-        assertThat(AccountCodec.decode(bytes)).isEqualTo(account);
+        KeyReplicaState made = owners(explain(cluster.node(0))).get(0);
+        KeyReplicaState account = new KeyReplicaState(
+                made.copies(), List.of("hint: page 3"), true, 1_700_000_000_000L, KeyReplicaState.Vote.NO_ABSENCE);
+        byte[] bytes = KeyReplicaStateCodec.encode(account);
+        assertThat(KeyReplicaStateCodec.decode(bytes)).isEqualTo(account);
         for (int cut = 0; cut < bytes.length; cut++) {
             byte[] shorter = Arrays.copyOf(bytes, cut);
-            assertThatThrownBy(() -> AccountCodec.decode(shorter)).isInstanceOf(MalformedRecordException.class);
+            assertThatThrownBy(() -> KeyReplicaStateCodec.decode(shorter)).isInstanceOf(MalformedRecordException.class);
         }
         Random random = new Random(176);
         for (int round = 0; round < 10_000; round++) {
             byte[] mutated = bytes.clone();
             mutated[random.nextInt(mutated.length)] = (byte) random.nextInt();
             try {
-                AccountCodec.decode(mutated);
+                KeyReplicaStateCodec.decode(mutated);
             } catch (MalformedRecordException refused) {
                 assertThat(refused.getMessage()).isNotBlank();
             }

@@ -11,8 +11,8 @@ import io.gramme.ring.Member;
 import io.gramme.ring.MemberState;
 import io.gramme.ring.Members;
 import io.gramme.ring.Ownership;
+import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
-import io.gramme.ring.Row;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,17 +26,17 @@ class MovingPartitionSimTest {
     private final TestCluster cluster = new TestCluster(6);
     private final Ring before = cluster.ring();
     private final int partition = before.partition(KEY);
-    private final Row current = before.current(partition);
+    private final ReplicaSet current = before.current(partition);
     private final int[] others = before.fallbacks(partition);
 
-    private Ring with(Row row, Row target, Ring base) {
+    private Ring with(ReplicaSet row, ReplicaSet target, Ring base) {
         Epoch epoch = base.epoch().next();
-        Ownership ownership = base.ownership().with(Map.of(partition, new Ownership.Rows(row, target)), epoch);
+        Ownership ownership = base.ownership().with(Map.of(partition, new Ownership.ReplicaSets(row, target)), epoch);
         return new Ring(base.shape(), epoch, base.members(), ownership, base.group(), base.level());
     }
 
     private Ring moving() {
-        return with(current, Row.of(others[0], others[1], others[2]), before);
+        return with(current, ReplicaSet.of(others[0], others[1], others[2]), before);
     }
 
     @Test
@@ -53,8 +53,9 @@ class MovingPartitionSimTest {
 
     @Test
     void nodesThatOnlyShallOwnThePartitionAreToldAsRepliesAndNotAsOwners() {
-        cluster.publish(with(current, Row.of(current.owner(0), others[0], others[1]), before));
-        Achieved achieved = CoordinationSimTest.written(cluster.owner(KEY, 0).put(KEY, "v", null))
+        cluster.publish(with(current, ReplicaSet.of(current.owner(0), others[0], others[1]), before));
+        AchievedQuorum achieved = CoordinationSimTest.written(
+                        cluster.owner(KEY, 0).put(KEY, "v", null))
                 .achieved();
         long owners = cluster.nodes.stream()
                 .filter(node -> node.held(KEY) != null && current.contains(node.index))
@@ -134,8 +135,8 @@ class MovingPartitionSimTest {
 
     @Test
     void aCoordinatorWithAnOldRingPullsTheNewOneAndFinishesByIt() {
-        Row switched = Row.of(current.owner(0), others[0], others[1]);
-        Ring after = with(switched, Row.EMPTY, before);
+        ReplicaSet switched = ReplicaSet.of(current.owner(0), others[0], others[1]);
+        Ring after = with(switched, ReplicaSet.EMPTY, before);
         TestNode writer = cluster.node(current.owner(0));
         cluster.nodes.stream().filter(node -> node != writer).forEach(node -> node.publish(after));
         AtomicReference<WriteResult> result = new AtomicReference<>();
@@ -154,8 +155,8 @@ class MovingPartitionSimTest {
     /** The former owner has no room for a hint, and the ring changes once more before the write is answered. */
     @Test
     void aWriteWhoseCoordinatorCannotKeepItEndsThoughTheRingChangesTwice() {
-        Ring next = with(Row.of(others[0], others[1], current.owner(1)), Row.EMPTY, before);
-        Ring last = with(Row.of(others[0], others[1], current.owner(2)), Row.EMPTY, next);
+        Ring next = with(ReplicaSet.of(others[0], others[1], current.owner(1)), ReplicaSet.EMPTY, before);
+        Ring last = with(ReplicaSet.of(others[0], others[1], current.owner(2)), ReplicaSet.EMPTY, next);
         TestNode writer = cluster.node(current.owner(0));
         writer.hints.full = true;
         cluster.nodes.stream().filter(node -> node != writer).forEach(node -> node.publish(last));
@@ -177,7 +178,7 @@ class MovingPartitionSimTest {
     void anOwnerThatRefusedAnAnsweredWriteForItsNewerRingGetsAHint() {
         TestNode writer = cluster.owner(KEY, 0);
         TestNode ahead = cluster.owner(KEY, 2);
-        Ring after = with(Row.of(current.owner(0), current.owner(2), others[0]), Row.EMPTY, before);
+        Ring after = with(ReplicaSet.of(current.owner(0), current.owner(2), others[0]), ReplicaSet.EMPTY, before);
         cluster.nodes.stream()
                 .filter(node -> node != writer && node != cluster.owner(KEY, 1))
                 .forEach(node -> node.publish(after));
@@ -190,8 +191,8 @@ class MovingPartitionSimTest {
 
     @Test
     void aReadByAnOldRingBeginsAnewByTheNewOne() {
-        Row switched = Row.of(others[0], others[1], others[2]);
-        Ring after = with(switched, Row.EMPTY, before);
+        ReplicaSet switched = ReplicaSet.of(others[0], others[1], others[2]);
+        Ring after = with(switched, ReplicaSet.EMPTY, before);
         TestNode reader = cluster.node(current.owner(0));
         cluster.nodes.stream().filter(node -> node != reader).forEach(node -> node.publish(after));
         cluster.node(others[0]).put(KEY, "v", null);
@@ -208,8 +209,8 @@ class MovingPartitionSimTest {
 
     @Test
     void aReplicaWithAnOldRingPullsTheNewOneBeforeItServes() {
-        Row switched = Row.of(current.owner(0), current.owner(1), others[0]);
-        Ring after = with(switched, Row.EMPTY, before);
+        ReplicaSet switched = ReplicaSet.of(current.owner(0), current.owner(1), others[0]);
+        Ring after = with(switched, ReplicaSet.EMPTY, before);
         TestNode late = cluster.node(others[0]);
         cluster.nodes.stream().filter(node -> node != late).forEach(node -> node.publish(after));
         CoordinationSimTest.written(cluster.node(current.owner(0)).put(KEY, "v", null));
@@ -225,9 +226,9 @@ class MovingPartitionSimTest {
     private Ring elsewhere(int term) {
         int other = (partition + 1) % before.shape().partitions().count();
         Epoch epoch = new Epoch(term, before.epoch().number() + 1);
-        Row row = Row.of(current.owner(0), current.owner(1), current.owner(2));
-        Row target = Row.of(others[0], others[1], others[2]);
-        Ownership ownership = before.ownership().with(Map.of(other, new Ownership.Rows(row, target)), epoch);
+        ReplicaSet row = ReplicaSet.of(current.owner(0), current.owner(1), current.owner(2));
+        ReplicaSet target = ReplicaSet.of(others[0], others[1], others[2]);
+        Ownership ownership = before.ownership().with(Map.of(other, new Ownership.ReplicaSets(row, target)), epoch);
         return new Ring(before.shape(), epoch, before.members(), ownership, before.group(), before.level());
     }
 

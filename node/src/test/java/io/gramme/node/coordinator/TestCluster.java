@@ -1,14 +1,14 @@
 package io.gramme.node.coordinator;
 
-import io.gramme.node.admission.Gate;
+import io.gramme.node.admission.AdmissionGate;
 import io.gramme.node.buckets.BucketSettings;
 import io.gramme.node.causality.ActorIdentity;
-import io.gramme.node.causality.ActorLease;
 import io.gramme.node.causality.CausalContext;
 import io.gramme.node.causality.Content;
-import io.gramme.node.causality.EpochRange;
+import io.gramme.node.causality.CounterRangeAllocator;
 import io.gramme.node.causality.KeyRecord;
 import io.gramme.node.causality.RequestId;
+import io.gramme.node.causality.ShardActorNumbers;
 import io.gramme.node.causality.SipHash;
 import io.gramme.node.causality.ValueBytes;
 import io.gramme.node.coordinator.service.ShardCoordinator;
@@ -40,12 +40,12 @@ import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
 import io.gramme.ring.NodeId;
+import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
 import io.gramme.ring.RingShape;
-import io.gramme.ring.Row;
 import io.gramme.ring.change.Change;
-import io.gramme.ring.change.Founding;
-import io.gramme.ring.plan.Newcomer;
+import io.gramme.ring.change.InitialRing;
+import io.gramme.ring.plan.JoiningNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -75,12 +75,13 @@ public final class TestCluster {
     }
 
     public TestCluster(int size, int replicas, int partitions) {
-        List<Newcomer> founders = new ArrayList<>();
+        List<JoiningNode> initialMembers = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             String address = "127.0.0.1:" + (7070 + i);
-            founders.add(new Newcomer(new NodeId(0, i), "n" + i, "z", 1, new Addresses(address, address, address)));
+            initialMembers.add(
+                    new JoiningNode(new NodeId(0, i), "n" + i, "z", 1, new Addresses(address, address, address)));
         }
-        Change change = Founding.found(RingShape.of(new ClusterId(1, 1), partitions, replicas), founders);
+        Change change = InitialRing.found(RingShape.of(new ClusterId(1, 1), partitions, replicas), initialMembers);
         ring = ((Change.Changed) change).next();
         for (int i = 0; i < size; i++) {
             nodes.add(new TestNode(i));
@@ -105,7 +106,7 @@ public final class TestCluster {
         return nodes.get(index);
     }
 
-    public Row row(Key key) {
+    public ReplicaSet row(Key key) {
         return ring.lookup(key);
     }
 
@@ -151,7 +152,7 @@ public final class TestCluster {
         public final RecordStore records;
         final MapHints hints;
         public final SimClock clock = new SimClock(loop);
-        final Gate gate = new Gate(1_000, 1_000, AdmissionMetrics.NONE);
+        final AdmissionGate gate = new AdmissionGate(1_000, 1_000, AdmissionMetrics.NONE);
         final ShardCoordinator coordinator;
         final List<Epoch> wanted = new ArrayList<>();
         final List<Integer> missed = new ArrayList<>();
@@ -194,8 +195,8 @@ public final class TestCluster {
                             () -> peersMillis,
                             new RecentRequests(ServiceLevels.USUAL, ObjectiveMetrics.NONE)),
                     settings);
-            EpochRange epochs = new EpochRange();
-            epochs.refill(new ActorLease.Granted(0, 1_000_000));
+            ShardActorNumbers epochs = new ShardActorNumbers();
+            epochs.refill(new CounterRangeAllocator.Granted(0, 1_000_000));
             coordinator.open(new ShardStore(records, hints, epochs, (partition, onNoted) -> {
                 missed.add(partition);
                 onNoted.accept(!refusesMarks);
@@ -215,8 +216,8 @@ public final class TestCluster {
 
         /** Keeps its records elsewhere from now on. */
         public void seat(RecordStore other) {
-            EpochRange epochs = new EpochRange();
-            epochs.refill(new ActorLease.Granted(0, 1_000_000));
+            ShardActorNumbers epochs = new ShardActorNumbers();
+            epochs.refill(new CounterRangeAllocator.Granted(0, 1_000_000));
             coordinator.open(new ShardStore(other, hints, epochs, TargetMisses.NONE));
         }
 

@@ -38,12 +38,12 @@ import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Ownership;
+import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
 import io.gramme.ring.RingShape;
-import io.gramme.ring.Row;
 import io.gramme.ring.change.Change;
-import io.gramme.ring.change.Founding;
-import io.gramme.ring.plan.Newcomer;
+import io.gramme.ring.change.InitialRing;
+import io.gramme.ring.plan.JoiningNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -140,20 +140,21 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
     }
 
     private static Ring found() {
-        List<Newcomer> founders = new ArrayList<>();
+        List<JoiningNode> initialMembers = new ArrayList<>();
         for (int i = 0; i < NODES; i++) {
             String address = "127.0.0.1:" + (7070 + i);
-            founders.add(new Newcomer(new NodeId(0, i), "n" + i, "z", 1, new Addresses(address, address, address)));
+            initialMembers.add(
+                    new JoiningNode(new NodeId(0, i), "n" + i, "z", 1, new Addresses(address, address, address)));
         }
-        Change change = Founding.found(RingShape.of(new ClusterId(1, 1), 16, 3), founders);
+        Change change = InitialRing.found(RingShape.of(new ClusterId(1, 1), 16, 3), initialMembers);
         return ((Change.Changed) change).next();
     }
 
     /** The rows of a key's partition from the next epoch on. */
-    void rows(Key key, Row current, Row target) {
+    void rows(Key key, ReplicaSet current, ReplicaSet target) {
         Epoch next = ring.epoch().next();
         Ownership ownership =
-                ring.ownership().with(Map.of(ring.partition(key), new Ownership.Rows(current, target)), next);
+                ring.ownership().with(Map.of(ring.partition(key), new Ownership.ReplicaSets(current, target)), next);
         ring = new Ring(ring.shape(), next, ring.members(), ownership, ring.group(), ring.level());
         publish();
     }

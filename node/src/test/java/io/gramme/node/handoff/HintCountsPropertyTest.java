@@ -15,7 +15,7 @@ class HintCountsPropertyTest {
     private static final int CHANGES = 10_000;
     private static final long NOW = 3_600_000;
 
-    private record Hint(int partition, HintTerms terms, int bytes) {}
+    private record Hint(int partition, HintDeliveryState terms, int bytes) {}
 
     @Test
     void agreesWithARecountAfterEveryChange() {
@@ -38,7 +38,7 @@ class HintCountsPropertyTest {
 
     private static Hint hint(Random random) {
         NodeSet owners = NodeSet.of(random.ints(1 + random.nextInt(3), 0, 6).toArray());
-        HintTerms terms = new HintTerms(owners, NodeSet.EMPTY, 2, random.nextInt((int) NOW));
+        HintDeliveryState terms = new HintDeliveryState(owners, NodeSet.EMPTY, 2, random.nextInt((int) NOW));
         return new Hint(random.nextInt(8), terms, 1 + random.nextInt(100));
     }
 
@@ -86,13 +86,13 @@ class HintCountsPropertyTest {
         NodeSet owner = NodeSet.of(1);
         long[] created = {500, 100, 300};
         for (int partition = 0; partition < 3; partition++) {
-            counts.add(partition, new HintTerms(owner, NodeSet.EMPTY, 2, created[partition]), 1);
-            counts.add(partition, new HintTerms(owner, NodeSet.EMPTY, 2, 900), 1);
+            counts.add(partition, new HintDeliveryState(owner, NodeSet.EMPTY, 2, created[partition]), 1);
+            counts.add(partition, new HintDeliveryState(owner, NodeSet.EMPTY, 2, 900), 1);
         }
         assertThat(counts.oldestFirst(1)).containsExactly(1, 2, 0);
-        counts.remove(1, new HintTerms(owner, NodeSet.EMPTY, 2, 100), 1);
-        counts.remove(1, new HintTerms(owner, NodeSet.EMPTY, 2, 900), 1);
-        counts.add(1, new HintTerms(owner, NodeSet.EMPTY, 2, 1_000), 1);
+        counts.remove(1, new HintDeliveryState(owner, NodeSet.EMPTY, 2, 100), 1);
+        counts.remove(1, new HintDeliveryState(owner, NodeSet.EMPTY, 2, 900), 1);
+        counts.add(1, new HintDeliveryState(owner, NodeSet.EMPTY, 2, 1_000), 1);
         assertThat(counts.oldestFirst(1)).containsExactly(2, 0, 1);
         assertThat(counts.oldestFirst(2)).isEmpty();
     }

@@ -15,7 +15,7 @@ import io.gramme.node.transport.ReplicaMessage.WriteAck;
 import io.gramme.node.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.transport.ReplicaMessage.WriteStatus;
 import io.gramme.ring.Key;
-import io.gramme.ring.Row;
+import io.gramme.ring.ReplicaSet;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -100,14 +100,14 @@ class HintDeliverySimTest {
     void goesToWhoeverOwnsThePartitionWhenTheOwnerWasReplaced(boolean oldOwnerIsBack) {
         HandoffNode node = new HandoffNode();
         Key key = node.foreignKey(0);
-        Row row = node.ring.lookup(key);
+        ReplicaSet row = node.ring.lookup(key);
         int replaced = row.owner(0);
         int heir = node.ring.fallbacks(node.ring.partition(key))[0] == HandoffNode.SELF
                 ? node.ring.fallbacks(node.ring.partition(key))[1]
                 : node.ring.fallbacks(node.ring.partition(key))[0];
         node.keep(key, ONE, replaced);
         node.runFor(2_000);
-        node.rows(key, Row.of(heir, row.owner(1), row.owner(2)), Row.EMPTY);
+        node.rows(key, ReplicaSet.of(heir, row.owner(1), row.owner(2)), ReplicaSet.EMPTY);
         node.alive(heir);
         if (oldOwnerIsBack) {
             node.alive(replaced);
@@ -125,8 +125,8 @@ class HintDeliverySimTest {
     void goesToTheOwnerToBeAsWell() {
         HandoffNode node = new HandoffNode();
         Key key = node.foreignKey(0);
-        Row row = node.ring.lookup(key);
-        node.rows(key, row, Row.of(HandoffNode.SELF, row.owner(1), row.owner(2)));
+        ReplicaSet row = node.ring.lookup(key);
+        node.rows(key, row, ReplicaSet.of(HandoffNode.SELF, row.owner(1), row.owner(2)));
         node.alive(row.owner(0));
         node.keep(key, ONE, row.owner(0));
         node.runFor(5_000);

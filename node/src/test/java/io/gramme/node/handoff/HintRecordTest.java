@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 
 class HintRecordTest {
     private static final KeyRecord RECORD = HandoffNode.record(3, "v");
-    private static final HintTerms TERMS =
-            new HintTerms(NodeSet.of(300, 2, 3), NodeSet.of(0, 4095), 2, 1_767_225_600_000L);
+    private static final HintDeliveryState TERMS =
+            new HintDeliveryState(NodeSet.of(300, 2, 3), NodeSet.of(0, 4095), 2, 1_767_225_600_000L);
 
     private static HintRecord hint() {
         return new HintRecord(TERMS, RecordCodec.encodeStored(new StoredRecord(new Marker(7, 9), RECORD)));

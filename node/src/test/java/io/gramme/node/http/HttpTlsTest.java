@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gramme.node.config.GrammeConfig.TlsMode;
 import io.gramme.node.config.TlsFiles;
-import io.gramme.node.http.ProtocolGuard.Patience;
+import io.gramme.node.http.ProtocolGuard.ConnectionTimeouts;
 import io.gramme.node.http.exchange.HttpExchange;
 import io.gramme.node.metrics.HttpMetrics;
 import io.gramme.node.runtime.Clock;
@@ -48,7 +48,7 @@ class HttpTlsTest {
     private static final TestAuthority CA = new TestAuthority("ca");
     private static final int LARGE = 6 << 20;
 
-    private Patience patience = new Patience(20_000, 2_000, 20_000);
+    private ConnectionTimeouts patience = new ConnectionTimeouts(20_000, 2_000, 20_000);
     private final Vertx vertx = Vertx.vertx();
     private final Clock clock = new SystemClock();
     private int port;
@@ -329,7 +329,7 @@ class HttpTlsTest {
 
     @Test
     void waitsForAHandshakeOnlySoLong() throws Exception {
-        patience = new Patience(20_000, 2_000, 1_500);
+        patience = new ConnectionTimeouts(20_000, 2_000, 1_500);
         listen(TlsMode.ON);
         for (byte[] begin : List.of(new byte[0], new byte[] {22, 3, 1})) {
             try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.config.GrammeConfig.TlsMode;
 import io.gramme.node.config.TlsFiles;
-import io.gramme.node.http.ProtocolGuard.Patience;
+import io.gramme.node.http.ProtocolGuard.ConnectionTimeouts;
 import io.gramme.node.http.admin.EventRoutes;
 import io.gramme.node.http.exchange.HttpExchange;
 import io.gramme.node.membership.ClusterEvents;
@@ -91,7 +91,7 @@ class PatienceTest {
             }
         };
         return new HttpServers(vertx, List.of(loop), parts, 16, tls)
-                .with(new Patience(idleMillis, 5_000, 10_000))
+                .with(new ConnectionTimeouts(idleMillis, 5_000, 10_000))
                 .listenData("127.0.0.1", 0)
                 .toCompletableFuture()
                 .get(10, TimeUnit.SECONDS);

@@ -131,17 +131,17 @@ public final class RawStream implements AutoCloseable {
     }
 
     /** The answer to a request. */
-    Frame.Answer answer(int id) throws IOException {
-        return (Frame.Answer) await(frame -> frame instanceof Frame.Answer answer && answer.id() == id);
+    Frame.Response answer(int id) throws IOException {
+        return (Frame.Response) await(frame -> frame instanceof Frame.Response answer && answer.id() == id);
     }
 
     /** Asks and waits for the answer. */
-    public Frame.Answer ask(String method, String target, String body) throws IOException {
+    public Frame.Response ask(String method, String target, String body) throws IOException {
         send(request(77, method, target, body));
         return answer(77);
     }
 
-    static String text(Frame.Answer answer) {
+    static String text(Frame.Response answer) {
         return new String(answer.body(), StandardCharsets.UTF_8);
     }
 

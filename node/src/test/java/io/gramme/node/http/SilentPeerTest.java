@@ -4,17 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.app.Node;
+import io.gramme.node.http.admin.AdminForwarder;
 import io.gramme.node.http.admin.AdminServices;
-import io.gramme.node.http.admin.OtherNodes;
-import io.gramme.node.http.admin.PassedCall;
+import io.gramme.node.http.admin.ForwardedCall;
 import io.gramme.node.http.exchange.HttpExchange;
 import io.gramme.node.http.exchange.HttpSettings;
 import io.gramme.node.http.exchange.Json;
 import io.gramme.node.metrics.HttpMetrics;
 import io.gramme.node.runtime.SeededRandomness;
 import io.gramme.node.runtime.nio.SystemClock;
-import io.gramme.node.transport.AdminMessage.AdminAnswer;
-import io.gramme.node.transport.AdminMessage.AdminAsk;
+import io.gramme.node.transport.AdminMessage.ForwardedAdminReply;
+import io.gramme.node.transport.AdminMessage.ForwardedAdminRequest;
 import io.gramme.node.transport.Failure;
 import io.gramme.node.transport.Outcome;
 import io.gramme.node.transport.Refusal;
@@ -58,13 +58,13 @@ class SilentPeerTest {
                 new HttpSettings("shop", 1_000, 1_000, "9.9", List.of()),
                 new SystemClock(),
                 new SeededRandomness(1));
-        AtomicReference<AdminAnswer> answer = new AtomicReference<>();
-        PassedCall call = new PassedCall(
-                new PassedCall.Head(method, "/v1/admin/drain", MultiMap.caseInsensitiveMultiMap()),
-                new AdminAsk(new byte[0], new byte[0]),
+        AtomicReference<ForwardedAdminReply> answer = new AtomicReference<>();
+        ForwardedCall call = new ForwardedCall(
+                new ForwardedCall.Head(method, "/v1/admin/drain", MultiMap.caseInsensitiveMultiMap()),
+                new ForwardedAdminRequest(new byte[0], new byte[0]),
                 answer::set);
         HttpExchange exchange = new HttpExchange(call, "id", HttpMetrics.NONE, services.clock());
-        assertThat(new OtherNodes(services, ending(outcome)).passedOn(exchange, "n2"))
+        assertThat(new AdminForwarder(services, ending(outcome)).passedOn(exchange, "n2"))
                 .isTrue();
         return Objects.requireNonNull(
                 Json.parse(Objects.requireNonNull(answer.get()).body()));

@@ -80,12 +80,12 @@ class StreamFuzzTest {
         try {
             for (Frame frame = stream.next(); frame != null; frame = stream.next()) {
                 assertThat(frame).as(seed).isNotInstanceOf(Frame.Malformed.class);
-                if (frame instanceof Frame.Answer answer) {
+                if (frame instanceof Frame.Response answer) {
                     assertThat(answer.status())
                             .as(seed + RawStream.text(answer))
                             .isNotEqualTo(500);
                 }
-                if (frame instanceof Frame.Pong || (frame instanceof Frame.Answer answer && answer.id() == 0)) {
+                if (frame instanceof Frame.Pong || (frame instanceof Frame.Response answer && answer.id() == 0)) {
                     return;
                 }
             }
@@ -132,7 +132,7 @@ class StreamFuzzTest {
             // It reads after all, and gets every answer.
             int whole = 0;
             for (int id = 1; id <= 100; id++) {
-                Frame.Answer answer = (Frame.Answer) slow.await(Frame.Answer.class::isInstance);
+                Frame.Response answer = (Frame.Response) slow.await(Frame.Response.class::isInstance);
                 assertThat(answer.status()).isIn(200, 503);
                 whole += answer.status() == 200 ? 1 : 0;
             }

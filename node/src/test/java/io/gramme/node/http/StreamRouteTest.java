@@ -35,7 +35,7 @@ class StreamRouteTest {
         RawHttp.send(NODES.data(), "PUT", "/v1/kv/streams/same", "v");
         RawHttp.Answer http = RawHttp.get(NODES.data(), "/v1/kv/streams/same");
         try (RawStream stream = new RawStream(NODES.data())) {
-            Frame.Answer answer = stream.ask("GET", "/v1/kv/streams/same", "");
+            Frame.Response answer = stream.ask("GET", "/v1/kv/streams/same", "");
             assertThat(answer.status()).isEqualTo(http.status());
             assertThat(answer.body()).isEqualTo(http.body());
             Set<String> names = new HashSet<>(http.headers().keySet());
@@ -52,7 +52,7 @@ class StreamRouteTest {
     @Test
     void answersComeAsTheyAreReady() throws IOException {
         try (RawStream stream = new RawStream(NODES.data())) {
-            Frame.Answer put = stream.ask("PUT", "/v1/kv/streams/watched", "1");
+            Frame.Response put = stream.ask("PUT", "/v1/kv/streams/watched", "1");
             Fields waits = new Fields()
                     .add("if-none-match", String.valueOf(put.fields().get("etag")))
                     .add("prefer", "wait=30");
@@ -115,7 +115,7 @@ class StreamRouteTest {
     void aBrokenFrameIsAnsweredBeforeTheStreamEnds() throws IOException {
         try (RawStream stream = new RawStream(NODES.data())) {
             stream.write(new byte[] {0, 0, 0, 1, 1});
-            Frame.Answer answer = stream.answer(0);
+            Frame.Response answer = stream.answer(0);
             assertThat(answer.status()).isEqualTo(400);
             assertThat(RawStream.text(answer)).contains("malformed-request").contains("ends before its id");
             // It may still be sending.

@@ -11,7 +11,8 @@ class DiskIdentityTest {
     /** A copy of a disk that was stopped cleanly has its markers, too. */
     @Test
     void everyStartEndsTheMarkersOfTheRunsBefore() {
-        DiskIdentity again = DiskIdentity.fresh(NODE).withLeaseEnd(100_000).restarted();
+        DiskIdentity again =
+                DiskIdentity.fresh(NODE).withCounterRangeEnd(100_000).restarted();
         assertThat(again).isEqualTo(new DiskIdentity(NODE, 2, 0, 1, 100_000, 0));
         assertThat(again.restarted().run()).isEqualTo(2);
     }

@@ -9,13 +9,13 @@ import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import io.gramme.ring.RingShape;
 import io.gramme.ring.change.Change;
-import io.gramme.ring.change.Founding;
+import io.gramme.ring.change.InitialRing;
 import io.gramme.ring.change.RingChanges;
 import io.gramme.ring.codec.Decoded;
 import io.gramme.ring.codec.DeltaCodec;
 import io.gramme.ring.codec.RingCodec;
 import io.gramme.ring.codec.RingDelta;
-import io.gramme.ring.plan.Newcomer;
+import io.gramme.ring.plan.JoiningNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -26,12 +26,12 @@ class RingDeltasTest {
     private final List<Ring> rings = new ArrayList<>();
 
     private static Ring founded() {
-        List<Newcomer> founders = new ArrayList<>();
+        List<JoiningNode> initialMembers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            founders.add(
-                    new Newcomer(new NodeId(1, i), "n" + i, "a", 100, new Addresses("d:1", "a:1", "p:" + (i + 1))));
+            initialMembers.add(
+                    new JoiningNode(new NodeId(1, i), "n" + i, "a", 100, new Addresses("d:1", "a:1", "p:" + (i + 1))));
         }
-        return ((Change.Changed) Founding.found(RingShape.of(new ClusterId(1, 2), 256, 3), founders)).next();
+        return ((Change.Changed) InitialRing.found(RingShape.of(new ClusterId(1, 2), 256, 3), initialMembers)).next();
     }
 
     private void epochs(int count) {

@@ -50,7 +50,7 @@ class PurgeReplicaTest {
     private final SimExecutor shard = new SimExecutor(loop, "shard");
     private MemoryStorage storage = new MemoryStorage(PARTITIONS, loops(), MemoryStorage.Limits.GENEROUS);
     private boolean unsettled;
-    private Ledger ledger = new Ledger(storage, PARTITIONS, clock, KEEP_MILLIS);
+    private PurgeLedger ledger = new PurgeLedger(storage, PARTITIONS, clock, KEEP_MILLIS);
     private RecordStore records = records();
     private PurgeReplica replica = replica();
 
@@ -71,7 +71,7 @@ class PurgeReplicaTest {
     /** The process dies now: what is not fsynced is gone. */
     private void crash() {
         storage = storage.restarted(loops());
-        ledger = new Ledger(storage, PARTITIONS, clock, KEEP_MILLIS);
+        ledger = new PurgeLedger(storage, PARTITIONS, clock, KEEP_MILLIS);
         records = records();
         replica = replica();
     }
@@ -226,7 +226,7 @@ class PurgeReplicaTest {
     void whatAnotherLedgerListsMeetsWhatIsHere() throws Exception {
         store(StoredRecord.unmarked(tombstone()));
         settle();
-        byte[] listed = LedgerCodec.encode(
+        byte[] listed = PurgeLedgerCodec.encode(
                 new LedgerEntry(LedgerEntry.Kind.PURGED, tombstone().context()));
         assertThat(ledger.adopt(records, KEY, 5, new byte[] {9, 9})).isFalse();
         assertThat(ledger.adopt(records, KEY, records.versionHash(tombstone()), listed))
@@ -260,8 +260,8 @@ class PurgeReplicaTest {
         apply(item(tombstone(), false));
         assertThat(ledger.expired(PARTITION, 10)).isEmpty();
         loop.runFor(Duration.ofMillis(KEEP_MILLIS));
-        List<Ledger.Expired> expired = ledger.expired(PARTITION, 10);
-        assertThat(expired).extracting(Ledger.Expired::key).containsExactly(KEY);
+        List<PurgeLedger.Expired> expired = ledger.expired(PARTITION, 10);
+        assertThat(expired).extracting(PurgeLedger.Expired::key).containsExactly(KEY);
         assertThat(expired.get(0).hlc()).isEqualTo(tombstone().hlc());
         ledger.forget(PARTITION, expired);
         settle();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.membership.DiskIdentity;
 import io.gramme.node.membership.LocalIdentity;
 import io.gramme.node.rebalance.PartitionRole.Cursor;
-import io.gramme.node.rebalance.PartitionRole.Standing;
+import io.gramme.node.rebalance.PartitionRole.RingPosition;
 import io.gramme.node.rebalance.PartitionRole.State;
 import io.gramme.node.runtime.CellWriter;
 import io.gramme.node.runtime.DurableCell;
@@ -22,14 +22,14 @@ import org.junit.jupiter.api.Test;
 class PartitionRoleTest {
     private static final Cursor HALFWAY = new Cursor(Key.of("cart", "anna"), false);
 
-    private static Standing standing(boolean owner, boolean target, long changedAt, boolean gapless) {
-        return new Standing(owner, target, changedAt, gapless);
+    private static RingPosition standing(boolean owner, boolean target, long changedAt, boolean gapless) {
+        return new RingPosition(owner, target, changedAt, gapless);
     }
 
-    private static final Standing OUT = standing(false, false, 9, true);
-    private static final Standing OWNER = standing(true, false, 9, true);
-    private static final Standing TARGET = standing(false, true, 9, true);
-    private static final Standing TARGET_AFTER_A_GAP = standing(false, true, 9, false);
+    private static final RingPosition OUT = standing(false, false, 9, true);
+    private static final RingPosition OWNER = standing(true, false, 9, true);
+    private static final RingPosition TARGET = standing(false, true, 9, true);
+    private static final RingPosition TARGET_AFTER_A_GAP = standing(false, true, 9, false);
 
     @Test
     void aNewcomerCopiesAndOwnsWhenItsTargetBecomesCurrent() {

@@ -10,12 +10,12 @@ import io.gramme.ring.Addresses;
 import io.gramme.ring.ClusterId;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Ownership;
+import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
 import io.gramme.ring.RingShape;
-import io.gramme.ring.Row;
 import io.gramme.ring.change.Change;
-import io.gramme.ring.change.Founding;
-import io.gramme.ring.plan.Newcomer;
+import io.gramme.ring.change.InitialRing;
+import io.gramme.ring.plan.JoiningNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,20 +28,21 @@ class SwitchRulesTest {
     private static final int PARTITION = 0;
     private static final Set<Integer> ALL = Set.of(0, 1, 2, 3);
 
-    private final Ring ring = moving(Row.of(0, 1, 3));
+    private final Ring ring = moving(ReplicaSet.of(0, 1, 3));
     private final long attempt = ring.changedAt(PARTITION);
     private final Map<Integer, MovesState> states = new TreeMap<>();
 
-    private static Ring moving(Row target) {
-        List<Newcomer> founders = new ArrayList<>();
+    private static Ring moving(ReplicaSet target) {
+        List<JoiningNode> initialMembers = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
-            founders.add(
-                    new Newcomer(new NodeId(1, i), "n" + i, "a", 100, new Addresses("d:1", "a:1", "p:" + (i + 1))));
+            initialMembers.add(
+                    new JoiningNode(new NodeId(1, i), "n" + i, "a", 100, new Addresses("d:1", "a:1", "p:" + (i + 1))));
         }
-        Ring founded = ((Change.Changed) Founding.found(RingShape.of(new ClusterId(1, 2), 1, 3), founders)).next();
+        Ring founded =
+                ((Change.Changed) InitialRing.found(RingShape.of(new ClusterId(1, 2), 1, 3), initialMembers)).next();
         Ownership ownership = founded.ownership()
                 .with(
-                        Map.of(PARTITION, new Ownership.Rows(Row.of(0, 1, 2), target)),
+                        Map.of(PARTITION, new Ownership.ReplicaSets(ReplicaSet.of(0, 1, 2), target)),
                         founded.epoch().next());
         return new Ring(
                 founded.shape(),
@@ -60,7 +61,7 @@ class SwitchRulesTest {
         return new Owned(PARTITION, attempt, 5, marks, confirmed);
     }
 
-    private void newcomer(Proof... proofs) {
+    private void joiningNode(Proof... proofs) {
         Checked checked = new Checked(PARTITION, attempt, List.of(proofs));
         states.put(3, new MovesState(ring.epoch(), true, -1, List.of(checked), List.of()));
     }
@@ -80,9 +81,9 @@ class SwitchRulesTest {
         threeOwners();
         states.put(3, new MovesState(ring.epoch(), true, -1, List.of(), List.of()));
         assertThat(next(ALL).toSeal()).isEmpty();
-        newcomer(new Proof(0, 5, 0), new Proof(1, 5, 0));
+        joiningNode(new Proof(0, 5, 0), new Proof(1, 5, 0));
         assertThat(next(ALL).toSeal()).as("one owner is missing").isEmpty();
-        newcomer(new Proof(0, 5, 0), new Proof(1, 5, 0), new Proof(2, 5, 0));
+        joiningNode(new Proof(0, 5, 0), new Proof(1, 5, 0), new Proof(2, 5, 0));
         assertThat(next(ALL).toSeal()).containsOnlyKeys(0, 1, 2);
         assertThat(next(ALL).sealed()).as("before they have confirmed").isEmpty();
     }
@@ -90,7 +91,7 @@ class SwitchRulesTest {
     @Test
     void aWriteThatTheTargetMissedSinceTheCheckHoldsTheSwitchUp() {
         threeOwners();
-        newcomer(new Proof(0, 5, 0), new Proof(1, 5, 0), new Proof(2, 5, 0));
+        joiningNode(new Proof(0, 5, 0), new Proof(1, 5, 0), new Proof(2, 5, 0));
         owner(1, 1, false);
         assertThat(next(ALL).toSeal()).isEmpty();
     }
@@ -98,14 +99,14 @@ class SwitchRulesTest {
     @Test
     void aProofOfAnOwnersEarlierRunIsNone() {
         threeOwners();
-        newcomer(new Proof(0, 5, 0), new Proof(1, 4, 0), new Proof(2, 5, 0));
+        joiningNode(new Proof(0, 5, 0), new Proof(1, 4, 0), new Proof(2, 5, 0));
         assertThat(next(ALL).toSeal()).isEmpty();
     }
 
     @Test
     void anOwnerThatLivesAndIsSilentHoldsTheSwitchUpAndADeadOneDoesNot() {
         threeOwners();
-        newcomer(new Proof(0, 5, 0), new Proof(1, 5, 0));
+        joiningNode(new Proof(0, 5, 0), new Proof(1, 5, 0));
         states.remove(2);
         assertThat(next(ALL).toSeal()).isEmpty();
         assertThat(next(Set.of(0, 1, 3)).toSeal()).containsOnlyKeys(0, 1);
@@ -135,7 +136,7 @@ class SwitchRulesTest {
 
     @Test
     void whereARowGetsShorterThoseWhoStayAreComparedToo() {
-        Ring shrinking = moving(Row.of(0, 1));
+        Ring shrinking = moving(ReplicaSet.of(0, 1));
         assertThat(SwitchRules.stayersCheck(shrinking, PARTITION)).isTrue();
         assertThat(SwitchRules.stayersCheck(ring, PARTITION)).isFalse();
         threeOwners();

@@ -60,7 +60,7 @@ public final class AntiEntropyFigures {
         for (int i = 0; i < different; i++) {
             cost.change(i % 2, i * 7, RepairWorld.record(2, 1, "other"));
         }
-        Cost sum = new Cost(new Exchanged(0, 0, 0, true, false, null), 0, 0, 0, 0, 0);
+        Cost sum = new Cost(new ExchangeResult(0, 0, 0, true, false, null), 0, 0, 0, 0, 0);
         for (int partition = 0; partition < 256; partition++) {
             sum = sum.and(cost.exchange(0, partition));
         }

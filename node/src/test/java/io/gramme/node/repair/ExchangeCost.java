@@ -109,10 +109,11 @@ final class ExchangeCost {
     }
 
     /** What one exchange cost. */
-    record Cost(Exchanged how, long messages, long otherBytes, long recordBytes, double seconds, double cpuSeconds) {
+    record Cost(
+            ExchangeResult how, long messages, long otherBytes, long recordBytes, double seconds, double cpuSeconds) {
         /** Of both, one after the other. */
         Cost and(Cost other) {
-            Exchanged both = new Exchanged(
+            ExchangeResult both = new ExchangeResult(
                     how.pulled() + other.how.pulled(),
                     how.pushed() + other.how.pushed(),
                     how.bytes() + other.how.bytes(),
@@ -135,12 +136,12 @@ final class ExchangeCost {
         long recordsBefore = recordBytes;
         long began = cluster.loop.nowNanos();
         long cpu = System.nanoTime();
-        List<Exchanged> ended = new ArrayList<>();
+        List<ExchangeResult> ended = new ArrayList<>();
         repairs.get(from).exchange(partition, 1 - from, Task.REPAIR, ended::add);
         while (ended.isEmpty() && cluster.loop.step()) {
             continue;
         }
-        @Nullable Exchanged how = ended.isEmpty() ? null : ended.get(0);
+        @Nullable ExchangeResult how = ended.isEmpty() ? null : ended.get(0);
         if (how == null) {
             throw new AssertionError("the exchange did not end");
         }

@@ -8,8 +8,8 @@ import io.gramme.node.runtime.SeededRandomness;
 import io.gramme.node.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ownership;
+import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
-import io.gramme.ring.Row;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,7 +26,7 @@ class ExchangeSimTest {
     void equalReplicasAreTwoMessages() {
         RepairWorld world = new RepairWorld();
         world.keys(PARTITION, 500).forEach(key -> world.plantEverywhere(key, RepairWorld.record(1, 1, "v")));
-        Exchanged how = world.exchange(0, 1, PARTITION);
+        ExchangeResult how = world.exchange(0, 1, PARTITION);
         assertThat(how.isEqual()).isTrue();
         assertThat(world.messages).isEqualTo(2);
         assertThat(world.bytesExchanged()).isLessThan(40);
@@ -68,7 +68,7 @@ class ExchangeSimTest {
                 }
             }
         }
-        Exchanged how = world.exchange(0, 1, PARTITION);
+        ExchangeResult how = world.exchange(0, 1, PARTITION);
         assertThat(how.complete()).isTrue();
         assertThat(how.failure()).isNull();
         assertThat(how.treeSuspect()).isFalse();
@@ -89,7 +89,7 @@ class ExchangeSimTest {
         for (Key key : world.keys(PARTITION, 3_000)) {
             world.plant(0, key, RepairWorld.record(1, 1, "v"));
         }
-        Exchanged how = world.exchange(from, 1 - from, PARTITION);
+        ExchangeResult how = world.exchange(from, 1 - from, PARTITION);
         assertThat(from == 0 ? how.pushed() : how.pulled()).isEqualTo(3_000);
         assertThat(how.repaired()).isEqualTo(3_000);
         assertThat(world.held(1, PARTITION)).isEqualTo(world.held(0, PARTITION)).hasSize(3_000);
@@ -101,7 +101,7 @@ class ExchangeSimTest {
         List<Key> keys = world.keys(PARTITION, 200);
         keys.forEach(key -> world.plantEverywhere(key, RepairWorld.record(1, 1, "v")));
         // Node 1 hears of every write a moment later than node 0.
-        List<Exchanged> ended = new ArrayList<>();
+        List<ExchangeResult> ended = new ArrayList<>();
         int[] written = {0};
         Runnable[] writer = new Runnable[1];
         writer[0] = () -> {
@@ -168,7 +168,7 @@ class ExchangeSimTest {
         for (Key key : world.keys(PARTITION, 400)) {
             world.plant(key.hashCode() & 1, key, RepairWorld.record(1, 1, "v"));
         }
-        Exchanged how = world.exchange(0, 1, PARTITION);
+        ExchangeResult how = world.exchange(0, 1, PARTITION);
         assertThat(how.complete()).isTrue();
         assertThat(world.held(0, PARTITION)).isEqualTo(world.held(1, PARTITION)).hasSize(400);
     }
@@ -178,9 +178,9 @@ class ExchangeSimTest {
         RepairWorld world = new RepairWorld();
         world.plant(0, world.keys(PARTITION, 1).get(0), RepairWorld.record(1, 1, "v"));
         Ring before = world.cluster.ring();
-        Ring after = with(before, PARTITION, Row.of(2, 1, 0));
+        Ring after = with(before, PARTITION, ReplicaSet.of(2, 1, 0));
         world.cluster.node(1).publish(after);
-        Exchanged how = world.exchange(0, 1, PARTITION);
+        ExchangeResult how = world.exchange(0, 1, PARTITION);
         assertThat(how.failure()).contains("different owners");
         assertThat(how.complete()).isFalse();
         assertThat(world.cluster.node(0).wanted()).contains(after.epoch());
@@ -194,7 +194,7 @@ class ExchangeSimTest {
     @Test
     void whoIsNoOwnerIsRefused() {
         RepairWorld world = new RepairWorld();
-        Ring after = with(world.cluster.ring(), PARTITION, Row.of(0, 1));
+        Ring after = with(world.cluster.ring(), PARTITION, ReplicaSet.of(0, 1));
         world.cluster.publish(after);
         assertThat(world.exchange(2, 1, PARTITION).failure()).contains("owners");
         assertThat(world.exchange(0, 2, PARTITION).failure()).contains("owners");
@@ -205,10 +205,10 @@ class ExchangeSimTest {
     void anExchangeEndsWhenThePartitionsOwnersChange() {
         RepairWorld world = new RepairWorld();
         world.plant(0, world.keys(PARTITION, 1).get(0), RepairWorld.record(1, 1, "v"));
-        List<Exchanged> ended = new ArrayList<>();
+        List<ExchangeResult> ended = new ArrayList<>();
         world.repairs.get(0).exchange(PARTITION, 1, io.gramme.node.metrics.BackgroundMetrics.Task.REPAIR, ended::add);
         world.cluster.runFor(100);
-        world.cluster.publish(with(world.cluster.ring(), PARTITION, Row.of(1, 0, 2)));
+        world.cluster.publish(with(world.cluster.ring(), PARTITION, ReplicaSet.of(1, 0, 2)));
         world.cluster.runFor(2_000);
         assertThat(ended).hasSize(1);
         assertThat(ended.get(0).failure()).contains("owners changed");
@@ -218,7 +218,7 @@ class ExchangeSimTest {
     void anExchangeEndsWhenThisNodeActsAsAnotherIdentity() {
         RepairWorld world = new RepairWorld();
         world.plant(0, world.keys(PARTITION, 1).get(0), RepairWorld.record(1, 1, "v"));
-        List<Exchanged> ended = new ArrayList<>();
+        List<ExchangeResult> ended = new ArrayList<>();
         AntiEntropy repair = world.repairs.get(0);
         repair.exchange(PARTITION, 1, io.gramme.node.metrics.BackgroundMetrics.Task.REPAIR, ended::add);
         world.cluster.runFor(100);
@@ -234,7 +234,7 @@ class ExchangeSimTest {
         RepairWorld world = new RepairWorld();
         TestNode peer = world.cluster.node(1);
         world.cluster.link(peer, io.gramme.node.coordinator.FakeNetwork.Fault.REQUEST_LOST);
-        List<Exchanged> ended = new ArrayList<>();
+        List<ExchangeResult> ended = new ArrayList<>();
         world.repairs.get(0).exchange(PARTITION, 1, io.gramme.node.metrics.BackgroundMetrics.Task.REPAIR, ended::add);
         world.cluster.runFor(ExchangeOperation.BUDGET_MILLIS + 100);
         assertThat(ended).hasSize(1);
@@ -274,7 +274,7 @@ class ExchangeSimTest {
                 writes.add(write);
             }
         });
-        Exchanged how = world.exchange(0, 1, PARTITION);
+        ExchangeResult how = world.exchange(0, 1, PARTITION);
         assertThat(how.pulled()).isEqualTo(1);
         assertThat(how.pushed()).isEqualTo(1);
         assertThat(writes).hasSize(1);
@@ -284,9 +284,10 @@ class ExchangeSimTest {
         assertThat(held.siblings()).hasSize(2);
     }
 
-    private static Ring with(Ring ring, int partition, Row row) {
+    private static Ring with(Ring ring, int partition, ReplicaSet row) {
         var next = ring.epoch().next();
-        Ownership ownership = ring.ownership().with(Map.of(partition, new Ownership.Rows(row, Row.EMPTY)), next);
+        Ownership ownership =
+                ring.ownership().with(Map.of(partition, new Ownership.ReplicaSets(row, ReplicaSet.EMPTY)), next);
         return new Ring(ring.shape(), next, ring.members(), ownership, ring.group(), ring.level());
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class RepairScheduleTest {
     private static final long SECOND = 1_000_000_000L;
     private static final long INTERVAL = 600 * SECOND;
-    private static final Exchanged EQUAL = new Exchanged(0, 0, 10, true, false, null);
+    private static final ExchangeResult EQUAL = new ExchangeResult(0, 0, 10, true, false, null);
 
     private final RepairSchedule schedule = new RepairSchedule(INTERVAL, new SeededRandomness(3));
 
@@ -78,7 +78,7 @@ class RepairScheduleTest {
         Pair pair = schedule.next(0, ignored -> true);
         assertThat(pair).isNotNull();
         schedule.began(pair);
-        schedule.ended(pair, Exchanged.postponed(80), 0);
+        schedule.ended(pair, ExchangeResult.postponed(80), 0);
         assertThat(schedule.due()).isEqualTo(1);
         assertThat(schedule.next(SECOND, ignored -> true)).isNull();
         assertThat(schedule.next(2 * SECOND, ignored -> true)).isEqualTo(pair);
@@ -155,7 +155,7 @@ class RepairScheduleTest {
                 schedule.began(next);
                 if (next.partition() == 0) {
                     tries.add(now / SECOND);
-                    schedule.ended(next, Exchanged.failed("unreachable"), now);
+                    schedule.ended(next, ExchangeResult.failed("unreachable"), now);
                 } else {
                     schedule.ended(next, EQUAL, now);
                 }

@@ -99,7 +99,7 @@ final class RepairWorld {
         }
     }
 
-    Exchanged exchange(int from, int to, int partition) {
+    ExchangeResult exchange(int from, int to, int partition) {
         return cluster.await(callback -> repairs.get(from).exchange(partition, to, Task.REPAIR, callback));
     }
 

@@ -59,16 +59,16 @@ class ScheduledRepairSimTest {
     @Test
     void aSecondOwnerIsPutOffWhileAnotherFindsDifferencesAndAnsweredWhereItIsEqual() {
         fillTheOthers();
-        List<Exchanged> first = new ArrayList<>();
+        List<ExchangeResult> first = new ArrayList<>();
         world.repairs.get(0).exchange(0, WIPED, Task.REPAIR, first::add);
         world.cluster.runFor(ExchangeCore.PAUSE_MILLIS / 2);
-        Exchanged second = world.exchange(1, WIPED, 0);
+        ExchangeResult second = world.exchange(1, WIPED, 0);
         assertThat(second.isPostponed()).isTrue();
         assertThat(second.bytes()).isPositive();
         assertThat(world.repairs.get(1).totals().rounds()).isZero();
         assertThat(world.exchange(1, 0, 0).isEqual()).isTrue();
         world.cluster.runFor(10_000);
-        assertThat(first).extracting(Exchanged::pushed).containsExactly((long) KEYS);
+        assertThat(first).extracting(ExchangeResult::pushed).containsExactly((long) KEYS);
         assertThat(world.exchange(1, WIPED, 0).isEqual()).isTrue();
     }
 

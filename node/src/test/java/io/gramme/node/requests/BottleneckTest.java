@@ -2,7 +2,7 @@ package io.gramme.node.requests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.requests.Phases.Deed;
+import io.gramme.node.requests.Phases.ReplicaAction;
 import org.junit.jupiter.api.Test;
 
 class BottleneckTest {
@@ -11,9 +11,9 @@ class BottleneckTest {
     @Test
     void aReplicaThatWasNotNeededIsNotBlamed() {
         phases.begun(0);
-        Phases.Asked near = phases.ask(Deed.WRITE, "n1", 0);
-        Phases.Asked far = phases.ask(Deed.WRITE, "n2", 0);
-        phases.ask(Deed.WRITE, "n3", 0);
+        Phases.PendingReplicaRequest near = phases.ask(ReplicaAction.WRITE, "n1", 0);
+        Phases.PendingReplicaRequest far = phases.ask(ReplicaAction.WRITE, "n2", 0);
+        phases.ask(ReplicaAction.WRITE, "n3", 0);
         near.answered(12);
         far.answered(19);
         phases.reached(20);
@@ -23,8 +23,8 @@ class BottleneckTest {
     @Test
     void whoWasWaitedForInVainIs() {
         phases.begun(0);
-        phases.ask(Deed.READ, "n1", 0).answered(3);
-        phases.ask(Deed.READ, "n2", 0);
+        phases.ask(ReplicaAction.READ, "n1", 0).answered(3);
+        phases.ask(ReplicaAction.READ, "n2", 0);
         phases.reached(2_000);
         assertThat(Bottleneck.of(phases, 2_001)).isEqualTo(new Bottleneck("read", "n2", 2_000));
     }

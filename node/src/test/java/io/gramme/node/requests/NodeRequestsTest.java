@@ -3,7 +3,7 @@ package io.gramme.node.requests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.metrics.ObjectiveMetrics;
-import io.gramme.node.requests.NodeRequests.Heard;
+import io.gramme.node.requests.NodeRequests.ShardResults;
 import io.gramme.node.runtime.SerialExecutor;
 import io.gramme.node.runtime.sim.SimClock;
 import io.gramme.node.runtime.sim.SimLoop;
@@ -37,7 +37,7 @@ class NodeRequestsTest {
     @Test
     void aShardThatHangsIsNamedAndHidesNoOther() {
         List<Runnable> stuck = new ArrayList<>();
-        List<Heard<?>> heard = new ArrayList<>();
+        List<ShardResults<?>> heard = new ArrayList<>();
         three(stuck::add).buckets(top -> {
             assertThat(top.what().counts().total()).isEqualTo(2);
             heard.add(top);
@@ -53,7 +53,7 @@ class NodeRequestsTest {
 
     @Test
     void whenAllAnswerNobodyWaits() {
-        List<Heard<?>> heard = new ArrayList<>();
+        List<ShardResults<?>> heard = new ArrayList<>();
         three(Runnable::run).slow(heard::add);
         assertThat(heard)
                 .singleElement()

@@ -2,8 +2,8 @@ package io.gramme.node.requests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.requests.Phases.Deed;
 import io.gramme.node.requests.Phases.Replica;
+import io.gramme.node.requests.Phases.ReplicaAction;
 import io.gramme.node.runtime.SeededRandomness;
 import io.gramme.node.runtime.sim.SimClock;
 import io.gramme.node.runtime.sim.SimLoop;
@@ -20,24 +20,25 @@ class PhasesTest {
     void tellsOfReplicasInTheOrderInWhichTheyWereAsked() {
         Phases phases = new Phases(0, 1);
         phases.begun(2);
-        Phases.Asked own = phases.ask(Deed.WRITE, "n1", 3);
-        Phases.Asked other = phases.ask(Deed.WRITE, "n2", 4);
+        Phases.PendingReplicaRequest own = phases.ask(ReplicaAction.WRITE, "n1", 3);
+        Phases.PendingReplicaRequest other = phases.ask(ReplicaAction.WRITE, "n2", 4);
         other.failed(5, "unreachable");
         own.answered(9);
         phases.reached(10);
         assertThat(phases.replicas())
                 .containsExactly(
-                        new Replica(Deed.WRITE, "n1", 3, 9, null), new Replica(Deed.WRITE, "n2", 4, 5, "unreachable"));
+                        new Replica(ReplicaAction.WRITE, "n1", 3, 9, null),
+                        new Replica(ReplicaAction.WRITE, "n2", 4, 5, "unreachable"));
     }
 
     @Test
     void whatComesAfterTheResultChangesNothing() {
         Phases phases = new Phases(0, 1);
-        Phases.Asked slow = phases.ask(Deed.READ, "n3", 2);
+        Phases.PendingReplicaRequest slow = phases.ask(ReplicaAction.READ, "n3", 2);
         phases.reached(10);
         slow.answered(50);
-        phases.ask(Deed.REPAIR, "n3", 51).answered(60);
-        assertThat(phases.replicas()).containsExactly(new Replica(Deed.READ, "n3", 2, Phases.NOT_YET, null));
+        phases.ask(ReplicaAction.REPAIR, "n3", 51).answered(60);
+        assertThat(phases.replicas()).containsExactly(new Replica(ReplicaAction.READ, "n3", 2, Phases.NOT_YET, null));
     }
 
     @Test
@@ -47,13 +48,13 @@ class PhasesTest {
         OpenSpan request = new Tracer(ports, "n1", 1).begin(null);
         Phases phases = new Phases(0, 1, request.step());
         phases.begun(2);
-        Phases.Asked slow = phases.ask(Deed.READ, "n3", 3);
-        phases.ask(Deed.READ, "n1", 3).answered(4);
-        phases.ask(Deed.READ_HINT, "n2", 5).failed(6, "unreachable");
+        Phases.PendingReplicaRequest slow = phases.ask(ReplicaAction.READ, "n3", 3);
+        phases.ask(ReplicaAction.READ, "n1", 3).answered(4);
+        phases.ask(ReplicaAction.READ_HINT, "n2", 5).failed(6, "unreachable");
         phases.reached(10);
         SpanNames.coordinated(phases, "get", "carts".getBytes(StandardCharsets.UTF_8), null);
         slow.answered(50);
-        phases.ask(Deed.REPAIR, "n3", 51).answered(60);
+        phases.ask(ReplicaAction.REPAIR, "n3", 51).answered(60);
         assertThat(spans)
                 .extracting(Span::name)
                 .containsExactly("read n1", "read-hint n2", "get carts", "read n3", "repair n3");

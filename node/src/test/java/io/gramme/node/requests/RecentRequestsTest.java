@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.metrics.ObjectiveMetrics;
 import io.gramme.node.requests.Counts.Count;
-import io.gramme.node.requests.Phases.Deed;
+import io.gramme.node.requests.Phases.ReplicaAction;
 import io.gramme.node.runtime.SeededRandomness;
 import io.gramme.ring.Key;
 import java.util.Comparator;
@@ -79,10 +79,10 @@ class RecentRequestsTest {
     void theBottleneckIsWhatWasWaitedForLongest() {
         Phases phases = new Phases(0, 0);
         phases.begun(1);
-        phases.ask(Deed.WRITE, "n1", 1).answered(3);
-        phases.ask(Deed.WRITE, "n2", 1).answered(40);
-        phases.ask(Deed.WRITE, "n3", 1);
-        phases.ask(Deed.WRITE_HINT, "n4", 50).answered(60);
+        phases.ask(ReplicaAction.WRITE, "n1", 1).answered(3);
+        phases.ask(ReplicaAction.WRITE, "n2", 1).answered(40);
+        phases.ask(ReplicaAction.WRITE, "n3", 1);
+        phases.ask(ReplicaAction.WRITE_HINT, "n4", 50).answered(60);
         phases.reached(60);
         assertThat(Bottleneck.of(phases, 61)).isEqualTo(new Bottleneck("write", "n3", 59));
         assertThat(Bottleneck.of(phases, 200)).isEqualTo(new Bottleneck("answer", null, 140));

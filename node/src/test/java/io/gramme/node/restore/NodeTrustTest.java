@@ -67,7 +67,7 @@ class NodeTrustTest {
         }
     }
 
-    private List<Integer> doubted() {
+    private List<Integer> distrusted() {
         PartitionTrust kept = new PartitionTrust();
         try {
             kept.decode(cell.read().orElse(new byte[0]), new int[] {0, 1});
@@ -86,7 +86,7 @@ class NodeTrustTest {
         run(1);
         List<List<Integer>> whenCleared = new ArrayList<>();
         trust.onIdentityRaised(null);
-        trust.onceKept(() -> whenCleared.add(doubted()));
+        trust.onceKept(() -> whenCleared.add(distrusted()));
         run(0);
         assertThat(whenCleared).isEmpty();
         run(1);

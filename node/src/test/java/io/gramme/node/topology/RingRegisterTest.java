@@ -30,11 +30,11 @@ import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import io.gramme.ring.RingShape;
 import io.gramme.ring.change.Change;
-import io.gramme.ring.change.Founding;
+import io.gramme.ring.change.InitialRing;
 import io.gramme.ring.change.RingChanges;
 import io.gramme.ring.codec.RingCodec;
 import io.gramme.ring.plan.Edit;
-import io.gramme.ring.plan.Newcomer;
+import io.gramme.ring.plan.JoiningNode;
 import io.gramme.ring.plan.PlanRequest;
 import io.gramme.ring.plan.Planner;
 import io.gramme.ring.plan.Planning;
@@ -51,8 +51,8 @@ class RingRegisterTest {
     /** Enough for a message, too little for anybody's timer. */
     private static final Duration A_MOMENT = Duration.ofMillis(1);
 
-    private static final Newcomer FOUNDER = node(1);
-    private static final Newcomer JOINER = node(2);
+    private static final JoiningNode FOUNDER = node(1);
+    private static final JoiningNode JOINER = node(2);
 
     private final SimLoop loop = new SimLoop();
     private final SimExecutor control = new SimExecutor(loop, "control");
@@ -61,20 +61,21 @@ class RingRegisterTest {
 
     private final FakeNetwork network = new FakeNetwork(loop);
     private final List<Request> told = new ArrayList<>();
-    private final Ring founded = changed(Founding.found(RingShape.of(new ClusterId(1, 2), 16, 1), List.of(FOUNDER)));
+    private final Ring founded = changed(InitialRing.found(RingShape.of(new ClusterId(1, 2), 16, 1), List.of(FOUNDER)));
     private final Ring next = joined(founded);
     private final RingStore keeper = new RingStore(
             new RingStore.Ports(
                     writer("ring"),
-                    new RingStore.Wish(16, 1),
+                    new RingStore.ConfiguredShape(16, 1),
                     FeatureLevel.FIRST,
                     new ClusterEvents(new SimClock(loop)),
                     RingRegisterTest::fail),
             founded);
     private final RingRegister register = register();
 
-    private static Newcomer node(int number) {
-        return new Newcomer(new NodeId(1, number), "n" + number, "a", 100, new Addresses("d:1", "a:1", "p:" + number));
+    private static JoiningNode node(int number) {
+        return new JoiningNode(
+                new NodeId(1, number), "n" + number, "a", 100, new Addresses("d:1", "a:1", "p:" + number));
     }
 
     private static Ring changed(Change change) {
@@ -123,13 +124,13 @@ class RingRegisterTest {
 
     @Test
     void whoHasItsFirstSeatIsToldBeforeItsRingIsInForceAnywhere() {
-        List<Proposed> proposed = new ArrayList<>();
+        List<ProposalResult> proposed = new ArrayList<>();
         register.propose(next, proposed::add);
         while (proposed.isEmpty()) {
             writeOne();
         }
         loop.runFor(A_MOMENT);
-        assertThat(proposed).containsExactly(new Proposed.Decided(next));
+        assertThat(proposed).containsExactly(new ProposalResult.Decided(next));
         assertThat(keeper.known().ring()).as("its file is not written yet").isEqualTo(founded);
         assertThat(told).containsExactly(new Request.Learn(decision()));
     }

@@ -1,13 +1,13 @@
 package io.gramme.ring.change;
 
 import io.gramme.ring.Addresses;
-import io.gramme.ring.DeciderGroup;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Member;
 import io.gramme.ring.MemberState;
 import io.gramme.ring.Members;
 import io.gramme.ring.Refusal.Reason;
 import io.gramme.ring.Ring;
+import io.gramme.ring.VoterGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -68,10 +68,10 @@ public final class Recovery {
                     Reason.NO_INDEX_LEFT, "node indices would start at " + next + " of " + Member.MAX_INDICES);
         }
         Members members = ring.members().with(changed).withNextIndex(next);
-        if (members.seated().isEmpty()) {
+        if (members.activeInRing().isEmpty()) {
             return RingChanges.refused(Reason.NO_NODES, "no active member would remain");
         }
-        DeciderGroup group = DeciderGroup.choose(members, ring.group().nodes(), dead);
+        VoterGroup group = VoterGroup.choose(members, ring.group().nodes(), dead);
         return new Change.Changed(
                 new Ring(ring.shape(), ring.epoch().nextTerm(), members, ring.ownership(), group, ring.level()));
     }
@@ -96,7 +96,7 @@ public final class Recovery {
         int nextIndex = ring.members().nextIndex();
         int next = (nextIndex / RETURN_STEP + 1) * RETURN_STEP;
         Members members = ring.members().with(moved).withNextIndex(next < Member.MAX_INDICES ? next : nextIndex);
-        DeciderGroup group = DeciderGroup.choose(members, ring.group().nodes(), dead);
+        VoterGroup group = VoterGroup.choose(members, ring.group().nodes(), dead);
         return new Change.Changed(
                 new Ring(ring.shape(), ring.epoch().nextTerm(), members, ring.ownership(), group, ring.level()));
     }

@@ -1,17 +1,17 @@
 package io.gramme.ring.change;
 
 import io.gramme.ring.Addresses;
-import io.gramme.ring.DeciderGroup;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Member;
 import io.gramme.ring.Members;
 import io.gramme.ring.Ownership;
-import io.gramme.ring.Ownership.Rows;
+import io.gramme.ring.Ownership.ReplicaSets;
 import io.gramme.ring.Refusal;
 import io.gramme.ring.Refusal.Reason;
+import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
-import io.gramme.ring.Row;
+import io.gramme.ring.VoterGroup;
 import io.gramme.ring.plan.Plan;
 import java.util.Collection;
 import java.util.List;
@@ -43,11 +43,11 @@ public final class RingChanges {
                         || ring.members().at(member.index()) != null)
                 .map(member -> withAddressOf(ring, member))
                 .toList();
-        Map<Integer, Rows> rows = new TreeMap<>();
+        Map<Integer, ReplicaSets> rows = new TreeMap<>();
         for (int p = 0; p < plan.wanted().partitions(); p++) {
-            Row wanted = plan.wanted().row(p);
+            ReplicaSet wanted = plan.wanted().row(p);
             boolean there = ring.current(p).sameOwners(wanted);
-            rows.put(p, new Rows(ring.current(p), there ? Row.EMPTY : wanted));
+            rows.put(p, new ReplicaSets(ring.current(p), there ? ReplicaSet.EMPTY : wanted));
         }
         return next(ring, ring.members().with(changed), rows, dead);
     }
@@ -65,11 +65,11 @@ public final class RingChanges {
         if (ring.ownership().pending() == 0) {
             return refused(Reason.NOTHING_TO_DO, "ring " + ring.epoch() + " has no moves in progress");
         }
-        Map<Integer, Rows> rows = new TreeMap<>();
+        Map<Integer, ReplicaSets> rows = new TreeMap<>();
         for (int p = 0; p < ring.shape().partitions().count(); p++) {
-            rows.put(p, new Rows(ring.current(p), Row.EMPTY));
+            rows.put(p, new ReplicaSets(ring.current(p), ReplicaSet.EMPTY));
         }
-        return next(ring, SeatsAfterCancel.of(ring), rows, dead);
+        return next(ring, MembersAfterCancel.of(ring), rows, dead);
     }
 
     /** Makes these partitions' target replica sets current. Refuses the whole change if any has no target. */
@@ -77,14 +77,15 @@ public final class RingChanges {
         if (partitions.isEmpty()) {
             return refused(Reason.NOTHING_TO_DO, "no partition to switch");
         }
-        Map<Integer, Rows> rows = new TreeMap<>();
+        Map<Integer, ReplicaSets> rows = new TreeMap<>();
         for (int p : partitions) {
             if (p < 0
                     || p >= ring.shape().partitions().count()
                     || ring.target(p).isEmpty()) {
-                return refused(Reason.NO_TARGET, "partition " + p + " has no target replica set in ring " + ring.epoch());
+                return refused(
+                        Reason.NO_TARGET, "partition " + p + " has no target replica set in ring " + ring.epoch());
             }
-            rows.put(p, new Rows(ring.target(p), Row.EMPTY));
+            rows.put(p, new ReplicaSets(ring.target(p), ReplicaSet.EMPTY));
         }
         return next(ring, ring.members(), rows, dead);
     }
@@ -101,11 +102,11 @@ public final class RingChanges {
             if (member == null) {
                 return refused(Reason.UNKNOWN_MEMBER, "node " + node + " is not a member");
             }
-            if (member.seated() || owned[node] + toOwn[node] > 0) {
+            if (member.activeInRing() || owned[node] + toOwn[node] > 0) {
                 return refused(
                         Reason.STILL_NEEDED,
-                        member.name() + " is " + member.state() + ", owns " + owned[node] + " partitions and is a target owner of "
-                                + toOwn[node] + " more");
+                        member.name() + " is " + member.state() + ", owns " + owned[node]
+                                + " partitions and is a target owner of " + toOwn[node] + " more");
             }
         }
         return next(ring, ring.members().depart(nodes), Map.of(), dead);
@@ -117,7 +118,7 @@ public final class RingChanges {
         int[] toOwn = ring.ownership().targets().loads(Member.MAX_INDICES);
         Set<Integer> idle = new TreeSet<>();
         for (Member member : ring.members().all()) {
-            if (!member.seated() && owned[member.index()] + toOwn[member.index()] == 0) {
+            if (!member.activeInRing() && owned[member.index()] + toOwn[member.index()] == 0) {
                 idle.add(member.index());
             }
         }
@@ -147,13 +148,13 @@ public final class RingChanges {
                 : next;
     }
 
-    private static Change next(Ring ring, Members members, Map<Integer, Rows> rows, Set<Integer> dead) {
+    private static Change next(Ring ring, Members members, Map<Integer, ReplicaSets> rows, Set<Integer> dead) {
         if (ring.epoch().number() >= Epoch.MAX_NUMBER) {
             return refused(Reason.EPOCHS_EXHAUSTED, "no epoch after " + ring.epoch());
         }
         Epoch epoch = ring.epoch().next();
         Ownership ownership = ring.ownership().with(rows, epoch);
-        DeciderGroup group = DeciderGroup.choose(members, ring.group().nodes(), dead);
+        VoterGroup group = VoterGroup.choose(members, ring.group().nodes(), dead);
         return new Change.Changed(new Ring(ring.shape(), epoch, members, ownership, group, ring.level()));
     }
 

@@ -5,7 +5,7 @@ import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Member;
 import io.gramme.ring.Partitions;
 import io.gramme.ring.codec.RingDelta.Point;
-import io.gramme.ring.codec.RingDelta.RowChange;
+import io.gramme.ring.codec.RingDelta.ReplicaSetChange;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -36,7 +36,7 @@ public final class DeltaCodec {
         Parts.putGroup(out, delta.group());
         out.putVarint(delta.rows().size());
         int expected = 0;
-        for (RowChange row : delta.rows()) {
+        for (ReplicaSetChange row : delta.rows()) {
             out.putVarint(row.partition() - expected);
             Parts.putRow(out, row.current());
             Parts.putRow(out, row.target());
@@ -72,17 +72,20 @@ public final class DeltaCodec {
         return new RingDelta(cluster, from, to, members, departed, nextIndex, group, level, rows(in, to.epoch()));
     }
 
-    private static List<RowChange> rows(ByteSource in, Epoch to) {
+    private static List<ReplicaSetChange> rows(ByteSource in, Epoch to) {
         int count = in.getCount("changed replica sets", Partitions.MAX, LEAST_ROW_BYTES);
-        List<RowChange> rows = new ArrayList<>(count);
+        List<ReplicaSetChange> rows = new ArrayList<>(count);
         int partition = -1;
         for (int i = 0; i < count; i++) {
             partition += 1 + in.getSmall("gap", Partitions.MAX - 1);
             if (partition >= Partitions.MAX) {
                 throw new MalformedException("partition " + partition);
             }
-            rows.add(new RowChange(
-                    partition, Parts.row(in), Parts.row(in), RingCodec.changedAt(to, in.getVarint("age of a replica set"))));
+            rows.add(new ReplicaSetChange(
+                    partition,
+                    Parts.row(in),
+                    Parts.row(in),
+                    RingCodec.changedAt(to, in.getVarint("age of a replica set"))));
         }
         return rows;
     }

@@ -2,15 +2,15 @@ package io.gramme.ring.codec;
 
 import io.gramme.ring.Addresses;
 import io.gramme.ring.ClusterId;
-import io.gramme.ring.DeciderGroup;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Member;
 import io.gramme.ring.MemberState;
 import io.gramme.ring.Members.Departed;
 import io.gramme.ring.NodeId;
+import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.RingShape;
-import io.gramme.ring.Row;
+import io.gramme.ring.VoterGroup;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -144,34 +144,34 @@ final class Parts {
         return departed;
     }
 
-    static void putGroup(ByteSink out, DeciderGroup group) {
+    static void putGroup(ByteSink out, VoterGroup group) {
         out.putVarint(group.nodes().size());
         group.nodes().forEach(out::putVarint);
     }
 
-    static DeciderGroup group(ByteSource in) {
-        int count = in.getCount("voters", DeciderGroup.MAX_SIZE, 1);
+    static VoterGroup group(ByteSource in) {
+        int count = in.getCount("voters", VoterGroup.MAX_SIZE, 1);
         List<Integer> nodes = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             nodes.add(in.getSmall("voter", Member.MAX_INDICES - 1));
         }
-        return new DeciderGroup(nodes);
+        return new VoterGroup(nodes);
     }
 
-    static void putRow(ByteSink out, Row row) {
+    static void putRow(ByteSink out, ReplicaSet row) {
         out.put(row.size());
         for (int slot = 0; slot < row.size(); slot++) {
             out.putVarint(row.owner(slot));
         }
     }
 
-    static Row row(ByteSource in) {
+    static ReplicaSet row(ByteSource in) {
         int size = in.getCount("owners", RingShape.MAX_REPLICAS, 1);
         int[] nodes = new int[size];
         for (int slot = 0; slot < size; slot++) {
             nodes[slot] = in.getSmall("owner", Member.MAX_INDICES - 1);
         }
-        return Row.of(nodes);
+        return ReplicaSet.of(nodes);
     }
 
     private static void putId(ByteSink out, NodeId id) {

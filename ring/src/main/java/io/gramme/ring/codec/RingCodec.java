@@ -1,7 +1,6 @@
 package io.gramme.ring.codec;
 
 import io.gramme.ring.ClusterId;
-import io.gramme.ring.DeciderGroup;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.KeyHash;
@@ -10,9 +9,10 @@ import io.gramme.ring.Members;
 import io.gramme.ring.OwnerTable;
 import io.gramme.ring.Ownership;
 import io.gramme.ring.Partitions;
+import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
 import io.gramme.ring.RingShape;
-import io.gramme.ring.Row;
+import io.gramme.ring.VoterGroup;
 import java.util.Arrays;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -91,10 +91,10 @@ public final class RingCodec {
         Epoch epoch = Parts.epoch(in);
         int nextIndex = in.getSmall("next node index", Member.MAX_INDICES);
         Members members = new Members(Parts.members(in), Parts.departed(in), nextIndex);
-        DeciderGroup group = Parts.group(in);
+        VoterGroup group = Parts.group(in);
         int count = shape.partitions().count();
-        Row[] current = new Row[count];
-        Row[] targets = new Row[count];
+        ReplicaSet[] current = new ReplicaSet[count];
+        ReplicaSet[] targets = new ReplicaSet[count];
         long[] changedAt = new long[count];
         for (int p = 0; p < count; p++) {
             current[p] = Parts.row(in);
@@ -109,7 +109,8 @@ public final class RingCodec {
     /** Packed epochs are below 2^63, so every valid age is non-negative. */
     static long changedAt(Epoch epoch, long age) {
         if (age < 0 || age >= epoch.packed()) {
-            throw new MalformedException("a replica set is " + Long.toUnsignedString(age) + " epochs older than " + epoch);
+            throw new MalformedException(
+                    "a replica set is " + Long.toUnsignedString(age) + " epochs older than " + epoch);
         }
         return Epoch.unpack(epoch.packed() - age).packed();
     }

@@ -1,7 +1,6 @@
 package io.gramme.ring.codec;
 
 import io.gramme.ring.ClusterId;
-import io.gramme.ring.DeciderGroup;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Member;
@@ -9,8 +8,9 @@ import io.gramme.ring.Members;
 import io.gramme.ring.Members.Departed;
 import io.gramme.ring.OwnerTable;
 import io.gramme.ring.Ownership;
+import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
-import io.gramme.ring.Row;
+import io.gramme.ring.VoterGroup;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -40,9 +40,9 @@ public record RingDelta(
         List<Member> members,
         List<Departed> departed,
         int nextIndex,
-        DeciderGroup group,
+        VoterGroup group,
         FeatureLevel level,
-        List<RowChange> rows) {
+        List<ReplicaSetChange> rows) {
     /** An epoch and the {@linkplain RingCodec#hash hash} of its ring. */
     public record Point(Epoch epoch, long hash) {
         public static Point of(Ring ring) {
@@ -51,7 +51,7 @@ public record RingDelta(
     }
 
     /** A partition's replica sets and the packed epoch of their last change. */
-    public record RowChange(int partition, Row current, Row target, long changedAt) {}
+    public record ReplicaSetChange(int partition, ReplicaSet current, ReplicaSet target, long changedAt) {}
 
     public RingDelta {
         members = List.copyOf(members);
@@ -65,13 +65,13 @@ public record RingDelta(
             throw new IllegalArgumentException("cannot compute a delta from " + from + " to " + to);
         }
         Set<Departed> known = new HashSet<>(from.members().departed());
-        List<RowChange> rows = new ArrayList<>();
+        List<ReplicaSetChange> rows = new ArrayList<>();
         for (int p = 0; p < to.shape().partitions().count(); p++) {
             boolean same = from.current(p).equals(to.current(p))
                     && from.target(p).equals(to.target(p))
                     && from.changedAt(p) == to.changedAt(p);
             if (!same) {
-                rows.add(new RowChange(p, to.current(p), to.target(p), to.changedAt(p)));
+                rows.add(new ReplicaSetChange(p, to.current(p), to.target(p), to.changedAt(p)));
             }
         }
         return new RingDelta(
@@ -122,18 +122,18 @@ public record RingDelta(
         for (int p = 0; p < count; p++) {
             changedAt[p] = ring.changedAt(p);
         }
-        for (RowChange row : rows) {
+        for (ReplicaSetChange row : rows) {
             if (row.partition() >= count) {
                 throw new IllegalArgumentException("partition " + row.partition() + " of " + count);
             }
             changedAt[row.partition()] = row.changedAt();
         }
-        OwnerTable current = ring.ownership().current().with(column(RowChange::current));
-        OwnerTable targets = ring.ownership().targets().with(column(RowChange::target));
+        OwnerTable current = ring.ownership().current().with(column(ReplicaSetChange::current));
+        OwnerTable targets = ring.ownership().targets().with(column(ReplicaSetChange::target));
         return Ownership.of(current, targets, changedAt);
     }
 
-    private Map<Integer, Row> column(Function<RowChange, Row> which) {
-        return rows.stream().collect(Collectors.toMap(RowChange::partition, which));
+    private Map<Integer, ReplicaSet> column(Function<ReplicaSetChange, ReplicaSet> which) {
+        return rows.stream().collect(Collectors.toMap(ReplicaSetChange::partition, which));
     }
 }

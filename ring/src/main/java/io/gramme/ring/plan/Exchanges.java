@@ -92,7 +92,8 @@ final class Exchanges {
         int[] row = rows[p];
         boolean distinct = Arrays.stream(row).distinct().count() == row.length;
         if (!distinct || task.zonesIn(row, row.length) < task.zones()) {
-            throw new IllegalStateException("an exchange path produced an invalid replica set for partition " + p + ": " + Arrays.toString(row));
+            throw new IllegalStateException("an exchange path produced an invalid replica set for partition " + p + ": "
+                    + Arrays.toString(row));
         }
     }
 

@@ -15,7 +15,7 @@ import java.util.List;
  * represent the residual graph. A unit that arrives at a node may leave it in any partition, so the graph shrinks to
  * one vertex per node. The arc from a to b is the cheapest partition in which b can replace a ({@link Exchanges}).
  *
- * <p>The algorithm starts with the cheapest replica sets, ignoring balance ({@link FirstRows}). It then moves one unit
+ * <p>The algorithm starts with the cheapest replica sets, ignoring balance ({@link InitialPlacement}). It then moves one unit
  * at a time along a cheapest path from a node above its share to a node below it. Successive cheapest paths never
  * create a negative cycle, so the result is optimal. A cheapest path with the fewest arcs keeps every replica set valid
  * (the exchange argument of weighted matroid intersection); the code still checks this.
@@ -59,7 +59,7 @@ public final class Placement {
 
     /** Returns the owners as {@code [partition][slot]}, with the slots in no particular order. */
     static int[][] find(PlacementTask task, double[] shares) {
-        int[][] rows = FirstRows.of(task, shares);
+        int[][] rows = InitialPlacement.of(task, shares);
         Placement placement = new Placement(task, shares, rows);
         while (placement.unbalanced()) {
             placement.moveOne();

@@ -3,8 +3,8 @@ package io.gramme.ring.plan;
 import io.gramme.ring.Member;
 import io.gramme.ring.Members;
 import io.gramme.ring.OwnerTable;
+import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
-import io.gramme.ring.Row;
 import java.util.List;
 
 /**
@@ -45,7 +45,7 @@ public record Plan(Ring base, Members members, OwnerTable wanted) {
     private boolean sameMembers(Ring ring) {
         for (Member before : base.members().all()) {
             Member now = ring.members().at(before.index());
-            boolean retired = now == null && !before.seated();
+            boolean retired = now == null && !before.activeInRing();
             if (!retired
                     && (now == null || !now.withAddresses(before.addresses()).equals(before))) {
                 return false;
@@ -58,7 +58,7 @@ public record Plan(Ring base, Members members, OwnerTable wanted) {
     public int moves() {
         int moves = 0;
         for (int p = 0; p < wanted.partitions(); p++) {
-            Row row = wanted.row(p);
+            ReplicaSet row = wanted.row(p);
             for (int slot = 0; slot < row.size(); slot++) {
                 moves += base.isOwner(p, row.owner(slot)) ? 0 : 1;
             }

@@ -3,7 +3,7 @@ package io.gramme.ring.plan;
 import io.gramme.ring.Member;
 import io.gramme.ring.Members;
 import io.gramme.ring.OwnerTable;
-import io.gramme.ring.Row;
+import io.gramme.ring.ReplicaSet;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -70,7 +70,7 @@ public record PlanCost(long moves, long bytes, double seconds, List<PairMoves> p
     }
 
     /** Pairs the new owners with the departing owners, in slot order. */
-    private static List<Pair> pairsOf(Row before, Row after) {
+    private static List<Pair> pairsOf(ReplicaSet before, ReplicaSet after) {
         List<Integer> going = new ArrayList<>();
         for (int node : before.toArray()) {
             if (!after.contains(node)) {
@@ -93,11 +93,11 @@ public record PlanCost(long moves, long bytes, double seconds, List<PairMoves> p
         int[] before = current.loads(members.nextIndex());
         int[] after = plan.wanted().loads(members.nextIndex());
         Map<Integer, Double> shares = new TreeMap<>();
-        double[] fair =
-                FairShares.of(TableMaker.founding(plan.base().shape(), members).task());
-        List<Member> seated = members.seated();
+        double[] fair = FairShares.of(
+                OwnerTableBuilder.founding(plan.base().shape(), members).task());
+        List<Member> activeInRing = members.activeInRing();
         for (int i = 0; i < fair.length; i++) {
-            shares.put(seated.get(i).index(), fair[i]);
+            shares.put(activeInRing.get(i).index(), fair[i]);
         }
         return members.all().stream()
                 .map(member -> new Load(

@@ -26,25 +26,25 @@ public final class Planner {
         if (tooFew != null) {
             return new Planning.Refused(tooFew);
         }
-        TableMaker maker = new TableMaker(ring.shape(), members, ring, roster.replaced());
+        OwnerTableBuilder maker = new OwnerTableBuilder(ring.shape(), members, ring, roster.replaced());
         boolean onlyReplaced =
                 !request.edits().isEmpty() && request.edits().stream().allMatch(edit -> edit instanceof Edit.Replace);
         OwnerTable substituted = onlyReplaced ? maker.substitute() : null;
         Plan plan = new Plan(ring, members, substituted != null ? substituted : maker.make());
         return altersNothing(plan)
-                ? new Planning.Refused(new Refusal(
-                        Reason.NOTHING_TO_DO, "ring " + ring.epoch() + " already matches the plan"))
+                ? new Planning.Refused(
+                        new Refusal(Reason.NOTHING_TO_DO, "ring " + ring.epoch() + " already matches the plan"))
                 : new Planning.Planned(plan);
     }
 
     /** Computes the table of a first ring, which has no previous owners. Requires at least one active member. */
     public static OwnerTable found(RingShape shape, Members members) {
-        return TableMaker.founding(shape, members).make();
+        return OwnerTableBuilder.founding(shape, members).make();
     }
 
     private static @Nullable Refusal checkCount(Ring ring, Members members, boolean allowFewer) {
-        int before = ring.members().seated().size();
-        int after = members.seated().size();
+        int before = ring.members().activeInRing().size();
+        int after = members.activeInRing().size();
         int replicas = ring.shape().replicas();
         if (after == 0) {
             return new Refusal(Reason.NO_NODES, "the plan leaves no node that may own a partition");

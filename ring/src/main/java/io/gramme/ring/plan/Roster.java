@@ -3,9 +3,9 @@ package io.gramme.ring.plan;
 import io.gramme.ring.Member;
 import io.gramme.ring.MemberState;
 import io.gramme.ring.Members;
+import io.gramme.ring.ProvisionalNames;
 import io.gramme.ring.Refusal;
 import io.gramme.ring.Refusal.Reason;
-import io.gramme.ring.SeatNames;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,7 +23,7 @@ final class Roster {
 
     /** The members after all edits, with provisional names resolved. */
     Members members() {
-        return SeatNames.settle(members);
+        return ProvisionalNames.settle(members);
     }
 
     /** Maps the index of each replacement node to the member that it replaces. */
@@ -43,11 +43,11 @@ final class Roster {
 
     private @Nullable Refusal attempt(Edit edit) {
         if (edit instanceof Edit.Join join) {
-            return join(join.newcomer());
+            return join(join.joiningNode());
         }
         if (edit instanceof Edit.Replace replace) {
             int seat = members.nextIndex();
-            Refusal refusal = join(replace.newcomer());
+            Refusal refusal = join(replace.joiningNode());
             replaced.put(seat, replace.node());
             return refusal != null ? refusal : leave(replace.node());
         }
@@ -61,25 +61,25 @@ final class Roster {
         return change(zone.node(), member -> member.withZone(zone.zone()));
     }
 
-    private @Nullable Refusal join(Newcomer newcomer) {
-        if (members.byId(newcomer.id()).isPresent()) {
-            return new Refusal(Reason.ALREADY_KNOWN, "node " + newcomer.id() + " is already a ring member");
+    private @Nullable Refusal join(JoiningNode joiningNode) {
+        if (members.byId(joiningNode.id()).isPresent()) {
+            return new Refusal(Reason.ALREADY_KNOWN, "node " + joiningNode.id() + " is already a ring member");
         }
-        if (members.hasDeparted(newcomer.id())) {
+        if (members.hasDeparted(joiningNode.id())) {
             return new Refusal(
                     Reason.ALREADY_KNOWN,
-                    "node " + newcomer.id() + " has left this ring; it can rejoin only with a new data directory");
+                    "node " + joiningNode.id() + " has left this ring; it can rejoin only with a new data directory");
         }
-        if (members.byName(newcomer.name()).isPresent()) {
+        if (members.byName(joiningNode.name()).isPresent()) {
             return new Refusal(
                     Reason.ALREADY_KNOWN,
-                    "the name " + newcomer.name() + " belongs to node "
-                            + members.byName(newcomer.name()).get().index());
+                    "the name " + joiningNode.name() + " belongs to node "
+                            + members.byName(joiningNode.name()).get().index());
         }
         if (members.nextIndex() >= Member.MAX_INDICES) {
             return new Refusal(Reason.NO_INDEX_LEFT, "all " + Member.MAX_INDICES + " node indices have been used");
         }
-        members = members.with(List.of(newcomer.seat(members.nextIndex())));
+        members = members.with(List.of(joiningNode.seat(members.nextIndex())));
         return null;
     }
 
@@ -97,7 +97,7 @@ final class Roster {
         if (member == null) {
             return new Refusal(Reason.UNKNOWN_MEMBER, "node " + node + " is not a member");
         }
-        if (!member.seated()) {
+        if (!member.activeInRing()) {
             return new Refusal(
                     Reason.UNKNOWN_MEMBER,
                     member.state() == MemberState.LEAVING

@@ -17,7 +17,7 @@ public sealed interface Frame {
     record Request(int id, String method, String target, Fields fields, byte[] body) implements Frame {}
 
     /** The single response to a request. Responses may arrive in any order. */
-    record Answer(int id, int status, Fields fields, byte[] body) implements Frame {}
+    record Response(int id, int status, Fields fields, byte[] body) implements Frame {}
 
     /** The client no longer waits for this response. The request may still be executed. */
     record Cancel(int id) implements Frame {}

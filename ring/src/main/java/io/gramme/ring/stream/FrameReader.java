@@ -126,7 +126,7 @@ public final class FrameReader {
             int id = number(4, "its id");
             return switch (kind) {
                 case FrameWriter.REQUEST -> new Frame.Request(id, method(), text("its target"), fields(), rest());
-                case FrameWriter.ANSWER -> new Frame.Answer(id, number(2, "its status"), fields(), rest());
+                case FrameWriter.ANSWER -> new Frame.Response(id, number(2, "its status"), fields(), rest());
                 case FrameWriter.CANCEL -> whole(new Frame.Cancel(id));
                 case FrameWriter.PING -> whole(new Frame.Ping(id));
                 case FrameWriter.PONG -> whole(new Frame.Pong(id));

@@ -72,7 +72,7 @@ public final class FrameWriter {
             text(request.target());
             fields(request.fields());
             put(request.body());
-        } else if (frame instanceof Frame.Answer answer) {
+        } else if (frame instanceof Frame.Response answer) {
             head(ANSWER, answer.id());
             putShort(answer.status());
             fields(answer.fields());
@@ -181,7 +181,7 @@ public final class FrameWriter {
     }
 
     /** Passes the buffer to the taker without copying, then clears it. The taker must not retain it. */
-    public void lendTo(Taker taker) {
+    public void lendTo(FrameSink taker) {
         taker.take(bytes, end);
         forget();
     }
@@ -195,7 +195,7 @@ public final class FrameWriter {
 
     /** Sends or copies encoded frames. */
     @FunctionalInterface
-    public interface Taker {
+    public interface FrameSink {
         void take(byte[] frames, int length);
     }
 }

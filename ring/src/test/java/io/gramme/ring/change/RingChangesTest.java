@@ -20,7 +20,7 @@ import io.gramme.ring.Ring;
 import io.gramme.ring.RingFixture;
 import io.gramme.ring.RingShape;
 import io.gramme.ring.plan.Edit;
-import io.gramme.ring.plan.Newcomer;
+import io.gramme.ring.plan.JoiningNode;
 import io.gramme.ring.plan.Plan;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -33,14 +33,14 @@ import org.junit.jupiter.api.Test;
 class RingChangesTest {
     @Test
     void foundersProposeOneRingInWhateverOrderTheyMet() {
-        List<Newcomer> founders = new ArrayList<>();
+        List<JoiningNode> initialMembers = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
-            founders.add(node(i, "z" + i, 100));
+            initialMembers.add(node(i, "z" + i, 100));
         }
         RingShape shape = RingShape.of(RingFixture.CLUSTER, 256, 3);
-        Ring first = changed(Founding.found(shape, founders));
-        Collections.shuffle(founders, new Random(1));
-        assertThat(changed(Founding.found(shape, founders))).isEqualTo(first);
+        Ring first = changed(InitialRing.found(shape, initialMembers));
+        Collections.shuffle(initialMembers, new Random(1));
+        assertThat(changed(InitialRing.found(shape, initialMembers))).isEqualTo(first);
         assertThat(first.epoch()).isEqualTo(Epoch.FIRST);
         assertThat(first.members().all()).hasSize(5);
         assertThat(first.ownership().pending()).isZero();
@@ -49,9 +49,10 @@ class RingChangesTest {
     @Test
     void foundingRefusesNobodyAndTwins() {
         RingShape shape = RingShape.of(RingFixture.CLUSTER, 256, 3);
-        assertThat(refused(Founding.found(shape, List.of())).reason()).isEqualTo(Reason.NO_NODES);
-        Newcomer one = node(1, "z", 1);
-        assertThat(refused(Founding.found(shape, List.of(one, one))).reason()).isEqualTo(Reason.ALREADY_KNOWN);
+        assertThat(refused(InitialRing.found(shape, List.of())).reason()).isEqualTo(Reason.NO_NODES);
+        JoiningNode one = node(1, "z", 1);
+        assertThat(refused(InitialRing.found(shape, List.of(one, one))).reason())
+                .isEqualTo(Reason.ALREADY_KNOWN);
     }
 
     @Test
@@ -150,11 +151,11 @@ class RingChangesTest {
     @Test
     void aCancelledReplacementGivesTheNameBack() {
         Ring ring = ring(64, 3, 4, 1);
-        Newcomer fresh = node(9, "z0", 100);
+        JoiningNode fresh = node(9, "z0", 100);
         String waiting = "n1~" + fresh.id().prefix();
         int old = ring.members().byName("n1").orElseThrow().index();
         Ring changing =
-                commit(ring, new Edit.Replace(old, new Newcomer(fresh.id(), waiting, "z0", 100, fresh.addresses())));
+                commit(ring, new Edit.Replace(old, new JoiningNode(fresh.id(), waiting, "z0", 100, fresh.addresses())));
         assertThat(changing.members().at(4).name()).isEqualTo("n1");
         Ring cancelled = changed(RingChanges.cancel(changing, Set.of()));
         assertThat(cancelled.members().at(old).name()).isEqualTo("n1");
@@ -179,10 +180,10 @@ class RingChangesTest {
     @Test
     void aPlanThatRemovesADeciderNamesALiveSuccessor() {
         Ring ring = ring(64, 3, 5, 5);
-        int decider = ring.group().nodes().get(0);
+        int voter = ring.group().nodes().get(0);
         Set<Integer> dead = Set.of(ring.group().nodes().get(1));
-        Ring next = changed(RingChanges.commit(ring, plan(ring, new Edit.Leave(decider)), dead));
-        assertThat(next.group().nodes()).hasSize(3).doesNotContain(decider).doesNotContainAnyElementsOf(dead);
+        Ring next = changed(RingChanges.commit(ring, plan(ring, new Edit.Leave(voter)), dead));
+        assertThat(next.group().nodes()).hasSize(3).doesNotContain(voter).doesNotContainAnyElementsOf(dead);
     }
 
     @Test

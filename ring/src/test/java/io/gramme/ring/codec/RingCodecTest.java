@@ -12,10 +12,10 @@ import io.gramme.ring.Epoch;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.MemberState;
 import io.gramme.ring.Members;
+import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
 import io.gramme.ring.RingFixture;
 import io.gramme.ring.RingShape;
-import io.gramme.ring.Row;
 import io.gramme.ring.change.Recovery;
 import io.gramme.ring.change.RingChanges;
 import io.gramme.ring.plan.Edit;
@@ -188,8 +188,8 @@ class RingCodecTest {
         assertThat(ring.members().at(4))
                 .isEqualTo(RingFixture.node(4, "z2", 100).seat(4));
         assertThat(ring.members().at(1).state()).isEqualTo(MemberState.LEAVING);
-        assertThat(ring.current(0)).isEqualTo(Row.of(0, 4, 3));
-        assertThat(ring.target(15)).isEqualTo(Row.of(0, 3, 4));
+        assertThat(ring.current(0)).isEqualTo(ReplicaSet.of(0, 4, 3));
+        assertThat(ring.target(15)).isEqualTo(ReplicaSet.of(0, 3, 4));
     }
 
     @Test

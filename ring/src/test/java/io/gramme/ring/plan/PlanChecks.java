@@ -1,8 +1,8 @@
 package io.gramme.ring.plan;
 
 import io.gramme.ring.Member;
+import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
-import io.gramme.ring.Row;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -14,28 +14,28 @@ final class PlanChecks {
     final PlacementTask task;
     private final Plan plan;
     private final Ring base;
-    private final List<Member> seated;
+    private final List<Member> activeInRing;
 
     PlanChecks(Plan plan) {
         this.plan = plan;
         this.base = plan.base();
-        this.seated = plan.members().seated();
-        this.task = new TableMaker(base.shape(), plan.members(), base, Map.of()).task();
+        this.activeInRing = plan.members().activeInRing();
+        this.task = new OwnerTableBuilder(base.shape(), plan.members(), base, Map.of()).task();
     }
 
     /** Distinct seated owners, as many as there can be, in as many zones as there can be. */
     void rowsKeepTheRules() {
-        int width = Math.min(base.shape().replicas(), seated.size());
+        int width = Math.min(base.shape().replicas(), activeInRing.size());
         Set<String> allZones = new HashSet<>();
-        seated.forEach(member -> allZones.add(member.zone()));
+        activeInRing.forEach(member -> allZones.add(member.zone()));
         int zones = Math.min(Math.min(base.shape().zones(), width), allZones.size());
         for (int p = 0; p < plan.wanted().partitions(); p++) {
-            Row row = plan.wanted().row(p);
+            ReplicaSet row = plan.wanted().row(p);
             Set<Integer> owners = new HashSet<>();
             Set<String> zonesOfRow = new HashSet<>();
             for (int node : row.toArray()) {
                 Member owner = plan.members().at(node);
-                if (owner == null || !owner.seated()) {
+                if (owner == null || !owner.activeInRing()) {
                     throw new AssertionError("partition " + p + " owned by " + owner);
                 }
                 owners.add(node);
@@ -52,21 +52,21 @@ final class PlanChecks {
         for (int node = 0; node < shares.length; node++) {
             require(
                     Math.abs(loads[node] - shares[node]) < 1,
-                    seated.get(node).name() + " has " + loads[node] + ", its share is " + shares[node] + " of "
+                    activeInRing.get(node).name() + " has " + loads[node] + ", its share is " + shares[node] + " of "
                             + Arrays.toString(shares));
         }
     }
 
     int[] loads() {
         int[] byIndex = plan.wanted().loads(plan.members().nextIndex());
-        return seated.stream().mapToInt(member -> byIndex[member.index()]).toArray();
+        return activeInRing.stream().mapToInt(member -> byIndex[member.index()]).toArray();
     }
 
     /** Staying owners keep their slots. */
     void stayingOwnersKeepTheirSlots() {
         for (int p = 0; p < plan.wanted().partitions(); p++) {
-            Row before = base.current(p);
-            Row after = plan.wanted().row(p);
+            ReplicaSet before = base.current(p);
+            ReplicaSet after = plan.wanted().row(p);
             for (int slot = 0; slot < Math.min(before.size(), after.size()); slot++) {
                 int node = before.owner(slot);
                 require(
@@ -85,7 +85,7 @@ final class PlanChecks {
         int gained = 0;
         int[] current = base.ownership().current().loads(plan.members().nextIndex());
         for (int node = 0; node < shares.length; node++) {
-            int had = current[seated.get(node).index()];
+            int had = current[activeInRing.get(node).index()];
             kept += Math.min(had, (int) Math.ceil(shares[node] - 1e-6));
             gained += Math.max(0, (int) Math.floor(shares[node] + 1e-6) - had);
         }
@@ -97,7 +97,7 @@ final class PlanChecks {
         int[] rows = new int[task.partitions()];
         for (int p = 0; p < rows.length; p++) {
             for (int node = 0; node < task.nodes(); node++) {
-                rows[p] |= base.isOwner(p, seated.get(node).index()) ? 1 << node : 0;
+                rows[p] |= base.isOwner(p, activeInRing.get(node).index()) ? 1 << node : 0;
             }
         }
         return rows;

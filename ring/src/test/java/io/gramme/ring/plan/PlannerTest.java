@@ -83,7 +83,7 @@ class PlannerTest {
         Ring without = switchAll(commit(ring, new Edit.Leave(1)));
         Member gone = without.members().at(1);
         Ring retired = changed(RingChanges.retire(without, Set.of(1), Set.of()));
-        Newcomer back = new Newcomer(gone.id(), "fresh", "z0", 100, gone.addresses());
+        JoiningNode back = new JoiningNode(gone.id(), "fresh", "z0", 100, gone.addresses());
         assertRefused(retired, Reason.ALREADY_KNOWN, new Edit.Join(back));
     }
 
@@ -114,9 +114,9 @@ class PlannerTest {
     void aReplacementInTheSameZoneTakesExactlyTheOldNodesPartitionsAndItsName() {
         Ring ring = ring(256, 3, 6, 3);
         Member old = ring.members().byName("n1").orElseThrow();
-        Newcomer fresh = node(77, old.zone(), 300);
-        Newcomer waiting =
-                new Newcomer(fresh.id(), "n1~" + fresh.id().prefix(), fresh.zone(), fresh.weight(), fresh.addresses());
+        JoiningNode fresh = node(77, old.zone(), 300);
+        JoiningNode waiting = new JoiningNode(
+                fresh.id(), "n1~" + fresh.id().prefix(), fresh.zone(), fresh.weight(), fresh.addresses());
         Plan plan = plan(ring, new Edit.Replace(old.index(), waiting));
         for (int p = 0; p < 256; p++) {
             int[] expected = Arrays.stream(ring.current(p).toArray())

@@ -7,7 +7,7 @@ import io.gramme.ring.Ring;
 import io.gramme.ring.RingFixture;
 import io.gramme.ring.RingShape;
 import io.gramme.ring.change.Change;
-import io.gramme.ring.change.Founding;
+import io.gramme.ring.change.InitialRing;
 import io.gramme.ring.change.RingChanges;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,15 +32,15 @@ final class RingHistory {
         int zones = 1 + random.nextInt(replicas);
         RingShape shape =
                 new RingShape(RingFixture.CLUSTER, RingShape.HASH, new Partitions(partitions), replicas, zones);
-        List<Newcomer> founders = new ArrayList<>();
+        List<JoiningNode> initialMembers = new ArrayList<>();
         int count = 1 + random.nextInt(5);
         for (int i = 0; i < count; i++) {
-            founders.add(newcomer());
+            initialMembers.add(joiningNode());
         }
-        this.ring = RingFixture.changed(Founding.found(shape, founders));
+        this.ring = RingFixture.changed(InitialRing.found(shape, initialMembers));
     }
 
-    private Newcomer newcomer() {
+    private JoiningNode joiningNode() {
         return RingFixture.node(nextNode++, zone(), WEIGHTS[random.nextInt(WEIGHTS.length)]);
     }
 
@@ -52,14 +52,14 @@ final class RingHistory {
     PlanRequest request() {
         List<Edit> edits = new ArrayList<>();
         List<Integer> seats = new ArrayList<>();
-        ring.members().seated().forEach(member -> seats.add(member.index()));
+        ring.members().activeInRing().forEach(member -> seats.add(member.index()));
         Collections.shuffle(seats, random);
         int after = seats.size();
         int count = random.nextInt(5);
         for (int i = 0; i < count; i++) {
             int kind = random.nextInt(6);
             if (kind <= 1 && after < MOST_NODES) {
-                edits.add(new Edit.Join(newcomer()));
+                edits.add(new Edit.Join(joiningNode()));
                 after++;
             } else if (kind == 2 && after > 1 && !seats.isEmpty()) {
                 edits.add(new Edit.Leave(seats.remove(0)));
@@ -75,7 +75,7 @@ final class RingHistory {
         return switch (kind) {
             case 3 -> new Edit.Weight(node, WEIGHTS[random.nextInt(WEIGHTS.length)]);
             case 4 -> new Edit.Zone(node, zone());
-            default -> new Edit.Replace(node, newcomer());
+            default -> new Edit.Replace(node, joiningNode());
         };
     }
 

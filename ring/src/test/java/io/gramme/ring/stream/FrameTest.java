@@ -24,8 +24,8 @@ class FrameTest {
         Fields answered = new Fields().add("etag", "\"3f\"").add("gramme-ring-epoch", "7");
         Map<String, Frame> samples = new LinkedHashMap<>();
         samples.put("request", new Frame.Request(1, "PUT", "/v1/kv/cart/alice?w=2", asked, bytes("milk")));
-        samples.put("answer", new Frame.Answer(1, 204, answered, bytes("")));
-        samples.put("answer-with-body", new Frame.Answer(-2, 200, new Fields(), bytes("milk")));
+        samples.put("answer", new Frame.Response(1, 204, answered, bytes("")));
+        samples.put("answer-with-body", new Frame.Response(-2, 200, new Fields(), bytes("milk")));
         samples.put("cancel", new Frame.Cancel(2));
         samples.put("ping", new Frame.Ping(3));
         samples.put("pong", new Frame.Pong(3));
@@ -53,7 +53,7 @@ class FrameTest {
             return "request " + request.id() + request.method() + request.target()
                     + request.fields().toString().toLowerCase(java.util.Locale.ROOT) + Arrays.toString(request.body());
         }
-        if (frame instanceof Frame.Answer answer) {
+        if (frame instanceof Frame.Response answer) {
             return "answer " + answer.id() + " " + answer.status() + answer.fields() + Arrays.toString(answer.body());
         }
         return frame.toString();
@@ -97,7 +97,7 @@ class FrameTest {
             List<Frame> frames = new ArrayList<>();
             for (int i = random.nextInt(6); i >= 0; i--) {
                 frames.add(new ArrayList<>(samples().values()).get(random.nextInt(9)));
-                frames.add(new Frame.Answer(i, 200, new Fields().add("x", "y"), new byte[random.nextInt(600)]));
+                frames.add(new Frame.Response(i, 200, new Fields().add("x", "y"), new byte[random.nextInt(600)]));
             }
             byte[] bytes = written(frames.toArray(new Frame[0]));
 
@@ -158,7 +158,7 @@ class FrameTest {
         for (int i = 0; i < 256; i++) {
             many.add("etag", "");
         }
-        assertThatThrownBy(() -> writer.write(new Frame.Answer(1, 200, many, new byte[0])))
+        assertThatThrownBy(() -> writer.write(new Frame.Response(1, 200, many, new byte[0])))
                 .hasMessageContaining("256");
         assertThat(writer.take()).isEqualTo(written(new Frame.Ping(1)));
     }

@@ -39,8 +39,8 @@ final class MovesRun implements AutoCloseable {
     private final MovesOptions options;
     private final RealCluster cluster;
     private final Operator operator;
-    private final List<RealNode> seated = new ArrayList<>();
-    private final List<RealNode> newcomers = new ArrayList<>();
+    private final List<RealNode> activeInRing = new ArrayList<>();
+    private final List<RealNode> incomingNodes = new ArrayList<>();
     private final GrammeClient client;
     private final KnownWrites writes;
     private final Targets targets = new Targets(BUCKET);
@@ -55,7 +55,7 @@ final class MovesRun implements AutoCloseable {
         this.options = options;
         this.cluster = RealCluster.builder().nodes(3).jvm(jvm(options)).start();
         this.operator = new Operator(cluster);
-        this.seated.addAll(cluster.nodes());
+        this.activeInRing.addAll(cluster.nodes());
         this.client = cluster.clientBuilder().build();
         this.writes = new KnownWrites(BUCKET, options.keys(), options.valueBytes());
         this.load = new SteadyLoad(client, writes, targets, options.perSecond(), 1);
@@ -84,7 +84,7 @@ final class MovesRun implements AutoCloseable {
 
     /** The ring as the first node knows it; it is never killed. */
     private JsonNode ring() {
-        return operator.ring(seated.get(0));
+        return operator.ring(activeInRing.get(0));
     }
 
     List<Result> results() {
@@ -122,10 +122,10 @@ final class MovesRun implements AutoCloseable {
         }
         load.enter("newcomers of " + scene);
         for (int i = 0; i < count; i++) {
-            newcomers.add(cluster.more("n" + (4 + hired++), NEWCOMER_JVM).start());
+            incomingNodes.add(cluster.more("n" + (4 + hired++), NEWCOMER_JVM).start());
         }
-        for (RealNode newcomer : newcomers) {
-            operator.awaitNewcomer(seated.get(0), newcomer);
+        for (RealNode joiningNode : incomingNodes) {
+            operator.awaitNewcomer(activeInRing.get(0), joiningNode);
         }
         TimeUnit.SECONDS.sleep(options.idleSeconds());
     }
@@ -142,7 +142,7 @@ final class MovesRun implements AutoCloseable {
         hire(scene);
         RealNode dead = null;
         if (scene == Scene.REPLACE) {
-            dead = seated.get(seated.size() - 1);
+            dead = activeInRing.get(activeInRing.size() - 1);
             Phase death = load.enter("kill");
             dead.kill();
             awaitDead(dead);
@@ -156,12 +156,12 @@ final class MovesRun implements AutoCloseable {
             case GROW -> grow();
             case SHRINK -> shrink();
             case REPLACE -> replace(dead);
-            case SOURCE -> join(seated.get(1));
-            case TARGET -> join(newcomers.get(0));
+            case SOURCE -> join(activeInRing.get(1));
+            case TARGET -> join(incomingNodes.get(0));
         }
-        operator.awaitStill(seated.get(0), MOVING);
+        operator.awaitStill(activeInRing.get(0), MOVING);
         double switched = secondsSince(begun);
-        operator.awaitSettled(seated.get(0), seated, MOVING);
+        operator.awaitSettled(activeInRing.get(0), activeInRing, MOVING);
         double seconds = secondsSince(begun);
         say("%s: all switched after %.0f s, all settled after %.0f s", scene.text, switched, seconds);
         Phase after = load.enter("after " + scene);
@@ -171,27 +171,27 @@ final class MovesRun implements AutoCloseable {
     private void commit(String kind, RealNode... nodes) {
         String etag = "";
         for (RealNode node : nodes) {
-            etag = operator.stage(seated.get(0), kind, Map.of("node", node.name()));
+            etag = operator.stage(activeInRing.get(0), kind, Map.of("node", node.name()));
         }
-        operator.commit(seated.get(0), etag);
+        operator.commit(activeInRing.get(0), etag);
     }
 
     private void grow() {
-        RealNode first = newcomers.remove(0);
-        RealNode second = newcomers.remove(0);
+        RealNode first = incomingNodes.remove(0);
+        RealNode second = incomingNodes.remove(0);
         commit("join", first, second);
-        seated.add(first);
-        seated.add(second);
+        activeInRing.add(first);
+        activeInRing.add(second);
     }
 
     private void shrink() throws InterruptedException {
-        RealNode last = seated.remove(seated.size() - 1);
-        RealNode lastButOne = seated.remove(seated.size() - 1);
+        RealNode last = activeInRing.remove(activeInRing.size() - 1);
+        RealNode lastButOne = activeInRing.remove(activeInRing.size() - 1);
         commit("leave", last, lastButOne);
-        operator.awaitStill(seated.get(0), MOVING);
+        operator.awaitStill(activeInRing.get(0), MOVING);
         Await.until("the nodes that left have a seat", MOVING, () -> {
             int members = ring().path("members").size();
-            return members == seated.size() ? "" : members + " members";
+            return members == activeInRing.size() ? "" : members + " members";
         });
         last.stop();
         lastButOne.stop();
@@ -201,17 +201,18 @@ final class MovesRun implements AutoCloseable {
         if (dead == null) {
             throw new IllegalStateException("nobody is dead");
         }
-        RealNode newcomer = newcomers.remove(0);
-        String etag = operator.stage(seated.get(0), "replace", Map.of("node", dead.name(), "by", newcomer.name()));
-        operator.commit(seated.get(0), etag);
-        seated.remove(dead);
-        seated.add(newcomer);
+        RealNode joiningNode = incomingNodes.remove(0);
+        String etag =
+                operator.stage(activeInRing.get(0), "replace", Map.of("node", dead.name(), "by", joiningNode.name()));
+        operator.commit(activeInRing.get(0), etag);
+        activeInRing.remove(dead);
+        activeInRing.add(joiningNode);
     }
 
     /** A node joins; when a third of what moves has moved, the victim is killed, and started again soon after. */
     private void join(RealNode victim) throws InterruptedException {
-        RealNode newcomer = newcomers.remove(0);
-        commit("join", newcomer);
+        RealNode joiningNode = incomingNodes.remove(0);
+        commit("join", joiningNode);
         int moving = Operator.moving(ring());
         Await.until("nothing moves", MOVING, () -> {
             int left = Operator.moving(ring());
@@ -222,7 +223,7 @@ final class MovesRun implements AutoCloseable {
         say("%s killed with %d of %d partitions moving", victim.name(), left, moving);
         TimeUnit.SECONDS.sleep(DOWN_SECONDS);
         victim.start();
-        seated.add(newcomer);
+        activeInRing.add(joiningNode);
     }
 
     private void awaitDead(RealNode node) {
@@ -251,7 +252,7 @@ final class MovesRun implements AutoCloseable {
         owned.removeIf(count -> count == 0);
         int least = Collections.min(owned);
         int most = Collections.max(owned);
-        boolean even = most - least <= 1 && owned.size() == seated.size();
+        boolean even = most - least <= 1 && owned.size() == activeInRing.size();
         uneven |= !even;
         Result result = new Result(
                 scene.text,
@@ -286,12 +287,12 @@ final class MovesRun implements AutoCloseable {
     }
 
     private boolean isLost() throws InterruptedException {
-        for (RealNode node : seated) {
+        for (RealNode node : activeInRing) {
             Await.until(node.name() + " does not serve", MOVING, () -> serves(node));
         }
         long begun = System.nanoTime();
         Map<String, List<String>> wrong = new TreeMap<>();
-        for (RealNode node : seated) {
+        for (RealNode node : activeInRing) {
             List<String> of = new Bulk(client, writes).check(node.data());
             if (!of.isEmpty()) {
                 wrong.put(node.name(), of);
@@ -300,7 +301,7 @@ final class MovesRun implements AutoCloseable {
         say(
                 "%d acknowledged keys read with r=3 at each of %d nodes in %.0f s: %d lost or wrong",
                 writes.acknowledgedKeys(),
-                seated.size(),
+                activeInRing.size(),
                 secondsSince(begun),
                 wrong.values().stream().mapToInt(List::size).sum());
         wrong.forEach((node, of) -> of.stream().limit(10).forEach(one -> say("  at %s: %s", node, one)));

@@ -101,8 +101,8 @@ class FoundingTest {
         try {
             assertThat(node.awaitExit(PATIENCE)).isOne();
             assertThat(node.lastLines(5))
-                    .anyMatch(line -> line.contains(key + " is " + wrong)
-                            && line.contains("bootstrapped with " + founded));
+                    .anyMatch(line ->
+                            line.contains(key + " is " + wrong) && line.contains("bootstrapped with " + founded));
         } finally {
             node.set(key, founded);
         }

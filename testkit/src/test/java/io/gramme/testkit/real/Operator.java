@@ -122,15 +122,15 @@ public final class Operator {
     }
 
     /** Waits until a node without a seat serves, and until another node would let it join: it leaves no plan behind. */
-    public void awaitNewcomer(RealNode at, RealNode newcomer) {
-        Await.until(newcomer.name() + " is no newcomer yet", PATIENCE, () -> {
+    public void awaitNewcomer(RealNode at, RealNode joiningNode) {
+        Await.until(joiningNode.name() + " is no newcomer yet", PATIENCE, () -> {
             try {
-                if (cluster.exchange(newcomer, RawRequest.of("GET", "/v1/ring", Map.of()))
+                if (cluster.exchange(joiningNode, RawRequest.of("GET", "/v1/ring", Map.of()))
                                 .status()
                         != 200) {
                     return "it has no ring";
                 }
-                RawAnswer staged = ask(at, "POST", "/v1/admin/plan/join", Map.of(), Map.of("node", newcomer.name()));
+                RawAnswer staged = ask(at, "POST", "/v1/admin/plan/join", Map.of(), Map.of("node", joiningNode.name()));
                 if (staged.status() == 200) {
                     ask(at, "DELETE", "/v1/admin/plan", Map.of(), Map.of());
                     return "";

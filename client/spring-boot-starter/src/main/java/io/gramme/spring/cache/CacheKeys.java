@@ -66,7 +66,7 @@ final class CacheKeys {
             throw new IllegalArgumentException(
                     "a cache key of type " + key.getClass().getName()
                             + " needs a toString() based on its value; add one, or specify a string key with"
- + " @Cacheable(key = ...)");
+                            + " @Cacheable(key = ...)");
         }
         return text;
     }

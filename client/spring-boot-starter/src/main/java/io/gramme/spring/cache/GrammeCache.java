@@ -48,11 +48,11 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
     private final WriteOptions options;
     private final Bucket<String, byte[]> values;
     private final Bucket<String, byte[]> nulls;
-    private final ConcurrentMap<String, Making> making = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, LoadInProgress> making = new ConcurrentHashMap<>();
     private final CacheCounts counts = new CacheCounts();
 
     /** A value that one thread is loading while others wait for it. */
-    private record Making(Thread maker, CompletableFuture<@Nullable Object> value) {}
+    private record LoadInProgress(Thread maker, CompletableFuture<@Nullable Object> value) {}
 
     /** A pass-through codec with a content type; the cache decodes the bytes itself. */
     private record Typed(String contentType) implements Codec<byte[]> {
@@ -133,8 +133,8 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
             return (T) found.get();
         }
         String text = CacheKeys.text(key);
-        Making mine = new Making(Thread.currentThread(), new CompletableFuture<>());
-        Making other = making.putIfAbsent(text, mine);
+        LoadInProgress mine = new LoadInProgress(Thread.currentThread(), new CompletableFuture<>());
+        LoadInProgress other = making.putIfAbsent(text, mine);
         if (other != null) {
             return (T) waitFor(key, loader, other);
         }
@@ -163,7 +163,7 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
         return value;
     }
 
-    private static @Nullable Object waitFor(Object key, Callable<?> loader, Making other) {
+    private static @Nullable Object waitFor(Object key, Callable<?> loader, LoadInProgress other) {
         if (other.maker == Thread.currentThread()) {
             throw new IllegalStateException("recursive load: the cached value of " + key + " depends on itself");
         }

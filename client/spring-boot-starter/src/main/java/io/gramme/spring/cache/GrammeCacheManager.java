@@ -50,8 +50,8 @@ public final class GrammeCacheManager extends AbstractCacheManager {
 
     private static Duration checked(Duration time) {
         if (time.isNegative()) {
-            throw new IllegalArgumentException(
-                    "a cache's time to live is " + time.toMillis() + " ms: use a positive duration, or 0 for no expiry");
+            throw new IllegalArgumentException("a cache's time to live is " + time.toMillis()
+                    + " ms: use a positive duration, or 0 for no expiry");
         }
         return time;
     }

@@ -28,12 +28,12 @@ public final class GrammeSession implements Session {
     private static final int PARTS = 30;
 
     /** The dependencies that the repository provides to its sessions. */
-    record Surroundings(Codec<Object> codec, Clock clock, RandomGenerator random) {}
+    record SessionDependencies(Codec<Object> codec, Clock clock, RandomGenerator random) {}
 
     /** A pending change to an attribute; a {@code null} value means removal. */
     private record Change(long stamp, @Nullable Object value) {}
 
-    private final Surroundings surroundings;
+    private final SessionDependencies surroundings;
     private final Map<String, Change> changes = new TreeMap<>();
     private final Map<String, Object> decoded = new HashMap<>();
     private SessionId id;
@@ -46,7 +46,7 @@ public final class GrammeSession implements Session {
     private long stamp;
 
     private GrammeSession(
-            Surroundings surroundings, SessionId id, StoredSession stored, Context context, boolean isNew) {
+            SessionDependencies surroundings, SessionId id, StoredSession stored, Context context, boolean isNew) {
         this.surroundings = surroundings;
         this.id = id;
         this.stored = stored;
@@ -59,7 +59,7 @@ public final class GrammeSession implements Session {
     }
 
     /** Creates a session that is not stored yet. */
-    static GrammeSession create(Surroundings surroundings, Duration timeout) {
+    static GrammeSession create(SessionDependencies surroundings, Duration timeout) {
         SessionId id = SessionId.create(surroundings.random);
         long now = surroundings.clock.millis();
         StoredSession empty = new StoredSession(
@@ -73,7 +73,7 @@ public final class GrammeSession implements Session {
     }
 
     /** Wraps a stored session. */
-    static GrammeSession of(Surroundings surroundings, SessionId id, StoredSession stored, Context context) {
+    static GrammeSession of(SessionDependencies surroundings, SessionId id, StoredSession stored, Context context) {
         return new GrammeSession(surroundings, id, stored, context, false);
     }
 
@@ -183,9 +183,7 @@ public final class GrammeSession implements Session {
             return surroundings.codec.decode(value, surroundings.codec.contentType());
         } catch (RuntimeException unreadable) {
             LOG.warn(
-                    "cannot decode the session attribute {}; treating it as absent: {}",
-                    name,
-                    unreadable.getMessage());
+                    "cannot decode the session attribute {}; treating it as absent: {}", name, unreadable.getMessage());
             return null;
         }
     }

@@ -30,7 +30,7 @@ public final class GrammeSessionRepository implements SessionRepository<GrammeSe
     private static final int TRIES = 5;
 
     private final SessionStore store;
-    private final GrammeSession.Surroundings surroundings;
+    private final GrammeSession.SessionDependencies surroundings;
     private volatile Duration timeout = Duration.ofMinutes(30);
 
     /**
@@ -44,10 +44,10 @@ public final class GrammeSessionRepository implements SessionRepository<GrammeSe
             GrammeClient client, String bucket, Codec<Object> attributes, Clock clock, RandomGenerator random) {
         this(
                 SessionStore.of(client.bucket(bucket, Codec.utf8(), new SessionFormat())),
-                new GrammeSession.Surroundings(attributes, clock, random));
+                new GrammeSession.SessionDependencies(attributes, clock, random));
     }
 
-    GrammeSessionRepository(SessionStore store, GrammeSession.Surroundings surroundings) {
+    GrammeSessionRepository(SessionStore store, GrammeSession.SessionDependencies surroundings) {
         this.store = store;
         this.surroundings = surroundings;
     }

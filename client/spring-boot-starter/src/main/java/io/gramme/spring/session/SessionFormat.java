@@ -61,7 +61,8 @@ final class SessionFormat implements Codec<StoredSession> {
             DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
             int version = in.readUnsignedByte();
             if (version != VERSION) {
-                throw new IOException("unsupported session format " + version + "; this release supports format " + VERSION);
+                throw new IOException(
+                        "unsupported session format " + version + "; this release supports format " + VERSION);
             }
             long created = in.readLong();
             long accessed = in.readLong();

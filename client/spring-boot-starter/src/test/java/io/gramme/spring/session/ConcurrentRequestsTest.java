@@ -42,7 +42,8 @@ class ConcurrentRequestsTest {
     }
 
     private GrammeSessionRepository repository(Codec<Object> codec, int seed) {
-        return new GrammeSessionRepository(store, new GrammeSession.Surroundings(codec, clock, new Random(seed)));
+        return new GrammeSessionRepository(
+                store, new GrammeSession.SessionDependencies(codec, clock, new Random(seed)));
     }
 
     /** Numbers below 256 as a byte. */

@@ -78,7 +78,7 @@ public final class Scanner {
         if (store == null || !isOwner(scan.partition()) || !shard.trust().canVoteNotFound(scan.partition())) {
             return null;
         }
-        Stretch stretch = new Stretch(scan);
+        PageBuilder stretch = new PageBuilder(scan);
         try (Cursor cursor = store.records().storage().scanFrom(Space.LIVE, scan.partition(), scan.fromHash())) {
             boolean more = true;
             while (more && cursor.next()) {
@@ -92,7 +92,7 @@ public final class Scanner {
     }
 
     /** Accumulates one page. */
-    private static final class Stretch {
+    private static final class PageBuilder {
         private final Scan scan;
         private final List<ScanPage.Entry> entries = new ArrayList<>();
         private int examined;
@@ -102,7 +102,7 @@ public final class Scanner {
         private long next;
         private boolean hole;
 
-        Stretch(Scan scan) {
+        PageBuilder(Scan scan) {
             this.scan = scan;
         }
 

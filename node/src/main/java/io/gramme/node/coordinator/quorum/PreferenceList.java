@@ -1,6 +1,6 @@
 package io.gramme.node.coordinator.quorum;
 
-import io.gramme.ring.Row;
+import io.gramme.ring.ReplicaSet;
 import java.util.Arrays;
 import java.util.function.IntPredicate;
 
@@ -13,7 +13,7 @@ import java.util.function.IntPredicate;
  * @param fallbacks the fallbacks in preference order; never a current owner
  * @param usable whether a node is reachable or has had no recent failure; re-evaluated at each decision
  */
-public record PreferenceList(Row current, Row target, int self, int[] fallbacks, IntPredicate usable) {
+public record PreferenceList(ReplicaSet current, ReplicaSet target, int self, int[] fallbacks, IntPredicate usable) {
     public boolean selfIsOwner() {
         return current.contains(self);
     }

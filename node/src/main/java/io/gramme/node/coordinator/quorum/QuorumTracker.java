@@ -2,7 +2,7 @@ package io.gramme.node.coordinator.quorum;
 
 import io.gramme.node.coordinator.Outcome;
 import io.gramme.node.coordinator.RequestFailure.Reason;
-import io.gramme.ring.Row;
+import io.gramme.ring.ReplicaSet;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +50,7 @@ public final class QuorumTracker<R extends QuorumTracker.Replica> {
     /** Checks up front whether the level is reachable; returns the failure, or {@code null} if it is. */
     public @Nullable QuorumResult refusal() {
         SlotTally best = new SlotTally(preferences.current(), 4);
-        Row row = preferences.current();
+        ReplicaSet row = preferences.current();
         for (int slot = 0; slot < row.size(); slot++) {
             if (preferences.isUsable(row.owner(slot))) {
                 best.owner(row.owner(slot));
@@ -141,7 +141,7 @@ public final class QuorumTracker<R extends QuorumTracker.Replica> {
         int left = level.sloppy() ? fallbacksLeft : 0;
         for (int i = nextFallback; i < fallbacks.length && left > 0 && best.count() < enough; i++) {
             if (isFree(fallbacks[i])) {
-                best.standIn(fallbacks[i], preferences.owners());
+                best.fallback(fallbacks[i], preferences.owners());
                 left--;
             }
         }

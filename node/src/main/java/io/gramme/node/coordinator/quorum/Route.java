@@ -1,7 +1,7 @@
 package io.gramme.node.coordinator.quorum;
 
 import io.gramme.node.membership.ClusterView;
-import io.gramme.node.transport.RowVersion;
+import io.gramme.node.transport.ReplicaSetVersion;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Ring;
 
@@ -11,7 +11,7 @@ public record Route(ClusterView view, Ring ring, int partition, PreferenceList p
         return ring.epoch();
     }
 
-    public RowVersion rows() {
-        return RowVersion.of(ring, partition);
+    public ReplicaSetVersion rows() {
+        return ReplicaSetVersion.of(ring, partition);
     }
 }

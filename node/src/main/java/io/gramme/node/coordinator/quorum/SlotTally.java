@@ -1,6 +1,6 @@
 package io.gramme.node.coordinator.quorum;
 
-import io.gramme.ring.Row;
+import io.gramme.ring.ReplicaSet;
 import java.util.Arrays;
 
 /**
@@ -14,17 +14,17 @@ import java.util.Arrays;
  * <p>Not thread-safe; use one instance per replica set and request.
  */
 public final class SlotTally {
-    private final Row row;
+    private final ReplicaSet row;
     private int[] slotsOfNode;
     private int[] nodes;
     private final int[] takenBy;
     private int known;
     private int count;
     private int owners;
-    private boolean standIns;
+    private boolean hasFallbacks;
 
     /** @param answerers the expected number of responding nodes */
-    public SlotTally(Row row, int answerers) {
+    public SlotTally(ReplicaSet row, int answerers) {
         this.row = row;
         this.nodes = new int[answerers];
         this.slotsOfNode = new int[answerers];
@@ -40,7 +40,7 @@ public final class SlotTally {
         copy.known = known;
         copy.count = count;
         copy.owners = owners;
-        copy.standIns = standIns;
+        copy.hasFallbacks = hasFallbacks;
         return copy;
     }
 
@@ -58,8 +58,8 @@ public final class SlotTally {
     }
 
     /** Counts a fallback's response on behalf of owners. Owners outside the replica set are ignored. */
-    public void standIn(int node, int[] forOwners) {
-        standIns = true;
+    public void fallback(int node, int[] forOwners) {
+        hasFallbacks = true;
         int place = place(node);
         for (int owner : forOwners) {
             int slot = row.slotOf(owner);
@@ -95,7 +95,7 @@ public final class SlotTally {
     }
 
     private void recount() {
-        if (!standIns) {
+        if (!hasFallbacks) {
             count = owners;
             return;
         }

@@ -2,7 +2,7 @@ package io.gramme.node.coordinator.read;
 
 import io.gramme.node.causality.CausalContext;
 import io.gramme.node.causality.KeyRecord;
-import io.gramme.node.coordinator.Achieved;
+import io.gramme.node.coordinator.AchievedQuorum;
 import io.gramme.node.coordinator.Outcome;
 import io.gramme.node.coordinator.RequestFailure.Reason;
 import io.gramme.node.coordinator.quorum.ConsistencyLevel;
@@ -10,12 +10,12 @@ import io.gramme.node.coordinator.quorum.PreferenceList;
 import io.gramme.node.coordinator.quorum.QuorumResult;
 import io.gramme.node.coordinator.quorum.QuorumTracker;
 import io.gramme.node.coordinator.quorum.SlotTally;
-import io.gramme.node.coordinator.read.AskedReplica.State;
-import io.gramme.node.coordinator.read.AskedReplica.Written;
+import io.gramme.node.coordinator.read.QueriedReplica.State;
+import io.gramme.node.coordinator.read.QueriedReplica.Written;
 import io.gramme.node.coordinator.read.ReadEffect.Answer;
 import io.gramme.node.coordinator.read.ReadEffect.Ask;
 import io.gramme.ring.Epoch;
-import io.gramme.ring.Row;
+import io.gramme.ring.ReplicaSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -37,7 +37,7 @@ public final class ReadCore {
     private final PreferenceList preferences;
     private final Options options;
     private final ToLongFunction<KeyRecord> versionHash;
-    private final QuorumTracker<AskedReplica> votes;
+    private final QuorumTracker<QueriedReplica> votes;
     private SlotTally written;
     private @Nullable KeyRecord merged;
     private @Nullable KeyRecord writtenBack;
@@ -84,14 +84,14 @@ public final class ReadCore {
     /** Queries every usable owner, and a fallback in place of each other owner. */
     List<ReadEffect> start() {
         List<ReadEffect> effects = new ArrayList<>(4);
-        Row row = preferences.current();
+        ReplicaSet row = preferences.current();
         boolean full = !preferences.selfIsOwner();
         for (int slot = 0; slot < row.size(); slot++) {
             int owner = row.owner(slot);
             if (preferences.isUsable(owner)) {
                 boolean wanted = full || owner == preferences.self() || !options.digests();
                 full &= !wanted;
-                votes.ask(AskedReplica.owner(owner, wanted));
+                votes.ask(QueriedReplica.owner(owner, wanted));
                 effects.add(new Ask(owner, wanted));
             } else {
                 askFallback(effects);
@@ -102,7 +102,7 @@ public final class ReadCore {
 
     /** @param keptFor the owners that a fallback's hint is for; empty for an owner */
     List<ReadEffect> onRecord(int node, int[] keptFor, KeyRecord record) {
-        AskedReplica replica = pending(node);
+        QueriedReplica replica = pending(node);
         if (replica == null) {
             return List.of();
         }
@@ -116,7 +116,7 @@ public final class ReadCore {
 
     /** Like {@link #onRecord}, for a node that sent only a digest. */
     List<ReadEffect> onDigest(int node, int[] keptFor, long hash, long hlc) {
-        AskedReplica replica = pending(node);
+        QueriedReplica replica = pending(node);
         if (replica == null) {
             return List.of();
         }
@@ -129,7 +129,7 @@ public final class ReadCore {
 
     /** Handles a not-found, which is a vote from an owner but not from a fallback. */
     List<ReadEffect> onAbsent(int node) {
-        AskedReplica replica = pending(node);
+        QueriedReplica replica = pending(node);
         if (replica == null) {
             return List.of();
         }
@@ -144,7 +144,7 @@ public final class ReadCore {
 
     /** Handles a node that is unreachable, refused, timed out or cannot read its copy. Not a vote. */
     List<ReadEffect> onError(int node, String reason) {
-        AskedReplica replica = pending(node);
+        QueriedReplica replica = pending(node);
         if (replica == null) {
             return List.of();
         }
@@ -160,7 +160,7 @@ public final class ReadCore {
 
     /** Handles the result of a {@link ReadEffect.Repair}. */
     List<ReadEffect> onRepaired(int node, boolean held) {
-        AskedReplica replica = votes.replica(node);
+        QueriedReplica replica = votes.replica(node);
         if (replica == null || replica.repair != Written.PENDING) {
             return List.of();
         }
@@ -200,21 +200,21 @@ public final class ReadCore {
         return effects;
     }
 
-    private @Nullable AskedReplica pending(int node) {
-        AskedReplica replica = votes.replica(node);
+    private @Nullable QueriedReplica pending(int node) {
+        QueriedReplica replica = votes.replica(node);
         return replica != null && replica.state == State.PENDING ? replica : null;
     }
 
     private boolean askFallback(List<ReadEffect> effects) {
         int fallback = votes.takeFallback();
         if (fallback >= 0) {
-            votes.ask(AskedReplica.fallback(fallback, preferences.owners()));
+            votes.ask(QueriedReplica.fallback(fallback, preferences.owners()));
             effects.add(new Ask(fallback, true));
         }
         return fallback >= 0;
     }
 
-    private void vote(AskedReplica replica) {
+    private void vote(QueriedReplica replica) {
         if (!replica.voted) {
             replica.voted = true;
             votes.count(replica);
@@ -243,7 +243,7 @@ public final class ReadCore {
             return;
         }
         long mergedHash = versionHash.applyAsLong(known);
-        for (AskedReplica replica : votes.replicas()) {
+        for (QueriedReplica replica : votes.replicas()) {
             if (replica.state == State.DIGEST && !replica.voted) {
                 KeyRecord same = replica.digest == mergedHash ? known : seen(replica.digest);
                 if (same != null) {
@@ -255,7 +255,7 @@ public final class ReadCore {
     }
 
     private @Nullable KeyRecord seen(long digest) {
-        for (AskedReplica other : votes.replicas()) {
+        for (QueriedReplica other : votes.replicas()) {
             KeyRecord record = other.record;
             if (record != null && versionHash.applyAsLong(record) == digest) {
                 return record;
@@ -265,7 +265,7 @@ public final class ReadCore {
     }
 
     private boolean anyInState(State state) {
-        for (AskedReplica replica : votes.replicas()) {
+        for (QueriedReplica replica : votes.replicas()) {
             if (replica.state == state) {
                 return true;
             }
@@ -313,8 +313,8 @@ public final class ReadCore {
      * may then match it.
      */
     private boolean fetchUnknown(List<ReadEffect> effects) {
-        AskedReplica newest = null;
-        for (AskedReplica replica : votes.replicas()) {
+        QueriedReplica newest = null;
+        for (QueriedReplica replica : votes.replicas()) {
             if (replica.state == State.PENDING && replica.full) {
                 return false;
             }
@@ -356,7 +356,7 @@ public final class ReadCore {
         writtenBack = record;
         SlotTally best = written.copy();
         boolean mayCome = false;
-        for (AskedReplica replica : votes.replicas()) {
+        for (QueriedReplica replica : votes.replicas()) {
             replica.forgetLessThan(record);
             if (!replica.owner || replica.state == State.FAILED || replica.repair == Written.FAILED) {
                 continue;
@@ -387,7 +387,7 @@ public final class ReadCore {
         if (record.siblings().isEmpty()) {
             return; // Only purged versions remain; the purge, not read repair, removes them from owners.
         }
-        for (AskedReplica replica : votes.replicas()) {
+        for (QueriedReplica replica : votes.replicas()) {
             replica.forgetLessThan(record);
             boolean spoke = replica.state == State.RECORD || replica.state == State.DIGEST;
             boolean behind = replica.state == State.ABSENT || (spoke && !replica.holds(record));
@@ -422,20 +422,20 @@ public final class ReadCore {
     }
 
     /** All queried nodes, in the order of the queries. */
-    List<AskedReplica> replicas() {
+    List<QueriedReplica> replicas() {
         return votes.replicas();
     }
 
     /** Returns the counts achieved so far. */
-    Achieved achieved(Epoch epoch) {
+    AchievedQuorum achieved(Epoch epoch) {
         int replies = 0;
         int owners = 0;
-        for (AskedReplica replica : votes.replicas()) {
+        for (QueriedReplica replica : votes.replicas()) {
             if (replica.voted) {
                 replies++;
                 owners += replica.owner ? 1 : 0;
             }
         }
-        return new Achieved(replies, votes.replicas().size(), owners, 0, 0, epoch);
+        return new AchievedQuorum(replies, votes.replicas().size(), owners, 0, 0, epoch);
     }
 }

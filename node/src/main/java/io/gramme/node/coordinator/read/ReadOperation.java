@@ -17,7 +17,7 @@ import io.gramme.node.coordinator.shard.Shard;
 import io.gramme.node.coordinator.shard.ShardStore;
 import io.gramme.node.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.requests.Phases;
-import io.gramme.node.requests.Phases.Deed;
+import io.gramme.node.requests.Phases.ReplicaAction;
 import io.gramme.node.storage.Storage;
 import io.gramme.node.transport.ReplicaMessage.ReadAbsent;
 import io.gramme.node.transport.ReplicaMessage.ReadDigest;
@@ -94,14 +94,14 @@ public final class ReadOperation implements RequestTimer.Timed {
         return record == own && ownHash != 0 ? ownHash : store.records().versionHash(record);
     }
 
-    private Phases.Asked asked(int node) {
+    private Phases.PendingReplicaRequest asked(int node) {
         PreferenceList preferences = route.preferences();
         boolean owner =
                 preferences.current().contains(node) || preferences.target().contains(node);
-        return asked(owner ? Deed.READ : Deed.READ_HINT, node);
+        return asked(owner ? ReplicaAction.READ : ReplicaAction.READ_HINT, node);
     }
 
-    private Phases.Asked asked(Deed deed, int node) {
+    private Phases.PendingReplicaRequest asked(ReplicaAction deed, int node) {
         return query.phases().ask(deed, route.view().name(node), shard.nowNanos());
     }
 
@@ -160,7 +160,7 @@ public final class ReadOperation implements RequestTimer.Timed {
         }
         ReadMode mode = ask.full() ? ReadMode.FULL : ownHash != 0 ? ReadMode.UNLESS_KNOWN : ReadMode.DIGEST;
         ReplicaRead read = new ReplicaRead(route.partition(), route.rows(), mode, ownHash, key);
-        Phases.Asked asked = asked(ask.node());
+        Phases.PendingReplicaRequest asked = asked(ask.node());
         shard.ask(route, ask.node(), Shard.traced(route, asked, read), budgetMillis(), new Shard.OnAnswer() {
             @Override
             public void onReply(Reply reply) {
@@ -223,7 +223,7 @@ public final class ReadOperation implements RequestTimer.Timed {
             apply(core.onError(self, "not a ring member"));
             return;
         }
-        Phases.Asked asked = asked(self);
+        Phases.PendingReplicaRequest asked = asked(self);
         LocalCopy.Vote vote = shard.localCopy(store, route, key, 0).vote();
         if (vote instanceof LocalCopy.NoVote none) {
             asked.failed(shard.nowNanos(), none.reason());
@@ -256,7 +256,7 @@ public final class ReadOperation implements RequestTimer.Timed {
                     false,
                     key,
                     encoded(repair.merged()));
-            Phases.Asked asked = asked(Deed.REPAIR, repair.node());
+            Phases.PendingReplicaRequest asked = asked(ReplicaAction.REPAIR, repair.node());
             shard.ask(route, repair.node(), Shard.traced(route, asked, write), budgetMillis(), new Shard.OnAnswer() {
                 @Override
                 public void onReply(Reply reply) {

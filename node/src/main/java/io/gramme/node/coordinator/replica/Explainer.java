@@ -8,9 +8,9 @@ import io.gramme.node.causality.StoredRecord;
 import io.gramme.node.coordinator.Explanation;
 import io.gramme.node.coordinator.Explanation.Replica;
 import io.gramme.node.coordinator.Explanation.Role;
-import io.gramme.node.coordinator.KeyAccount;
-import io.gramme.node.coordinator.KeyAccount.Copy;
-import io.gramme.node.coordinator.KeyAccount.Version;
+import io.gramme.node.coordinator.KeyReplicaState;
+import io.gramme.node.coordinator.KeyReplicaState.Copy;
+import io.gramme.node.coordinator.KeyReplicaState.Version;
 import io.gramme.node.coordinator.quorum.Route;
 import io.gramme.node.coordinator.shard.HintStore;
 import io.gramme.node.coordinator.shard.Shard;
@@ -56,15 +56,15 @@ public final class Explainer {
     }
 
     private void onExplain(Explain explain, Responder responder) {
-        KeyAccount account = account(explain.partition(), explain.key());
+        KeyReplicaState account = account(explain.partition(), explain.key());
         if (account == null) {
             responder.refuse(new Refusal.NotServed(Refusal.Reason.NOT_READY));
         } else {
-            responder.reply(new Explained(AccountCodec.encode(account)));
+            responder.reply(new Explained(KeyReplicaStateCodec.encode(account)));
         }
     }
 
-    private @Nullable KeyAccount account(int partition, Key key) {
+    private @Nullable KeyReplicaState account(int partition, Key key) {
         ShardStore store = shard.store();
         if (store == null) {
             return null;
@@ -89,7 +89,7 @@ public final class Explainer {
             unreadable.add(named(Space.HINT, broken.reason()));
         }
         Storage.HeaderOutcome ledger = store.records().storage().header(Space.LEDGER, key);
-        return new KeyAccount(
+        return new KeyReplicaState(
                 copies,
                 unreadable,
                 ledger instanceof Storage.HeaderFound,
@@ -97,11 +97,11 @@ public final class Explainer {
                 vote(partition));
     }
 
-    private KeyAccount.Vote vote(int partition) {
+    private KeyReplicaState.Vote vote(int partition) {
         if (shard.trust().canVoteNotFound(partition)) {
-            return KeyAccount.Vote.FULL;
+            return KeyReplicaState.Vote.FULL;
         }
-        return shard.trust().canVote(partition) ? KeyAccount.Vote.NO_ABSENCE : KeyAccount.Vote.NONE;
+        return shard.trust().canVote(partition) ? KeyReplicaState.Vote.NO_ABSENCE : KeyReplicaState.Vote.NONE;
     }
 
     private static String named(Space space, String reason) {
@@ -144,11 +144,11 @@ public final class Explainer {
             onExplained.accept(null);
             return;
         }
-        new Asking(route, key, onExplained).start(Math.min(budgetMillis, shard.settings.replicaMillis()));
+        new ExplainQuery(route, key, onExplained).start(Math.min(budgetMillis, shard.settings.replicaMillis()));
     }
 
     /** One query in flight. Every node responds or fails within the time budget. */
-    private final class Asking {
+    private final class ExplainQuery {
         private final Route route;
         private final Key key;
         private final Consumer<@Nullable Explanation> onExplained;
@@ -156,7 +156,7 @@ public final class Explainer {
         private int left;
         private int notAsked;
 
-        Asking(Route route, Key key, Consumer<@Nullable Explanation> onExplained) {
+        ExplainQuery(Route route, Key key, Consumer<@Nullable Explanation> onExplained) {
             this.route = route;
             this.key = key;
             this.onExplained = onExplained;
@@ -198,15 +198,15 @@ public final class Explainer {
             });
         }
 
-        private static @Nullable KeyAccount decoded(Reply reply) {
+        private static @Nullable KeyReplicaState decoded(Reply reply) {
             try {
-                return reply instanceof Explained explained ? AccountCodec.decode(explained.body()) : null;
+                return reply instanceof Explained explained ? KeyReplicaStateCodec.decode(explained.body()) : null;
             } catch (MalformedRecordException malformed) {
                 return null;
             }
         }
 
-        private void answer(int at, int node, @Nullable KeyAccount account, String failure) {
+        private void answer(int at, int node, @Nullable KeyReplicaState account, String failure) {
             Role role = route.preferences().current().contains(node)
                     ? Role.OWNER
                     : route.preferences().target().contains(node) ? Role.TARGET : Role.FALLBACK;

@@ -11,7 +11,7 @@ import io.gramme.node.coordinator.shard.ShardStore;
 import io.gramme.node.membership.ClusterView;
 import io.gramme.node.membership.RingDeltas;
 import io.gramme.node.metrics.AdmissionMetrics.Kind;
-import io.gramme.node.requests.Phases.Deed;
+import io.gramme.node.requests.Phases.ReplicaAction;
 import io.gramme.node.storage.Space;
 import io.gramme.node.storage.Storage;
 import io.gramme.node.storage.Storage.Durability;
@@ -28,9 +28,9 @@ import io.gramme.node.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.node.transport.ReplicaMessage.WriteAck;
 import io.gramme.node.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.transport.ReplicaMessage.WriteStatus;
+import io.gramme.node.transport.ReplicaSetVersion;
 import io.gramme.node.transport.Reply;
 import io.gramme.node.transport.Request;
-import io.gramme.node.transport.RowVersion;
 import io.gramme.node.transport.Transport.Responder;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
@@ -83,14 +83,15 @@ public final class ReplicaService {
         if (request instanceof ReplicaWrite write) {
             onWrite(write, span == null ? responder : new TracedReplica(shard, span, nameOf(write), responder));
         } else if (request instanceof ReplicaRead read) {
-            Deed deed = isMine(read.partition(), false) ? Deed.READ : Deed.READ_HINT;
+            ReplicaAction deed = isMine(read.partition(), false) ? ReplicaAction.READ : ReplicaAction.READ_HINT;
             onRead(read, span == null ? responder : new TracedReplica(shard, span, deed.text(), responder));
         }
     }
 
     private static String nameOf(ReplicaWrite write) {
         boolean repairs = write.kind() == WriteKind.READ_REPAIR;
-        return (write.isHint() ? Deed.WRITE_HINT : repairs ? Deed.REPAIR : Deed.WRITE).text();
+        return (write.isHint() ? ReplicaAction.WRITE_HINT : repairs ? ReplicaAction.REPAIR : ReplicaAction.WRITE)
+                .text();
     }
 
     private void retryParked() {
@@ -102,7 +103,7 @@ public final class ReplicaService {
     }
 
     /** Returns whether the request can be served now. If not, it has been rejected or parked. */
-    private boolean admit(int partition, RowVersion rows, Responder responder, Runnable again) {
+    private boolean admit(int partition, ReplicaSetVersion rows, Responder responder, Runnable again) {
         Ring ring = shard.ports.views().current().ring();
         if (shard.store() == null || ring == null) {
             responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
@@ -152,7 +153,7 @@ public final class ReplicaService {
     void onWrite(ReplicaWrite write, Responder responder) {
         ShardStore store = shard.store();
         // A hint identifies its owners by their node indices in the sender's ring.
-        RowVersion rows = write.isHint() ? write.rows().exact() : write.rows();
+        ReplicaSetVersion rows = write.isHint() ? write.rows().exact() : write.rows();
         if (!admit(write.partition(), rows, responder, () -> onWrite(write, responder)) || store == null) {
             return;
         }

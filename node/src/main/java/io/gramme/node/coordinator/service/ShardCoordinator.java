@@ -326,8 +326,8 @@ public final class ShardCoordinator implements Coordinator {
     }
 
     private boolean mayServe(Route route, WriteRequest request) {
-        boolean standsIn = isSloppy(request) && shard.mayStandIn();
-        return shard.mayIssueDots(route) && (route.preferences().selfIsOwner() || standsIn);
+        boolean actsAsFallback = isSloppy(request) && shard.mayActAsFallback();
+        return shard.mayIssueDots(route) && (route.preferences().selfIsOwner() || actsAsFallback);
     }
 
     /** Admits a request. Returns the callback for its result, or {@code null} if it is rejected. */

@@ -1,6 +1,6 @@
 package io.gramme.node.coordinator.shard;
 
-import io.gramme.node.admission.Gate;
+import io.gramme.node.admission.AdmissionGate;
 import io.gramme.node.buckets.BucketViews;
 import io.gramme.node.membership.ClusterViews;
 import io.gramme.node.metrics.CoordinatorMetrics;
@@ -28,7 +28,7 @@ public record CoordinatorPorts(
         ClusterViews views,
         BucketViews buckets,
         Randomness randomness,
-        Gate gate,
+        AdmissionGate gate,
         CoordinatorMetrics metrics,
         LongSupplier peersMillis,
         RecentRequests recent,
@@ -41,7 +41,7 @@ public record CoordinatorPorts(
             ClusterViews views,
             BucketViews buckets,
             Randomness randomness,
-            Gate gate,
+            AdmissionGate gate,
             CoordinatorMetrics metrics,
             LongSupplier peersMillis,
             RecentRequests recent) {

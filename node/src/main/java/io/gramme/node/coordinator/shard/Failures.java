@@ -59,8 +59,7 @@ public final class Failures {
 
     /** This node's clock is too far ahead to coordinate the write, and no other coordinator is reachable. */
     public static RequestFailure clockAhead(List<FailedNode> failed, Route route) {
-        String detail =
-                "this node's clock is far ahead of its peers' clocks, and no other coordinator can be reached";
+        String detail = "this node's clock is far ahead of its peers' clocks, and no other coordinator can be reached";
         return new RequestFailure(
                 Reason.NOT_ENOUGH_REPLICAS,
                 1,

@@ -26,7 +26,7 @@ final class HintCopy implements LocalCopy {
 
     @Override
     public boolean isWritable() {
-        return shard.mayStandIn();
+        return shard.mayActAsFallback();
     }
 
     @Override

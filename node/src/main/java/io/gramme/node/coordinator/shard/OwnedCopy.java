@@ -96,7 +96,8 @@ final class OwnedCopy implements LocalCopy {
         try {
             return RecordCodec.wireOf(entry.payload()).toByteArray();
         } catch (MalformedRecordException impossible) {
-            throw new Invariants.BrokenInvariant("cannot decode a record that was just encoded: " + impossible.getMessage());
+            throw new Invariants.BrokenInvariant(
+                    "cannot decode a record that was just encoded: " + impossible.getMessage());
         }
     }
 

@@ -26,8 +26,8 @@ import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
 import io.gramme.ring.NodeId;
+import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
-import io.gramme.ring.Row;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -47,7 +47,7 @@ public final class Shard {
     public final CoordinatorPorts ports;
     public final CoordinatorSettings settings;
     public final RequestTimer timer;
-    public final PauseWatch pauses;
+    public final PauseDetector pauses;
     public final HybridClock stamps = new HybridClock(0);
 
     private final RecentFailures failures = new RecentFailures();
@@ -62,7 +62,7 @@ public final class Shard {
         this.ports = ports;
         this.settings = settings;
         this.timer = new RequestTimer(ports.clock(), ports.timers());
-        this.pauses = new PauseWatch(ports.clock(), ports.timers());
+        this.pauses = new PauseDetector(ports.clock(), ports.timers());
         ports.views().onChange((before, after) -> ringChanged(before.ring(), after.ring()));
     }
 
@@ -136,11 +136,11 @@ public final class Shard {
             return null;
         }
         int partition = ring.partition(key);
-        Row target = ring.target(partition);
+        ReplicaSet target = ring.target(partition);
         PreferenceList preferences = new PreferenceList(
                 ring.current(partition),
                 target,
-                store == null ? ClusterView.NO_SEAT : view.selfIndex(),
+                store == null ? ClusterView.NOT_JOINED : view.selfIndex(),
                 fallbacks.of(ring, partition),
                 this::isUsable);
         return new Route(view, ring, partition, preferences);
@@ -186,11 +186,11 @@ public final class Shard {
      * Whether this node may act as a fallback. A leaving member accepts no new hints, because it is removed from the
      * ring as soon as it has none.
      */
-    public boolean mayStandIn() {
+    public boolean mayActAsFallback() {
         ClusterView view = ports.views().current();
         Ring ring = view.ring();
         Member self = ring == null ? null : ring.member(view.selfIndex());
-        return self != null && self.seated();
+        return self != null && self.activeInRing();
     }
 
     /** Whether this node may issue timestamps, because its clock is not far ahead of its peers. */
@@ -213,7 +213,7 @@ public final class Shard {
     }
 
     /** Attaches the trace context to a request, if it is traced and all members support tracing. */
-    public static Request traced(Route route, Phases.Asked asked, Request request) {
+    public static Request traced(Route route, Phases.PendingReplicaRequest asked, Request request) {
         OpenSpan span = asked.span();
         return span == null || route.ring().level().number() < TraceMessage.LEVEL
                 ? request

@@ -1,7 +1,7 @@
 package io.gramme.node.coordinator.shard;
 
 import io.gramme.node.causality.Coordination;
-import io.gramme.node.causality.EpochRange;
+import io.gramme.node.causality.ShardActorNumbers;
 import io.gramme.node.storage.RecordStore;
 import io.gramme.node.storage.Storage;
 import io.gramme.node.traces.OpenSpan;
@@ -16,8 +16,12 @@ import org.jspecify.annotations.Nullable;
  * @param misses records writes that missed the target replica set
  */
 public record ShardStore(
-        RecordStore records, HintStore hints, EpochRange epochs, TargetMisses misses, Coordination coordination) {
-    public ShardStore(RecordStore records, HintStore hints, EpochRange epochs, TargetMisses misses) {
+        RecordStore records,
+        HintStore hints,
+        ShardActorNumbers epochs,
+        TargetMisses misses,
+        Coordination coordination) {
+    public ShardStore(RecordStore records, HintStore hints, ShardActorNumbers epochs, TargetMisses misses) {
         this(records, hints, epochs, misses, new Coordination(records.identity(), epochs));
     }
 

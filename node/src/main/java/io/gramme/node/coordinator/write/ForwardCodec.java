@@ -73,7 +73,8 @@ public final class ForwardCodec {
         ByteSource source = new ByteSource(body, 0);
         int version = source.raw();
         if (version != VERSION) {
-            throw new MalformedRecordException("unsupported forwarded write version " + version + ", expected " + VERSION);
+            throw new MalformedRecordException(
+                    "unsupported forwarded write version " + version + ", expected " + VERSION);
         }
         Key key = key(source);
         int flags = source.raw();

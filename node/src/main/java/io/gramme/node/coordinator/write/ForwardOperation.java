@@ -40,7 +40,7 @@ public final class ForwardOperation {
     /** Divisors of the remaining budget: a live node gets half of it, any other node a quarter. */
     private static final int ALIVE_SHARE = 2;
 
-    private static final int DOUBTED_SHARE = 4;
+    private static final int SUSPECT_SHARE = 4;
 
     private final Shard shard;
     private final Route route;
@@ -127,7 +127,7 @@ public final class ForwardOperation {
                 (isInReach(owner) ? candidates : outOfReach).add(owner);
             }
         }
-        candidates.sort(Comparator.comparing(this::isDoubted)
+        candidates.sort(Comparator.comparing(this::isSuspectOrDead)
                 .thenComparing(this::saysItIsFull)
                 .thenComparingInt(shard::outstanding));
         for (int fallback : sloppy ? preferences.fallbacks() : new int[0]) {
@@ -144,7 +144,7 @@ public final class ForwardOperation {
         return node == route.preferences().self() || route.view().peer(node).reachable();
     }
 
-    private boolean isDoubted(int node) {
+    private boolean isSuspectOrDead(int node) {
         return !isInReach(node) || route.view().peer(node).liveness() == Liveness.SUSPECT;
     }
 
@@ -184,7 +184,7 @@ public final class ForwardOperation {
         Forward forward = new Forward(route.partition(), bytes);
         shard.ask(route, node, Shard.traced(route, asked.asked, forward), budget, asked);
         if (next < candidates.size()) {
-            long patience = leftMillis / (isDoubted(node) ? DOUBTED_SHARE : ALIVE_SHARE);
+            long patience = leftMillis / (isSuspectOrDead(node) ? SUSPECT_SHARE : ALIVE_SHARE);
             asked.patience = shard.ports.timers().schedule(patience, asked::onPatience);
         }
     }
@@ -192,13 +192,14 @@ public final class ForwardOperation {
     /** One attempt. It starts the next attempt exactly once, when it fails or its share of time ends. */
     private final class Asked implements Shard.OnAnswer {
         private final int node;
-        private final Phases.Asked asked;
+        private final Phases.PendingReplicaRequest asked;
         private @Nullable Timer patience;
         private boolean followed;
 
         Asked(int node) {
             this.node = node;
-            this.asked = request.phases().ask(Phases.Deed.FORWARD, route.view().name(node), shard.nowNanos());
+            this.asked = request.phases()
+                    .ask(Phases.ReplicaAction.FORWARD, route.view().name(node), shard.nowNanos());
         }
 
         void onPatience() {

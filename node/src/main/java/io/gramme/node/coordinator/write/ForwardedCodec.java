@@ -9,7 +9,7 @@ import io.gramme.node.causality.Dot;
 import io.gramme.node.causality.LiveView;
 import io.gramme.node.causality.MalformedRecordException;
 import io.gramme.node.causality.Sibling;
-import io.gramme.node.coordinator.Achieved;
+import io.gramme.node.coordinator.AchievedQuorum;
 import io.gramme.node.coordinator.Outcome;
 import io.gramme.node.coordinator.RequestFailure;
 import io.gramme.node.coordinator.RequestFailure.FailedNode;
@@ -51,7 +51,7 @@ public final class ForwardedCodec {
         ContextCodec.writeDot(0, written.dot(), sink);
         ContextCodec.write(written.context(), sink);
         sink.text(written.etag());
-        Achieved achieved = written.achieved();
+        AchievedQuorum achieved = written.achieved();
         sink.varint(achieved.replies());
         sink.varint(achieved.asked());
         sink.varint(achieved.owners());
@@ -116,7 +116,8 @@ public final class ForwardedCodec {
         for (int i = 0; i < counts.length; i++) {
             counts[i] = (int) source.varint(MAX_COUNT);
         }
-        Achieved achieved = new Achieved(counts[0], counts[1], counts[2], counts[3], counts[4], epoch(source));
+        AchievedQuorum achieved =
+                new AchievedQuorum(counts[0], counts[1], counts[2], counts[3], counts[4], epoch(source));
         LiveView view = withBody ? new LiveView(readSiblings(source), context) : null;
         return new WriteResult.Written(dot, context, etag, view, achieved);
     }

@@ -24,7 +24,7 @@ import io.gramme.node.coordinator.write.WriteEffect.SendToFallback;
 import io.gramme.node.coordinator.write.WriteEffect.SendToOwner;
 import io.gramme.node.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.requests.Phases;
-import io.gramme.node.requests.Phases.Deed;
+import io.gramme.node.requests.Phases.ReplicaAction;
 import io.gramme.node.storage.Storage;
 import io.gramme.node.storage.Storage.Durability;
 import io.gramme.node.transport.ReplicaMessage.ReplicaWrite;
@@ -115,7 +115,7 @@ final class Replication implements RequestTimer.Timed {
             apply(round.core.onFailed(self, "not ready", false));
             return;
         }
-        Phases.Asked asked = askedOwn();
+        Phases.PendingReplicaRequest asked = askedOwn();
         LocalCopy.Received received =
                 round.copy.receive(Storage.WriteKind.ORDINARY, version.record, onStored(round.copy, asked));
         LocalCopy.Refusal refusal = received.refusal();
@@ -132,7 +132,7 @@ final class Replication implements RequestTimer.Timed {
 
     /** Counts the local copy only in the role in which it was stored; a newer ring may have changed that role. */
     @SuppressWarnings("ReferenceEquality") // copies are compared by identity
-    private Storage.OnDurable onStored(LocalCopy copy, Phases.Asked asked) {
+    private Storage.OnDurable onStored(LocalCopy copy, Phases.PendingReplicaRequest asked) {
         return durability -> {
             write.store().traceFsync(asked.span());
             asked.answered(shard.nowNanos());
@@ -143,12 +143,12 @@ final class Replication implements RequestTimer.Timed {
     }
 
     /** Starts timing the local write, from its append to the end of its fsync. */
-    private Phases.Asked askedOwn() {
+    private Phases.PendingReplicaRequest askedOwn() {
         PreferenceList preferences = round.route.preferences();
-        return asked(preferences.selfIsOwner() ? Deed.WRITE : Deed.WRITE_HINT, preferences.self());
+        return asked(preferences.selfIsOwner() ? ReplicaAction.WRITE : ReplicaAction.WRITE_HINT, preferences.self());
     }
 
-    private Phases.Asked asked(Deed deed, int node) {
+    private Phases.PendingReplicaRequest asked(ReplicaAction deed, int node) {
         return write.request().phases().ask(deed, round.route.view().name(node), shard.nowNanos());
     }
 
@@ -185,7 +185,8 @@ final class Replication implements RequestTimer.Timed {
                 marked,
                 write.key(),
                 wire);
-        Phases.Asked asked = asked(keptFor.length == 0 ? Deed.WRITE : Deed.WRITE_HINT, node);
+        Phases.PendingReplicaRequest asked =
+                asked(keptFor.length == 0 ? ReplicaAction.WRITE : ReplicaAction.WRITE_HINT, node);
         shard.ask(
                 current.route,
                 node,
@@ -346,7 +347,7 @@ final class Replication implements RequestTimer.Timed {
         int[] owners = round.core.replicas().stream()
                 .filter(replica -> refusing.contains(replica.node()) && !replica.isAcked())
                 .flatMapToInt(
-                        replica -> IntStream.of(replica.isStandIn() ? replica.keptFor : new int[] {replica.node()}))
+                        replica -> IntStream.of(replica.isFallback() ? replica.keptFor : new int[] {replica.node()}))
                 .distinct()
                 .toArray();
         refusing.clear();

@@ -35,7 +35,7 @@ final class SentReplica implements QuorumTracker.Replica {
         return new SentReplica(node, OWNER);
     }
 
-    static SentReplica standIn(int node, int[] owners) {
+    static SentReplica fallback(int node, int[] owners) {
         return new SentReplica(node, owners);
     }
 
@@ -56,7 +56,7 @@ final class SentReplica implements QuorumTracker.Replica {
         return node;
     }
 
-    boolean isStandIn() {
+    boolean isFallback() {
         return keptFor.length > 0;
     }
 
@@ -73,7 +73,7 @@ final class SentReplica implements QuorumTracker.Replica {
     }
 
     /** Whether it failed ambiguously and may have stored the record. */
-    boolean isDoubtful() {
+    boolean isAmbiguousFailure() {
         return state == State.FAILED && ambiguous;
     }
 
@@ -94,8 +94,8 @@ final class SentReplica implements QuorumTracker.Replica {
 
     @Override
     public void countIn(SlotTally tally) {
-        if (isStandIn()) {
-            tally.standIn(node, keptFor);
+        if (isFallback()) {
+            tally.fallback(node, keptFor);
         } else {
             tally.owner(node);
         }

@@ -98,16 +98,19 @@ final class VersionAssigner {
         RequestFailure unwanted = WriteConditions.judge(request, view, route);
         boolean overwrites = context == null && !view.isNotFound();
         if (unwanted == null && overwrites && Boolean.TRUE.equals(bucket.requireContext())) {
-            unwanted = refused(Reason.CONTEXT_REQUIRED, "this bucket requires the current context to overwrite a key", 0);
+            unwanted =
+                    refused(Reason.CONTEXT_REQUIRED, "this bucket requires the current context to overwrite a key", 0);
         }
         if (unwanted != null) {
             return new Refused(unwanted);
         }
         if (!shard.mayStamp()) {
-            return new Refused(refused(Reason.OVERLOADED, "this node's clock is far ahead of its peers' clocks", BUSY_MILLIS));
+            return new Refused(
+                    refused(Reason.OVERLOADED, "this node's clock is far ahead of its peers' clocks", BUSY_MILLIS));
         }
         if (store.epochs().isExhausted()) {
-            return new Refused(refused(Reason.OVERLOADED, "waiting for a new counter range to be reserved", BUSY_MILLIS));
+            return new Refused(
+                    refused(Reason.OVERLOADED, "waiting for a new counter range to be reserved", BUSY_MILLIS));
         }
         long bytes = RecordCodec.sizeBound(local)
                 + RecordCodec.sizeBound(write.content())

@@ -26,7 +26,7 @@ final class WriteConditions {
             return null;
         }
         String detail = "a delete needs the Gramme-Context from a read of the key; use force=true to delete the"
- + " current versions";
+                + " current versions";
         return Failures.refused(Reason.CONTEXT_REQUIRED, detail, 0, route);
     }
 
@@ -48,7 +48,10 @@ final class WriteConditions {
         }
         if (options.rejectSiblings() && leavesSiblings(request, view)) {
             return failed(
-                    Reason.CONFLICT, "the write would create a sibling, because its context does not cover all current versions", view, route);
+                    Reason.CONFLICT,
+                    "the write would create a sibling, because its context does not cover all current versions",
+                    view,
+                    route);
         }
         return null;
     }

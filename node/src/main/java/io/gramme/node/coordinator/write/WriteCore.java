@@ -1,6 +1,6 @@
 package io.gramme.node.coordinator.write;
 
-import io.gramme.node.coordinator.Achieved;
+import io.gramme.node.coordinator.AchievedQuorum;
 import io.gramme.node.coordinator.Outcome;
 import io.gramme.node.coordinator.RequestFailure.Reason;
 import io.gramme.node.coordinator.quorum.ConsistencyLevel;
@@ -34,7 +34,7 @@ final class WriteCore {
     private final ConsistencyLevel level;
     private final PreferenceList preferences;
     private final QuorumTracker<SentReplica> sent;
-    private final @Nullable TargetRow target;
+    private final @Nullable TargetQuorum target;
     private boolean slow;
     private boolean answered;
 
@@ -42,7 +42,7 @@ final class WriteCore {
         this.level = level;
         this.preferences = preferences;
         this.sent = new QuorumTracker<>(level, preferences, preferences.fallbacks().length);
-        this.target = preferences.target().isEmpty() ? null : new TargetRow(level, preferences, sent);
+        this.target = preferences.target().isEmpty() ? null : new TargetQuorum(level, preferences, sent);
     }
 
     /**
@@ -61,7 +61,7 @@ final class WriteCore {
         int[] absent = absentOf(owners);
         if (!preferences.selfIsOwner()) {
             // The hint covers all owners, even those that may still respond, so one that fails already has a fallback.
-            sent.ask(SentReplica.standIn(preferences.self(), owners));
+            sent.ask(SentReplica.fallback(preferences.self(), owners));
         }
         for (int owner : owners) {
             if (owner == preferences.self()) {
@@ -73,7 +73,7 @@ final class WriteCore {
                 effects.add(new SendToOwner(owner));
             }
         }
-        standInFor(absent, true, effects);
+        assignFallbacks(absent, true, effects);
         decide(effects);
         return effects;
     }
@@ -119,7 +119,7 @@ final class WriteCore {
         SentReplica replica = sent.replica(node);
         if (replica != null && replica.mayCount()) {
             replica.failed(reason, ambiguous);
-            standInFor(replica.isStandIn() ? replica.keptFor : new int[] {node}, true, effects);
+            assignFallbacks(replica.isFallback() ? replica.keptFor : new int[] {node}, true, effects);
             decide(effects);
         }
         return effects;
@@ -139,8 +139,8 @@ final class WriteCore {
         if (!answered && level.sloppy() && !sent.isReached()) {
             for (int i = 0, asked = sent.replicas().size(); i < asked; i++) {
                 SentReplica replica = sent.replicas().get(i);
-                if (replica.mayCount() && !replica.isStandIn() && replica.node() != preferences.self()) {
-                    standInFor(new int[] {replica.node()}, false, effects);
+                if (replica.mayCount() && !replica.isFallback() && replica.node() != preferences.self()) {
+                    assignFallbacks(new int[] {replica.node()}, false, effects);
                 }
             }
         }
@@ -168,16 +168,16 @@ final class WriteCore {
     }
 
     /** Assigns each absent owner its own fallback while any remain; the coordinator stores hints for the rest. */
-    private void standInFor(int[] owners, boolean atAnyCost, List<WriteEffect> effects) {
+    private void assignFallbacks(int[] owners, boolean atAnyCost, List<WriteEffect> effects) {
         List<Integer> left = new ArrayList<>(0);
         for (int owner : owners) {
-            if (hasStandIn(owner) || isAcked(owner)) {
+            if (hasFallback(owner) || isAcked(owner)) {
                 continue;
             }
             int fallback = sent.takeFallback();
             if (fallback >= 0) {
                 int[] keptFor = {owner};
-                sent.ask(SentReplica.standIn(fallback, keptFor));
+                sent.ask(SentReplica.fallback(fallback, keptFor));
                 effects.add(new SendToFallback(fallback, keptFor));
             } else if (atAnyCost) {
                 left.add(owner);
@@ -188,7 +188,7 @@ final class WriteCore {
         }
     }
 
-    private boolean hasStandIn(int owner) {
+    private boolean hasFallback(int owner) {
         for (SentReplica replica : sent.replicas()) {
             boolean other = replica.node() != preferences.self() && !replica.hasFailed();
             if (other && contains(replica.keptFor, owner)) {
@@ -243,7 +243,7 @@ final class WriteCore {
     private Outcome outcome(SlotTally best) {
         boolean doubtful = false;
         for (SentReplica replica : sent.replicas()) {
-            if (replica.isDoubtful()) {
+            if (replica.isAmbiguousFailure()) {
                 replica.countIn(best);
                 doubtful = true;
             }
@@ -275,7 +275,7 @@ final class WriteCore {
      * Returns the counts achieved so far. The owner count includes only copies that reads will still find after a
      * switch.
      */
-    Achieved achieved(Epoch epoch) {
+    AchievedQuorum achieved(Epoch epoch) {
         int replies = 0;
         int durable = 0;
         int hinted = 0;
@@ -283,10 +283,10 @@ final class WriteCore {
             if (replica.isAcked()) {
                 replies++;
                 durable += replica.isDurable() ? 1 : 0;
-                hinted += replica.isStandIn() ? 1 : 0;
+                hinted += replica.isFallback() ? 1 : 0;
             }
         }
         int owners = target == null ? sent.owners() : target.ownersAfterSwitch(sent.owners());
-        return new Achieved(replies, sent.replicas().size(), owners, durable, hinted, epoch);
+        return new AchievedQuorum(replies, sent.replicas().size(), owners, durable, hinted, epoch);
     }
 }

@@ -143,8 +143,7 @@ public final class WriteOperation {
         }
         LocalCopy copy = shard.localCopy(write.store(), route, write.key(), level.count());
         if (!copy.isWritable()) {
-            refuse(Failures.refused(
-                    Reason.QUORUM_FAILED, "this node does not currently hold the partition", 0, route));
+            refuse(Failures.refused(Reason.QUORUM_FAILED, "this node does not currently hold the partition", 0, route));
             return;
         }
         WriteCore core = new WriteCore(level, route.preferences());

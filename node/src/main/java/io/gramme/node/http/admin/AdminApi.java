@@ -18,7 +18,7 @@ import io.gramme.node.metrics.HttpMetrics;
 import io.gramme.node.runtime.Invariants;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
-import io.gramme.ring.plan.Newcomer;
+import io.gramme.ring.plan.JoiningNode;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
@@ -38,15 +38,16 @@ public final class AdminApi {
     private final RequestIds requestIds;
     private final Access access;
     private final AuditTrail trail;
-    private final OtherNodes others;
+    private final AdminForwarder others;
     private final HealthWatch watch;
     private final RouteTable routes = new RouteTable();
 
     /** @param trail records every request that may change state */
-    public AdminApi(AdminServices services, OtherNodes others, HttpMetrics metrics, Access access, AuditTrail trail) {
+    public AdminApi(
+            AdminServices services, AdminForwarder others, HttpMetrics metrics, Access access, AuditTrail trail) {
         this.services = services;
         this.others = others;
-        this.watch = new HealthWatch(services.views(), services.seatlessData(), services.clock());
+        this.watch = new HealthWatch(services.views(), services.unjoinedWithKeys(), services.clock());
         this.metrics = metrics;
         this.requestIds = new RequestIds(services.randomness());
         this.access = access;
@@ -89,7 +90,7 @@ public final class AdminApi {
         }
         // The node that serves the request writes the audit event for its outcome.
         exchange.follow(HttpExchange.NOBODY);
-        Addressee addressee = Addressee.of(exchange.query());
+        TargetNodeParameter addressee = TargetNodeParameter.of(exchange.query());
         exchange.query(addressee.rest());
         if (addressee.problem() != null) {
             exchange.problem(addressee.problem());
@@ -102,10 +103,10 @@ public final class AdminApi {
     }
 
     /** Serves a request that another node authorized and forwarded. */
-    private void handlePassedOn(PassedCall call) {
+    private void handlePassedOn(ForwardedCall call) {
         String id = call.header(Headers.REQUEST_ID);
         HttpExchange exchange = new HttpExchange(call, id == null ? requestIds.next() : id, metrics, services.clock());
-        OtherNodes.sign(exchange, call);
+        AdminForwarder.sign(exchange, call);
         exchange.epoch(services.views().current().epoch());
         if (!OperatorRoutes.INSIDE.contains(exchange.path()) || Access.permits(exchange, Permission.ADMIN, null)) {
             exchange.safely(this::route).accept(exchange);
@@ -214,7 +215,7 @@ public final class AdminApi {
         exchange.put(HttpHeaders.CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8");
         String text = services.metrics().get();
         if (!exchange.grant().allows(Permission.READ, null)) {
-            text = UnnamedBuckets.of(text);
+            text = BucketLabelRedactor.of(text);
         }
         exchange.send(200, text.getBytes(StandardCharsets.UTF_8));
     }
@@ -249,7 +250,7 @@ public final class AdminApi {
             json.put("healthy", now.isHealthy());
             putHealth(json, now);
             json.set("members", members(view, ring));
-            json.set("withoutSeat", withoutSeat());
+            json.set("withoutSeat", unjoinedNodes());
             exchange.json(200, json);
         });
     }
@@ -262,17 +263,17 @@ public final class AdminApi {
         return members;
     }
 
-    private ArrayNode withoutSeat() {
+    private ArrayNode unjoinedNodes() {
         ArrayNode all = Json.array();
-        for (Newcomer newcomer : services.withoutSeat().get()) {
+        for (JoiningNode joiningNode : services.unjoinedNodes().get()) {
             all.addObject()
-                    .put("name", newcomer.name())
-                    .put("id", newcomer.id().toString())
-                    .put("zone", newcomer.zone())
-                    .put("weight", newcomer.weight())
-                    .put("data", newcomer.addresses().data())
-                    .put("admin", newcomer.addresses().admin())
-                    .put("peer", newcomer.addresses().peer());
+                    .put("name", joiningNode.name())
+                    .put("id", joiningNode.id().toString())
+                    .put("zone", joiningNode.zone())
+                    .put("weight", joiningNode.weight())
+                    .put("data", joiningNode.addresses().data())
+                    .put("admin", joiningNode.addresses().admin())
+                    .put("peer", joiningNode.addresses().peer());
         }
         return all;
     }
@@ -294,7 +295,7 @@ public final class AdminApi {
         withRing(exchange, (view, ring) -> {
             ObjectNode json = Json.object();
             json.set("members", members(view, ring));
-            json.set("withoutSeat", withoutSeat());
+            json.set("withoutSeat", unjoinedNodes());
             exchange.json(200, json);
         });
     }

@@ -5,7 +5,7 @@ import io.gramme.node.http.exchange.HttpSettings;
 import io.gramme.node.membership.ClusterViews;
 import io.gramme.node.runtime.Clock;
 import io.gramme.node.runtime.Randomness;
-import io.gramme.ring.plan.Newcomer;
+import io.gramme.ring.plan.JoiningNode;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -17,8 +17,8 @@ import java.util.function.Supplier;
  * @param notReady the reasons why the node is not ready; empty if it is ready
  * @param metrics the current metrics in Prometheus text format
  * @param hints the pending hints by target node
- * @param withoutSeat the live nodes that have not joined the ring
- * @param seatlessData the names of those that hold keys
+ * @param unjoinedNodes the live nodes that have not joined the ring
+ * @param unjoinedWithKeys the names of those that hold keys
  * @param quorum the effective N, R and W, for display
  */
 public record AdminServices(
@@ -27,8 +27,8 @@ public record AdminServices(
         Supplier<List<String>> notReady,
         Supplier<String> metrics,
         Supplier<List<HintTarget>> hints,
-        Supplier<List<Newcomer>> withoutSeat,
-        Supplier<List<String>> seatlessData,
+        Supplier<List<JoiningNode>> unjoinedNodes,
+        Supplier<List<String>> unjoinedWithKeys,
         Quorum quorum,
         HttpSettings settings,
         Clock clock,

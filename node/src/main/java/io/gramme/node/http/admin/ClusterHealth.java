@@ -2,8 +2,8 @@ package io.gramme.node.http.admin;
 
 import io.gramme.node.membership.ClusterView;
 import io.gramme.node.membership.Liveness;
+import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
-import io.gramme.ring.Row;
 import java.util.List;
 
 /**
@@ -21,7 +21,7 @@ record ClusterHealth(int whole, int degraded, int withoutQuorum, List<HealthReas
         int degraded = 0;
         int without = 0;
         for (int p = 0; p < ring.shape().partitions().count(); p++) {
-            Row row = ring.current(p);
+            ReplicaSet row = ring.current(p);
             int present = 0;
             for (int slot = 0; slot < row.size(); slot++) {
                 present += isPresent(view, row.owner(slot)) ? 1 : 0;

@@ -99,8 +99,10 @@ public final class EventRoutes implements AdminRoutes {
             }
         };
         if (!events.follow(follower)) {
-            exchange.problem(
-                    Problem.of(503, "overloaded", ClusterEvents.MOST_FOLLOWERS + " clients are already streaming events, which is the limit"));
+            exchange.problem(Problem.of(
+                    503,
+                    "overloaded",
+                    ClusterEvents.MOST_FOLLOWERS + " clients are already streaming events, which is the limit"));
             return;
         }
         Vertx vertx = Vertx.currentContext().owner();

@@ -10,9 +10,9 @@ import io.gramme.node.coordinator.Coordinator;
 import io.gramme.node.coordinator.Explanation;
 import io.gramme.node.coordinator.Explanation.Replica;
 import io.gramme.node.coordinator.Explanation.Role;
-import io.gramme.node.coordinator.KeyAccount;
-import io.gramme.node.coordinator.KeyAccount.Copy;
-import io.gramme.node.coordinator.KeyAccount.Version;
+import io.gramme.node.coordinator.KeyReplicaState;
+import io.gramme.node.coordinator.KeyReplicaState.Copy;
+import io.gramme.node.coordinator.KeyReplicaState.Version;
 import io.gramme.node.http.exchange.HttpExchange;
 import io.gramme.node.http.exchange.HttpSettings;
 import io.gramme.node.http.exchange.Json;
@@ -94,12 +94,12 @@ public final class ExplainRoutes implements AdminRoutes {
         Set<Long> hashes = new HashSet<>();
         boolean unknown = false;
         for (Replica replica : explanation.replicas()) {
-            KeyAccount account = replica.account();
+            KeyReplicaState account = replica.account();
             if (replica.role() != Role.OWNER) {
                 continue;
             }
             boolean absentForSure =
-                    account != null && (account.vote() == KeyAccount.Vote.FULL || account.in(Space.LIVE) != null);
+                    account != null && (account.vote() == KeyReplicaState.Vote.FULL || account.in(Space.LIVE) != null);
             if (account == null || !account.unreadable().isEmpty() || !absentForSure) {
                 unknown = true;
             } else {
@@ -114,7 +114,7 @@ public final class ExplainRoutes implements AdminRoutes {
         ObjectNode json = Json.object();
         json.put("node", view.name(replica.node()));
         json.put("role", replica.role().text());
-        KeyAccount account = replica.account();
+        KeyReplicaState account = replica.account();
         if (account == null) {
             json.put("status", "silent");
             json.put("reason", replica.failure());
@@ -125,8 +125,8 @@ public final class ExplainRoutes implements AdminRoutes {
         if (!account.unreadable().isEmpty()) {
             account.unreadable().forEach(json.putArray("unreadable")::add);
         }
-        if (account.vote() != KeyAccount.Vote.FULL) {
-            json.put("vote", account.vote() == KeyAccount.Vote.NONE ? "none" : "no-absence");
+        if (account.vote() != KeyReplicaState.Vote.FULL) {
+            json.put("vote", account.vote() == KeyReplicaState.Vote.NONE ? "none" : "no-absence");
         }
         json.put("lastRepair", instant(account.lastRepairMillis()));
         if (live != null) {

@@ -4,7 +4,7 @@ import io.gramme.node.membership.ClusterView;
 import io.gramme.node.membership.ClusterView.PeerView;
 import io.gramme.node.membership.Condition;
 import io.gramme.node.membership.Liveness;
-import io.gramme.node.membership.PeerTrouble;
+import io.gramme.node.membership.PeerProblem;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ final class HealthReasons {
                     add(reasons, member.name(), condition.text(), text, next(condition, member.name()));
                 }
             }
-            for (PeerTrouble trouble : peer.troubles()) {
+            for (PeerProblem trouble : peer.troubles()) {
                 add(reasons, member.name(), trouble.text(), trouble.meaning(self), next(trouble, member, self));
             }
         }
@@ -91,8 +91,7 @@ final class HealthReasons {
             case SHARD_STUCK -> "is stalled: an event loop or its disk is not making progress";
             case RESTORED -> "is running on a restored disk and is waiting for its new generation";
             case CERTIFICATE_FILES ->
-                "still uses its old certificate: its TLS files are unusable;"
-                        + " see its log for the cause";
+                "still uses its old certificate: its TLS files are unusable;" + " see its log for the cause";
             case CERTIFICATE_ENDS ->
                 "uses a certificate that has expired or expires soon: renew its" + " tls.cert file";
             case CLOCK_AHEAD -> "does not timestamp new versions: its clock is ahead of its peers' clocks";
@@ -103,8 +102,7 @@ final class HealthReasons {
         return switch (condition) {
             case DISK_FULL ->
                 "gramme node compact " + name + " reclaims dead space; gramme node info " + name + " shows how much";
-            case SHARD_STUCK ->
-                "gramme debug bundle to save a thread dump, then gramme node restart on its machine";
+            case SHARD_STUCK -> "gramme debug bundle to save a thread dump, then gramme node restart on its machine";
             case RESTORED -> "gramme cluster events --node " + name + "; it needs a majority of the nodes";
             case CERTIFICATE_FILES -> "gramme cluster events --node " + name + " --alarms";
             case CERTIFICATE_ENDS -> "gramme cert renew on the machine that has the CA";
@@ -113,7 +111,7 @@ final class HealthReasons {
         };
     }
 
-    private static String next(PeerTrouble trouble, Member member, String self) {
+    private static String next(PeerProblem trouble, Member member, String self) {
         String peer = member.addresses().peer();
         return switch (trouble) {
             case FLAPPING -> "gramme cluster events --node " + member.name() + ", and gramme doctor on its machine";

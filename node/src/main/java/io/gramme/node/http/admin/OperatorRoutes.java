@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.node.background.Task;
 import io.gramme.node.background.Tasks;
-import io.gramme.node.config.ConfigResult.Shown;
+import io.gramme.node.config.ConfigResult.EffectiveSetting;
 import io.gramme.node.config.GrammeConfig.LogLevel;
 import io.gramme.node.http.exchange.HttpExchange;
 import io.gramme.node.http.exchange.Json;
@@ -47,7 +47,8 @@ public final class OperatorRoutes implements AdminRoutes {
      * @param levels sets a logger's level; an empty name selects all of the node's own loggers
      * @param newest the latest log lines, oldest first
      */
-    public record Settings(List<Shown> inForce, BiConsumer<String, LogLevel> levels, Supplier<List<String>> newest) {}
+    public record Settings(
+            List<EffectiveSetting> inForce, BiConsumer<String, LogLevel> levels, Supplier<List<String>> newest) {}
 
     public OperatorRoutes(Ports ports, Settings settings) {
         this.ports = ports;
@@ -129,7 +130,7 @@ public final class OperatorRoutes implements AdminRoutes {
     private void config(HttpExchange exchange) {
         ObjectNode json = Json.object();
         ArrayNode all = json.putArray("settings");
-        for (Shown setting : settings.inForce()) {
+        for (EffectiveSetting setting : settings.inForce()) {
             all.addObject()
                     .put("key", setting.key())
                     .put("value", setting.text())

@@ -10,8 +10,8 @@ import io.gramme.node.http.exchange.Problem;
 import io.gramme.node.http.exchange.Query;
 import io.gramme.node.http.exchange.RouteTable;
 import io.gramme.node.membership.ClusterViews;
-import io.gramme.node.topology.PlanAnswer;
 import io.gramme.node.topology.PlanEdit;
+import io.gramme.node.topology.PlanResult;
 import io.gramme.node.topology.PlanService;
 import io.gramme.node.topology.PlanView;
 import io.gramme.ring.plan.PlanCost;
@@ -135,7 +135,8 @@ public final class PlanRoutes implements AdminRoutes {
             List<String> lost = new ArrayList<>();
             json.path("lost").forEach(name -> lost.add(name.asText()));
             if (lost.isEmpty()) {
-                exchange.problem(Problem.invalidParameter("the body must list the lost nodes: {\"lost\": [\"n1\", ...]}"));
+                exchange.problem(
+                        Problem.invalidParameter("the body must list the lost nodes: {\"lost\": [\"n1\", ...]}"));
             } else {
                 answer(exchange, desk.recover(lost));
             }
@@ -143,11 +144,11 @@ public final class PlanRoutes implements AdminRoutes {
         });
     }
 
-    private void answer(HttpExchange exchange, PlanAnswer answer) {
-        if (answer instanceof PlanAnswer.Staged staged) {
+    private void answer(HttpExchange exchange, PlanResult answer) {
+        if (answer instanceof PlanResult.Staged staged) {
             exchange.put(HttpHeaders.ETAG, '"' + staged.plan().etag() + '"');
             exchange.json(200, document(staged.plan()));
-        } else if (answer instanceof PlanAnswer.Decided decided) {
+        } else if (answer instanceof PlanResult.Decided decided) {
             exchange.epoch(decided.epoch());
             exchange.json(200, Json.object().put("epoch", HttpExchange.text(decided.epoch())));
         } else {
@@ -155,17 +156,17 @@ public final class PlanRoutes implements AdminRoutes {
         }
     }
 
-    static Problem problem(PlanAnswer answer) {
-        if (answer instanceof PlanAnswer.NothingStaged) {
+    static Problem problem(PlanResult answer) {
+        if (answer instanceof PlanResult.NothingStaged) {
             return Problem.of(404, "no-plan", "no plan is staged on this node");
-        } else if (answer instanceof PlanAnswer.OtherPlan other) {
+        } else if (answer instanceof PlanResult.OtherPlan other) {
             return Problem.of(
                     412,
                     "precondition-failed",
                     "a different plan is staged on this node, \"" + other.etag() + "\": review it first");
-        } else if (answer instanceof PlanAnswer.Lost lost) {
+        } else if (answer instanceof PlanResult.Lost lost) {
             return Problem.of(409, "conflict", lost.text());
-        } else if (answer instanceof PlanAnswer.Unknown unknown) {
+        } else if (answer instanceof PlanResult.Unknown unknown) {
             return Problem.of(
                     504,
                     "quorum-timeout",
@@ -173,7 +174,7 @@ public final class PlanRoutes implements AdminRoutes {
                             ? "no majority of the voters (deciders) responded in time; the change may still take effect"
                             : "no majority of the voters (deciders) responded; nothing was changed");
         }
-        PlanAnswer.Refused refused = (PlanAnswer.Refused) answer;
+        PlanResult.Refused refused = (PlanResult.Refused) answer;
         int status = refused.reason().equals("unknown-node") ? 404 : 409;
         return Problem.of(status, refused.reason(), refused.text());
     }

@@ -11,7 +11,7 @@ import io.gramme.node.http.exchange.RouteTable;
 import io.gramme.node.membership.ClusterView;
 import io.gramme.node.membership.ClusterViews;
 import io.gramme.node.repair.AntiEntropy.PairView;
-import io.gramme.node.repair.Exchanged;
+import io.gramme.node.repair.ExchangeResult;
 import io.gramme.node.repair.NodeRepair;
 import io.gramme.node.repair.RepairView;
 import io.gramme.ring.Ring;
@@ -49,7 +49,9 @@ public final class RepairRoutes implements AdminRoutes {
             exchange.problem(query.problem());
         } else if (partition != null && !ring.isOwner(partition, views.current().selfIndex())) {
             exchange.problem(Problem.of(
-                    409, "conflict", "this node does not own partition " + partition + "; send the request to one of its owners"));
+                    409,
+                    "conflict",
+                    "this node does not own partition " + partition + "; send the request to one of its owners"));
         } else {
             TaskRoutes.accepted(exchange, repair.start(partition));
         }
@@ -86,7 +88,7 @@ public final class RepairRoutes implements AdminRoutes {
         if (pair.secondsAgo() >= 0) {
             json.put("lastRoundSecondsAgo", pair.secondsAgo());
         }
-        Exchanged last = pair.last();
+        ExchangeResult last = pair.last();
         if (last != null) {
             ObjectNode exchange = json.putObject("lastExchange")
                     .put("pulled", last.pulled())

@@ -9,10 +9,10 @@ import io.gramme.node.http.exchange.Query;
 import io.gramme.node.http.exchange.RouteTable;
 import io.gramme.node.metrics.ObjectiveMetrics.Objective;
 import io.gramme.node.requests.Bottleneck;
-import io.gramme.node.requests.Budget;
 import io.gramme.node.requests.Counts.Count;
+import io.gramme.node.requests.ErrorBudget;
 import io.gramme.node.requests.NodeRequests;
-import io.gramme.node.requests.NodeRequests.Heard;
+import io.gramme.node.requests.NodeRequests.ShardResults;
 import io.gramme.node.requests.Phases;
 import io.gramme.node.requests.Phases.Replica;
 import io.gramme.node.requests.RecentRequests.Top;
@@ -66,7 +66,7 @@ public final class RequestRoutes implements AdminRoutes {
     }
 
     /** Starts a response document, listing any shards that did not respond. */
-    private static ObjectNode document(Heard<?> heard) {
+    private static ObjectNode document(ShardResults<?> heard) {
         ObjectNode json = Json.object();
         if (!heard.silent().isEmpty()) {
             ArrayNode silent = json.putArray("silentShards");
@@ -192,7 +192,11 @@ public final class RequestRoutes implements AdminRoutes {
     }
 
     private static <T> void answer(
-            HttpExchange exchange, Wanted wanted, String list, Heard<Top<T>> heard, BiConsumer<T, ObjectNode> name) {
+            HttpExchange exchange,
+            Wanted wanted,
+            String list,
+            ShardResults<Top<T>> heard,
+            BiConsumer<T, ObjectNode> name) {
         Top<T> top = heard.what();
         ObjectNode json = document(heard);
         json.put("seconds", Math.round(top.nanos() / 1e8) / 1e1);
@@ -233,7 +237,7 @@ public final class RequestRoutes implements AdminRoutes {
         }));
     }
 
-    private static ObjectNode document(byte[] bucket, ServiceLevel level, Objective objective, Budget budget) {
+    private static ObjectNode document(byte[] bucket, ServiceLevel level, Objective objective, ErrorBudget budget) {
         ObjectNode json = Json.object();
         if (bucket.length == 0) {
             json.put("others", true);

@@ -45,7 +45,7 @@ public final class SnapshotRoutes implements AdminRoutes {
         if (!good) {
             exchange.problem(Problem.invalidParameter(
                     "a snapshot name must have 1 to 64 letters, digits, dots or dashes, and start with a"
- + " letter or digit"));
+                            + " letter or digit"));
         }
         return good;
     }
@@ -75,7 +75,7 @@ public final class SnapshotRoutes implements AdminRoutes {
             json.put(
                     "restore",
                     "gramme snapshot restore PATH DIRECTORY restores a part into an empty directory, from"
- + " which a node can start");
+                            + " which a node can start");
             exchange.json(200, json);
         });
     }
@@ -113,8 +113,9 @@ public final class SnapshotRoutes implements AdminRoutes {
             String id = json == null ? "" : json.path("id").asText("");
             List<Part> parts = json == null ? List.of() : parts(json);
             if (id.isEmpty() || id.length() > MOST_TEXT || parts.isEmpty()) {
-                exchange.problem(Problem.invalidParameter(
-                        "the body must have the form {\"id\": TEXT, \"parts\": [{\"node\": NAME, \"problem\": TEXT}]}"));
+                exchange.problem(
+                        Problem.invalidParameter(
+                                "the body must have the form {\"id\": TEXT, \"parts\": [{\"node\": NAME, \"problem\": TEXT}]}"));
             } else if (isName(exchange, name) && isReady(exchange)) {
                 snapshots.describe(name, id, parts, found -> {
                     if (found) {

@@ -33,7 +33,8 @@ public final class TaskRoutes implements AdminRoutes {
     /** Responds with 202 and the task's location, or with 503 if the task could not start. */
     static void accepted(HttpExchange exchange, @Nullable Task task) {
         if (task == null) {
-            exchange.problem(Problem.of(503, "overloaded", Tasks.KEPT + " tasks are already running, which is the limit"));
+            exchange.problem(
+                    Problem.of(503, "overloaded", Tasks.KEPT + " tasks are already running, which is the limit"));
             return;
         }
         exchange.follower().onTask(task);
@@ -63,7 +64,9 @@ public final class TaskRoutes implements AdminRoutes {
             exchange.json(202, document(task));
         } else {
             exchange.problem(Problem.of(
-                    409, "conflict", "the task has already ended: " + task.state().text()));
+                    409,
+                    "conflict",
+                    "the task has already ended: " + task.state().text()));
         }
     }
 

@@ -2,15 +2,15 @@ package io.gramme.node.http.admin;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.node.access.TokenBook.Standing;
-import io.gramme.node.access.TokenEditor;
-import io.gramme.node.access.TokenEditor.Done;
-import io.gramme.node.access.TokenEditor.Edited;
-import io.gramme.node.access.TokenEditor.Listed;
-import io.gramme.node.access.TokenEditor.Maker;
-import io.gramme.node.access.TokenEditor.Refused;
-import io.gramme.node.access.TokenHash;
-import io.gramme.node.access.TokenTerms;
+import io.gramme.node.access.AccessTokenEditor;
+import io.gramme.node.access.AccessTokenEditor.AccessTokenCreator;
+import io.gramme.node.access.AccessTokenEditor.Done;
+import io.gramme.node.access.AccessTokenEditor.Edited;
+import io.gramme.node.access.AccessTokenEditor.Listed;
+import io.gramme.node.access.AccessTokenEditor.Refused;
+import io.gramme.node.access.AccessTokenHash;
+import io.gramme.node.access.AccessTokenSpec;
+import io.gramme.node.access.AccessTokenTable.AccessTokenStatus;
 import io.gramme.node.config.GrammeConfig.Permission;
 import io.gramme.node.http.exchange.HttpExchange;
 import io.gramme.node.http.exchange.Json;
@@ -33,11 +33,11 @@ public final class TokenRoutes implements AdminRoutes {
 
     private static final int SECRET_LONGS = 4;
 
-    private final TokenEditor tokens;
+    private final AccessTokenEditor tokens;
     private final Randomness secrets;
 
     /** @param secrets a cryptographically secure source of randomness */
-    public TokenRoutes(TokenEditor tokens, Randomness secrets) {
+    public TokenRoutes(AccessTokenEditor tokens, Randomness secrets) {
         this.tokens = tokens;
         this.secrets = secrets;
     }
@@ -50,7 +50,7 @@ public final class TokenRoutes implements AdminRoutes {
                 ALL,
                 exchange -> OperatorRoutes.withBody(exchange, json -> {
                     try {
-                        create(exchange, TokenDraft.of(json));
+                        create(exchange, CreateTokenRequest.of(json));
                     } catch (IllegalArgumentException wrong) {
                         exchange.problem(Problem.invalidParameter(String.valueOf(wrong.getMessage())));
                     }
@@ -77,7 +77,7 @@ public final class TokenRoutes implements AdminRoutes {
         exchange.json(200, json);
     }
 
-    private static String state(Standing standing) {
+    private static String state(AccessTokenStatus standing) {
         return switch (standing) {
             case GOOD -> "active";
             case REPLACED -> "replaced";
@@ -91,7 +91,7 @@ public final class TokenRoutes implements AdminRoutes {
         return Instant.ofEpochMilli(millis).toString();
     }
 
-    private static void describe(ObjectNode json, TokenTerms terms, long expiresMillis) {
+    private static void describe(ObjectNode json, AccessTokenSpec terms, long expiresMillis) {
         json.put("name", terms.name());
         ArrayNode allow = json.putArray("allow");
         terms.allowed().stream().map(Permission::text).forEach(allow::add);
@@ -108,13 +108,13 @@ public final class TokenRoutes implements AdminRoutes {
         }
     }
 
-    private void create(HttpExchange exchange, TokenDraft draft) {
+    private void create(HttpExchange exchange, CreateTokenRequest draft) {
         String token = secret();
         tokens.create(
-                TokenHash.of(token),
+                AccessTokenHash.of(token),
                 draft.terms(),
                 draft.lifetimeMillis(),
-                new Maker(exchange.who(), () -> exchange.pass().isGood()),
+                new AccessTokenCreator(exchange.who(), () -> exchange.pass().isGood()),
                 exchange.safely(edited -> {
                     if (edited instanceof Done done) {
                         ObjectNode json = Json.object().put("token", token);
@@ -157,8 +157,7 @@ public final class TokenRoutes implements AdminRoutes {
         names(json.putArray("olderNodes"), done.reach().older());
         ArrayNode notes = json.putArray("notes");
         if (done.first()) {
-            notes.add(
-                    "this is the first token: every request now needs one, including those of connected clients");
+            notes.add("this is the first token: every request now needs one, including those of connected clients");
         }
         if (done.reach().waiting()) {
             notes.add(

@@ -6,10 +6,10 @@ import io.gramme.node.http.exchange.HttpExchange;
 import io.gramme.node.http.exchange.Json;
 import io.gramme.node.http.exchange.Problem;
 import io.gramme.node.http.exchange.RouteTable;
-import io.gramme.node.membership.SpokenLevels.Speaker;
+import io.gramme.node.membership.SupportedLevels.NodeLevel;
 import io.gramme.node.topology.LevelService;
-import io.gramme.node.topology.LevelService.Standing;
-import io.gramme.node.topology.PlanAnswer;
+import io.gramme.node.topology.LevelService.FeatureLevelStatus;
+import io.gramme.node.topology.PlanResult;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/admin/upgrade}: reports the feature level and the nodes that hold it back, and raises it. */
@@ -29,7 +29,7 @@ public final class UpgradeRoutes implements AdminRoutes {
                 "POST",
                 UPGRADE,
                 exchange -> levels.raise(answer -> {
-                    if (answer instanceof PlanAnswer.Decided decided) {
+                    if (answer instanceof PlanResult.Decided decided) {
                         exchange.epoch(decided.epoch());
                         answer(exchange, levels.standing());
                     } else {
@@ -38,7 +38,7 @@ public final class UpgradeRoutes implements AdminRoutes {
                 }));
     }
 
-    private static void answer(HttpExchange exchange, @Nullable Standing standing) {
+    private static void answer(HttpExchange exchange, @Nullable FeatureLevelStatus standing) {
         if (standing == null) {
             exchange.problem(Problem.noRing());
             return;
@@ -48,7 +48,7 @@ public final class UpgradeRoutes implements AdminRoutes {
                 .put("possible", standing.possible().number())
                 .put("newest", standing.newest().number());
         ArrayNode holders = json.putArray("heldBackBy");
-        for (Speaker one : standing.holders()) {
+        for (NodeLevel one : standing.holders()) {
             holders.addObject()
                     .put("node", one.name())
                     .put("state", one.liveness().text())

@@ -3,8 +3,8 @@ package io.gramme.node.http.audit;
 import io.gramme.node.audit.AuditLog;
 import io.gramme.node.background.Task;
 import io.gramme.node.http.exchange.HttpExchange;
+import io.gramme.node.http.exchange.LogThrottle;
 import io.gramme.node.http.exchange.Problem;
-import io.gramme.node.http.exchange.Sparing;
 import io.gramme.node.runtime.Clock;
 import java.time.Instant;
 import java.util.function.Supplier;
@@ -23,14 +23,14 @@ public final class AuditTrail {
     private final AuditLog log;
     private final Supplier<String> node;
     private final Clock clock;
-    private final Sparing refused;
+    private final LogThrottle refused;
 
     /** @param node this node's name */
     public AuditTrail(AuditLog log, Supplier<String> node, Clock clock) {
         this.log = log;
         this.node = node;
         this.clock = clock;
-        this.refused = new Sparing(clock, REFUSED_A_MINUTE);
+        this.refused = new LogThrottle(clock, REFUSED_A_MINUTE);
     }
 
     /** Whether the request's method may change state. */
@@ -48,18 +48,18 @@ public final class AuditTrail {
      */
     public void follow(HttpExchange exchange, String pattern) {
         if (changes(exchange)) {
-            exchange.follow(new Deed(exchange, pattern));
+            exchange.follow(new PendingAuditEvent(exchange, pattern));
         }
     }
 
-    private final class Deed implements HttpExchange.Follower {
+    private final class PendingAuditEvent implements HttpExchange.ExchangeObserver {
         private final HttpExchange exchange;
         private final String pattern;
         private byte[] body = new byte[0];
         private String facts = "";
         private @Nullable Task task;
 
-        Deed(HttpExchange exchange, String pattern) {
+        PendingAuditEvent(HttpExchange exchange, String pattern) {
             this.exchange = exchange;
             this.pattern = pattern;
         }
@@ -103,8 +103,9 @@ public final class AuditTrail {
         }
 
         private void tell(String outcome, String why) {
-            String what = cut(DeedWords.of(exchange.method().name(), pattern, exchange.path(), exchange.query(), body)
-                    + (facts.isEmpty() ? "" : " (" + facts + ")"));
+            String what =
+                    cut(AuditActions.of(exchange.method().name(), pattern, exchange.path(), exchange.query(), body)
+                            + (facts.isEmpty() ? "" : " (" + facts + ")"));
             add(new AuditEvent(exchange.who(), exchange.from(), what, outcome, cut(why), exchange.requestId()));
         }
     }

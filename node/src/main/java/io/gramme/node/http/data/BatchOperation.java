@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.access.Grant;
 import io.gramme.node.causality.CausalContext;
 import io.gramme.node.causality.Content;
-import io.gramme.node.causality.ContextTokens;
+import io.gramme.node.causality.EncodedContexts;
 import io.gramme.node.causality.RequestId;
 import io.gramme.node.causality.ValueBytes;
 import io.gramme.node.config.GrammeConfig.Permission;
@@ -15,7 +15,7 @@ import io.gramme.node.http.exchange.Durations;
 import io.gramme.node.http.exchange.HttpText;
 import io.gramme.node.http.exchange.Problem;
 import io.gramme.node.http.exchange.RequestIds;
-import io.gramme.node.http.exchange.SentJson;
+import io.gramme.node.http.exchange.VerbatimJson;
 import io.gramme.node.requests.Phases;
 import io.gramme.node.runtime.Invariants;
 import io.gramme.ring.Key;
@@ -66,7 +66,7 @@ record BatchOperation(
             "idempotencyKey");
 
     /** The state that all operations of a batch share. */
-    record Terms(ContextTokens tokens, Grant grant, long nowMillis) {}
+    record Terms(EncodedContexts tokens, Grant grant, long nowMillis) {}
 
     /** Parses one operation. Invalid input is reported in {@code problem}, never thrown. */
     static BatchOperation read(JsonNode json, Terms terms) {
@@ -155,17 +155,18 @@ record BatchOperation(
         String usual = json.has("value") ? "application/json" : json.has("text") ? "text/plain; charset=utf-8" : "";
         String type = json.has("contentType") ? text(json, "contentType") : usual;
         if (type.length() > KvWrites.MAX_CONTENT_TYPE || !HttpText.isHeaderValue(type)) {
-            throw new Refused(Problem.invalidParameter("contentType must be a valid header value of at most 255 characters"));
+            throw new Refused(
+                    Problem.invalidParameter("contentType must be a valid header value of at most 255 characters"));
         }
         byte[] value = json.has("value")
-                ? SentJson.value(json).getBytes(StandardCharsets.UTF_8)
+                ? VerbatimJson.value(json).getBytes(StandardCharsets.UTF_8)
                 : json.has("text") ? text(json, "text").getBytes(StandardCharsets.UTF_8) : base64(json, "base64");
         long expiry = 0;
         if (json.has("ttl")) {
             Long millis = Durations.lifetime(json.path("ttl").asText());
             if (millis == null || millis < 1 || millis > KvWrites.MAX_TTL_MILLIS) {
-                throw new Refused(
-                        Problem.invalidParameter("ttl must be a duration with a unit, such as \"30m\", up to 20 years"));
+                throw new Refused(Problem.invalidParameter(
+                        "ttl must be a duration with a unit, such as \"30m\", up to 20 years"));
             }
             expiry = nowMillis + millis;
         }
@@ -179,7 +180,8 @@ record BatchOperation(
         for (Map.Entry<String, JsonNode> field : json.properties()) {
             String value = field.getValue().asText();
             if (!HttpText.isToken(field.getKey()) || !HttpText.isHeaderValue(value)) {
-                throw new Refused(Problem.invalidParameter("metadata entry is not a valid HTTP header: " + field.getKey()));
+                throw new Refused(
+                        Problem.invalidParameter("metadata entry is not a valid HTTP header: " + field.getKey()));
             }
             metadata.put(field.getKey().toLowerCase(java.util.Locale.ROOT), value);
         }

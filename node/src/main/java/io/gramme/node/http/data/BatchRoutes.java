@@ -14,7 +14,7 @@ import io.gramme.node.http.exchange.Json;
 import io.gramme.node.http.exchange.JsonLines;
 import io.gramme.node.http.exchange.Problem;
 import io.gramme.node.http.exchange.Query;
-import io.gramme.node.http.exchange.SentJson;
+import io.gramme.node.http.exchange.VerbatimJson;
 import io.gramme.node.requests.Phases;
 import io.gramme.node.requests.SlowRequest;
 import io.gramme.node.requests.SpanNames;
@@ -73,15 +73,15 @@ public final class BatchRoutes {
         });
     }
 
-    /** @throws SentJson.Unreadable if the body is not a list of operations */
-    private static List<JsonNode> operations(byte[] body, boolean lines) throws SentJson.Unreadable {
+    /** @throws VerbatimJson.Unreadable if the body is not a list of operations */
+    private static List<JsonNode> operations(byte[] body, boolean lines) throws VerbatimJson.Unreadable {
         if (lines) {
-            return SentJson.lines(body, MOST + 1);
+            return VerbatimJson.lines(body, MOST + 1);
         }
-        JsonNode json = SentJson.document(body);
+        JsonNode json = VerbatimJson.document(body);
         JsonNode list = json.isArray() ? json : json.path("operations");
         if (!list.isArray()) {
-            throw new SentJson.Unreadable("it has no operations");
+            throw new VerbatimJson.Unreadable("it has no operations");
         }
         List<JsonNode> operations = new ArrayList<>();
         list.forEach(operations::add);
@@ -92,7 +92,7 @@ public final class BatchRoutes {
         List<JsonNode> operations;
         try {
             operations = operations(body, lines);
-        } catch (SentJson.Unreadable why) {
+        } catch (VerbatimJson.Unreadable why) {
             exchange.problem(Problem.invalidParameter("the body must be {\"operations\": [...]} or, as "
                     + JsonLines.TYPE + ", one operation per line: " + why.getMessage()));
             return;

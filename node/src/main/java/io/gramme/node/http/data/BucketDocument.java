@@ -137,8 +137,7 @@ record BucketDocument(BucketSettings settings, @Nullable String problem) {
             case "" -> null;
             case "keep" -> Siblings.KEEP;
             case "lww" -> Siblings.LWW;
-            default ->
-                throw new IllegalArgumentException("siblings is " + value + ", expected \"keep\" or \"lww\"");
+            default -> throw new IllegalArgumentException("siblings is " + value + ", expected \"keep\" or \"lww\"");
         };
     }
 
@@ -161,8 +160,7 @@ record BucketDocument(BucketSettings settings, @Nullable String problem) {
         try {
             return Objectives.answered(value.asText());
         } catch (IllegalArgumentException none) {
-            throw new IllegalArgumentException(
-                    "availability is " + value + ", expected " + Objectives.ANSWERED, none);
+            throw new IllegalArgumentException("availability is " + value + ", expected " + Objectives.ANSWERED, none);
         }
     }
 

@@ -86,8 +86,8 @@ public final class BucketRoutes {
                 return;
             }
             if (json.has("n") && json.path("n").asInt() != replicas()) {
-                exchange.problem(Problem.invalidParameter(
-                        "n is fixed for the whole cluster at bootstrap: it is " + replicas() + ", not " + json.path("n")));
+                exchange.problem(Problem.invalidParameter("n is fixed for the whole cluster at bootstrap: it is "
+                        + replicas() + ", not " + json.path("n")));
                 return;
             }
             int replicas = replicas();

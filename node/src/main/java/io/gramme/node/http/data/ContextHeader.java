@@ -1,8 +1,8 @@
 package io.gramme.node.http.data;
 
 import io.gramme.node.causality.CausalContext;
-import io.gramme.node.causality.ContextTokens;
-import io.gramme.node.causality.TokenOutcome;
+import io.gramme.node.causality.DecodedContext;
+import io.gramme.node.causality.EncodedContexts;
 import io.gramme.node.http.exchange.Problem;
 import io.gramme.ring.Key;
 import org.jspecify.annotations.Nullable;
@@ -10,17 +10,17 @@ import org.jspecify.annotations.Nullable;
 /** The result of decoding a context header: a causal context, an error, or neither if the header is absent. */
 record ContextHeader(
         @Nullable CausalContext context, @Nullable Problem problem) {
-    static ContextHeader of(ContextTokens tokens, Key key, @Nullable String token) {
+    static ContextHeader of(EncodedContexts tokens, Key key, @Nullable String token) {
         if (token == null) {
             return new ContextHeader(null, null);
         }
-        TokenOutcome outcome = tokens.decode(key, token.strip());
-        if (outcome instanceof TokenOutcome.Valid valid) {
+        DecodedContext outcome = tokens.decode(key, token.strip());
+        if (outcome instanceof DecodedContext.Valid valid) {
             return new ContextHeader(valid.context(), null);
         }
-        String why = outcome instanceof TokenOutcome.Malformed malformed
+        String why = outcome instanceof DecodedContext.Malformed malformed
                 ? "it is malformed: " + malformed.reason()
-                : outcome instanceof TokenOutcome.OtherKey
+                : outcome instanceof DecodedContext.OtherKey
                         ? "it belongs to another key"
                         : "it was not issued by this cluster";
         return new ContextHeader(null, Problem.of(400, "invalid-context", "the context is invalid: " + why));

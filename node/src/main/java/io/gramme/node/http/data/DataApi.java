@@ -95,8 +95,8 @@ public final class DataApi {
     }
 
     private static void nothingHere(HttpExchange exchange) {
-        exchange.problem(Problem.of(
-                404, "no-such-route", "no route matches this path; see /openapi.yaml on the admin port"));
+        exchange.problem(
+                Problem.of(404, "no-such-route", "no route matches this path; see /openapi.yaml on the admin port"));
     }
 
     /** Responds to a request that could not be decoded or has an invalid head. */

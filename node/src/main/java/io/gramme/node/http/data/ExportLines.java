@@ -1,7 +1,7 @@
 package io.gramme.node.http.data;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.node.causality.ContextTokens;
+import io.gramme.node.causality.EncodedContexts;
 import io.gramme.node.causality.LiveView;
 import io.gramme.node.http.exchange.JsonLines;
 import io.gramme.ring.Key;
@@ -15,7 +15,7 @@ import java.util.List;
 public final class ExportLines {
     private static final int KEY_BYTES = 32;
 
-    private final Shown shown = new Shown(new ContextTokens(List.of(new byte[KEY_BYTES])));
+    private final ValueResponses shown = new ValueResponses(new EncodedContexts(List.of(new byte[KEY_BYTES])));
 
     /** Returns the line, including its terminator, for a key with at least one value. */
     public byte[] line(Key key, LiveView view) {

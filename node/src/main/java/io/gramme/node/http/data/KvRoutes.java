@@ -90,7 +90,8 @@ public final class KvRoutes {
                     exchange.problem(Problem.invalidParameter(
                             "the key is empty; it must have 1 to 1024 bytes: /v1/kv/{bucket}/{key}"));
                 } else {
-                    exchange.methodNotAllowed("GET, HEAD, POST", "; to address a value, add its key: /v1/kv/{bucket}/{key}");
+                    exchange.methodNotAllowed(
+                            "GET, HEAD, POST", "; to address a value, add its key: /v1/kv/{bucket}/{key}");
                 }
             }
             default -> exchange.methodNotAllowed("GET, HEAD, POST");
@@ -198,15 +199,15 @@ public final class KvRoutes {
             } else if (Negotiation.ofValue(
                             exchange.header(HttpHeaders.ACCEPT),
                             sibling.content().contentType())
-                    != Shown.Accepted.ANY) {
+                    != ValueResponses.Accepted.ANY) {
                 notAcceptable(exchange, sibling.content().contentType(), "");
             } else {
                 services.shown().sibling(exchange, key, view, sibling);
             }
             return;
         }
-        Shown.Accepted accepted = Negotiation.ofView(exchange.header(HttpHeaders.ACCEPT), view);
-        if (accepted == Shown.Accepted.NONE) {
+        ValueResponses.Accepted accepted = Negotiation.ofView(exchange.header(HttpHeaders.ACCEPT), view);
+        if (accepted == ValueResponses.Accepted.NONE) {
             String valueType = view.siblings().get(0).content().contentType();
             notAcceptable(exchange, valueType, "; also offered: " + Headers.SIBLINGS_JSON);
             return;
@@ -214,7 +215,7 @@ public final class KvRoutes {
         String match = exchange.header(HttpHeaders.IF_MATCH);
         if (match != null && !Etags.match(match, view.etag())) {
             services.shown().context(exchange, key, view.context());
-            exchange.put(HttpHeaders.ETAG, Shown.etag(view, false));
+            exchange.put(HttpHeaders.ETAG, ValueResponses.etag(view, false));
             exchange.problem(Problem.of(412, "precondition-failed", "the key's ETag does not match"));
             return;
         }
@@ -243,7 +244,7 @@ public final class KvRoutes {
 
     /** Returns the ETag of the representation for this client; the document and the raw value differ. */
     private static String etag(HttpExchange exchange, LiveView view) {
-        Shown.Accepted accepted = Negotiation.ofView(exchange.header(HttpHeaders.ACCEPT), view);
-        return Shown.etag(view, view.siblings().size() > 1 || accepted == Shown.Accepted.DOCUMENT);
+        ValueResponses.Accepted accepted = Negotiation.ofView(exchange.header(HttpHeaders.ACCEPT), view);
+        return ValueResponses.etag(view, view.siblings().size() > 1 || accepted == ValueResponses.Accepted.DOCUMENT);
     }
 }

@@ -8,11 +8,11 @@ import io.gramme.node.coordinator.RequestFailure;
 import io.gramme.node.coordinator.WriteRequest;
 import io.gramme.node.coordinator.WriteResult;
 import io.gramme.node.http.exchange.Conditions;
-import io.gramme.node.http.exchange.Escaped;
 import io.gramme.node.http.exchange.Headers;
 import io.gramme.node.http.exchange.HttpExchange;
 import io.gramme.node.http.exchange.HttpSettings;
 import io.gramme.node.http.exchange.KvPath;
+import io.gramme.node.http.exchange.PercentEncoding;
 import io.gramme.node.http.exchange.Problem;
 import io.gramme.node.http.exchange.Query;
 import io.gramme.node.http.exchange.RequestIds;
@@ -136,14 +136,18 @@ final class KvWrites {
         if (created) {
             exchange.put(
                     HttpHeaders.LOCATION,
-                    KvPath.VALUES + Escaped.segment(key.bucket()) + "/" + Escaped.segment(key.name()));
+                    KvPath.VALUES + PercentEncoding.segment(key.bucket()) + "/" + PercentEncoding.segment(key.name()));
         }
         if (written.view() != null && !created && !written.view().isNotFound()) {
             // The write has already happened, so it can no longer be rejected with 406.
-            boolean document =
-                    Negotiation.ofView(exchange.header(HttpHeaders.ACCEPT), written.view()) == Shown.Accepted.DOCUMENT;
+            boolean document = Negotiation.ofView(exchange.header(HttpHeaders.ACCEPT), written.view())
+                    == ValueResponses.Accepted.DOCUMENT;
             services.shown()
-                    .view(exchange, key, written.view(), document ? Shown.Accepted.DOCUMENT : Shown.Accepted.ANY);
+                    .view(
+                            exchange,
+                            key,
+                            written.view(),
+                            document ? ValueResponses.Accepted.DOCUMENT : ValueResponses.Accepted.ANY);
             return;
         }
         services.shown().context(exchange, key, written.context());
@@ -198,7 +202,7 @@ final class KvWrites {
         long time = id == null ? services.clock().wallMillis() : 0;
         long high = id == null ? services.randomness().nextLong() : id.high();
         long low = id == null ? services.randomness().nextLong() : id.low();
-        return ServerMadeKey.of(time, high, low).getBytes(StandardCharsets.US_ASCII);
+        return GeneratedKey.of(time, high, low).getBytes(StandardCharsets.US_ASCII);
     }
 
     private static Map<String, String> metadata(HttpExchange exchange) {

@@ -8,12 +8,12 @@ import io.gramme.node.coordinator.ListResult;
 import io.gramme.node.coordinator.ListResult.Listed;
 import io.gramme.node.coordinator.ListResult.Page;
 import io.gramme.node.coordinator.RequestFailure;
-import io.gramme.node.http.exchange.Escaped;
 import io.gramme.node.http.exchange.Headers;
 import io.gramme.node.http.exchange.HttpExchange;
 import io.gramme.node.http.exchange.HttpSettings;
 import io.gramme.node.http.exchange.Json;
 import io.gramme.node.http.exchange.JsonLines;
+import io.gramme.node.http.exchange.PercentEncoding;
 import io.gramme.node.http.exchange.Problem;
 import io.gramme.node.http.exchange.Query;
 import io.gramme.ring.Key;
@@ -45,7 +45,7 @@ final class ListRoutes {
     }
 
     /** The parsed request; {@code limit} is {@code null} if the client gave none. */
-    private record Asked(
+    private record ListParameters(
             byte[] bucket,
             byte[] prefix,
             long from,
@@ -75,7 +75,7 @@ final class ListRoutes {
             exchange.problem(Problem.of(406, "not-acceptable", "offered: " + String.join(", ", offered)));
         } else {
             int budget = timeout == null ? services.settings().requestTimeoutMillis() : timeout.intValue();
-            Asked asked = new Asked(bucket, prefix, from, limit, values, r, budget);
+            ListParameters asked = new ListParameters(bucket, prefix, from, limit, values, r, budget);
             exchange.put(HttpHeaders.VARY, Headers.VARY_ACCEPT);
             if (type.equals(JsonLines.TYPE) && !exchange.isHead()) {
                 new Stream(exchange, asked).next(from);
@@ -85,7 +85,7 @@ final class ListRoutes {
         }
     }
 
-    private static ListRequest request(HttpExchange exchange, Asked asked, long from, int limit) {
+    private static ListRequest request(HttpExchange exchange, ListParameters asked, long from, int limit) {
         return new ListRequest(
                 asked.bucket,
                 asked.prefix,
@@ -97,7 +97,7 @@ final class ListRoutes {
                 exchange.requestId());
     }
 
-    private void page(HttpExchange exchange, Asked asked) {
+    private void page(HttpExchange exchange, ListParameters asked) {
         exchange.timed().given(asked.bucket, null);
         int limit = asked.limit == null ? USUAL : asked.limit;
         services.coordinator().list(request(exchange, asked, asked.from, limit), exchange.safely(result -> {
@@ -110,7 +110,7 @@ final class ListRoutes {
         }));
     }
 
-    private void answer(HttpExchange exchange, Asked asked, Page page) {
+    private void answer(HttpExchange exchange, ListParameters asked, Page page) {
         exchange.epoch(page.epoch());
         exchange.put(COVERAGE, page.unread() == 0 ? "full" : "partial");
         ObjectNode json = Json.object();
@@ -120,7 +120,7 @@ final class ListRoutes {
         if (page.next() != null) {
             String cursor = cursors.encode(asked.bucket, asked.prefix, page.next());
             json.put("cursor", cursor);
-            String query = (asked.prefix.length == 0 ? "" : "prefix=" + Escaped.segment(asked.prefix) + "&")
+            String query = (asked.prefix.length == 0 ? "" : "prefix=" + PercentEncoding.segment(asked.prefix) + "&")
                     + "limit=" + (asked.limit == null ? USUAL : asked.limit)
                     + (asked.values ? "&values=true" : "") + "&cursor=" + cursor;
             exchange.put("Link", "<" + exchange.path() + "?" + query + ">; rel=\"next\"");
@@ -144,12 +144,12 @@ final class ListRoutes {
     /** Streams the keys page by page, as fast as the client reads them. */
     private final class Stream {
         private final HttpExchange exchange;
-        private final Asked asked;
+        private final ListParameters asked;
         private @Nullable JsonLines lines;
         private int sent;
         private int unread;
 
-        Stream(HttpExchange exchange, Asked asked) {
+        Stream(HttpExchange exchange, ListParameters asked) {
             this.exchange = exchange;
             this.asked = asked;
         }

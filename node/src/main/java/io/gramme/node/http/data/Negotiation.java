@@ -18,28 +18,28 @@ final class Negotiation {
      * Negotiates for a key's live versions. One value is sent raw or as the siblings document; several only as the
      * document.
      */
-    static Shown.Accepted ofView(@Nullable String accept, LiveView view) {
+    static ValueResponses.Accepted ofView(@Nullable String accept, LiveView view) {
         if (view.siblings().size() == 1) {
             return ofValue(accept, view.siblings().get(0).content().contentType());
         }
         List<Range> ranges = ranges(accept);
         boolean only = !ranges.isEmpty() && ranges.stream().allMatch(range -> range.type.equals(Headers.SIBLINGS_JSON));
-        return only ? Shown.Accepted.DOCUMENT : Shown.Accepted.ANY;
+        return only ? ValueResponses.Accepted.DOCUMENT : ValueResponses.Accepted.ANY;
     }
 
     /** Negotiates for one value of the given type. The raw value wins a tie. */
-    static Shown.Accepted ofValue(@Nullable String accept, String valueType) {
+    static ValueResponses.Accepted ofValue(@Nullable String accept, String valueType) {
         if (accept == null || accept.equals("*/*") || ranges(accept).isEmpty()) {
-            return Shown.Accepted.ANY;
+            return ValueResponses.Accepted.ANY;
         }
         String type = valueType.isEmpty()
                 ? UNTYPED
                 : valueType.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
         String best = best(accept, List.of(type, Headers.SIBLINGS_JSON));
         if (best == null) {
-            return Shown.Accepted.NONE;
+            return ValueResponses.Accepted.NONE;
         }
-        return best.equals(type) ? Shown.Accepted.ANY : Shown.Accepted.DOCUMENT;
+        return best.equals(type) ? ValueResponses.Accepted.ANY : ValueResponses.Accepted.DOCUMENT;
     }
 
     /** Returns the first type with the highest weight, or {@code null} if the client accepts none. */

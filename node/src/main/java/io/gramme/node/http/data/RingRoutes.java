@@ -13,11 +13,11 @@ import io.gramme.node.http.exchange.Problem;
 import io.gramme.node.membership.ClusterView;
 import io.gramme.node.membership.Condition;
 import io.gramme.node.membership.Liveness;
-import io.gramme.node.membership.PeerTrouble;
+import io.gramme.node.membership.PeerProblem;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
+import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
-import io.gramme.ring.Row;
 import io.vertx.core.http.HttpHeaders;
 
 /** {@code /v1/ring} and {@code /v1/locate}: report the ring and the placement of keys. */
@@ -44,7 +44,7 @@ public final class RingRoutes {
             return;
         }
         exchange.epoch(ring.epoch());
-        if (view.selfIndex() != ClusterView.NO_SEAT) {
+        if (view.selfIndex() != ClusterView.NOT_JOINED) {
             exchange.put(Headers.ANSWERED_BY, view.name(view.selfIndex()));
         }
         String tag = '"' + HttpExchange.text(ring.epoch()) + '-' + livenessHash(view, ring) + '"';
@@ -90,7 +90,7 @@ public final class RingRoutes {
         return json;
     }
 
-    private static ArrayNode row(Row row) {
+    private static ArrayNode row(ReplicaSet row) {
         ArrayNode owners = Json.array();
         for (int slot = 0; slot < row.size(); slot++) {
             owners.add(row.owner(slot));
@@ -113,7 +113,7 @@ public final class RingRoutes {
         for (Condition condition : view.peer(member.index()).conditions()) {
             conditions.add(condition.text());
         }
-        for (PeerTrouble trouble : view.peer(member.index()).troubles()) {
+        for (PeerProblem trouble : view.peer(member.index()).troubles()) {
             conditions.add(trouble.text());
         }
         return json;

@@ -1,11 +1,11 @@
 package io.gramme.node.http.exchange;
 
+import io.gramme.node.access.AccessTokenHash;
+import io.gramme.node.access.AccessTokenState;
+import io.gramme.node.access.AccessTokenTable;
+import io.gramme.node.access.AccessTokenTable.AccessTokenStatus;
+import io.gramme.node.access.AccessTokenTable.Verdict;
 import io.gramme.node.access.Grant;
-import io.gramme.node.access.KnownToken;
-import io.gramme.node.access.TokenBook;
-import io.gramme.node.access.TokenBook.Standing;
-import io.gramme.node.access.TokenBook.Verdict;
-import io.gramme.node.access.TokenHash;
 import io.gramme.node.config.GrammeConfig.Permission;
 import io.gramme.node.runtime.Clock;
 import io.vertx.core.http.HttpHeaders;
@@ -25,12 +25,12 @@ public final class Access {
     private static final int LINES_A_MINUTE = 10;
     private static final long SECOND = 1_000_000_000L;
 
-    private final Supplier<TokenBook> books;
+    private final Supplier<AccessTokenTable> books;
     private final Clock clock;
-    private final Sparing lines;
+    private final LogThrottle lines;
     private @Nullable String lastHeader;
-    private @Nullable TokenHash lastHash;
-    private final Pass anyone = new Pass() {
+    private @Nullable AccessTokenHash lastHash;
+    private final AuthenticatedCaller anyone = new AuthenticatedCaller() {
         @Override
         public Grant grant() {
             return Grant.EVERYTHING;
@@ -48,17 +48,17 @@ public final class Access {
     };
 
     /** @param books supplies this loop's current view of the access tokens */
-    public Access(Supplier<TokenBook> books, Clock clock) {
+    public Access(Supplier<AccessTokenTable> books, Clock clock) {
         this.books = books;
         this.clock = clock;
-        this.lines = new Sparing(clock, LINES_A_MINUTE);
+        this.lines = new LogThrottle(clock, LINES_A_MINUTE);
     }
 
-    private final class ByToken implements Pass {
-        private final TokenHash hash;
-        private final KnownToken token;
+    private final class ByToken implements AuthenticatedCaller {
+        private final AccessTokenHash hash;
+        private final AccessTokenState token;
 
-        ByToken(TokenHash hash, KnownToken token) {
+        ByToken(AccessTokenHash hash, AccessTokenState token) {
             this.hash = hash;
             this.token = token;
         }
@@ -75,8 +75,8 @@ public final class Access {
 
         @Override
         public boolean isGood() {
-            Standing now = books.get().judge(hash, clock.wallMillis()).standing();
-            return now == Standing.GOOD || now == Standing.NOT_YET_KNOWN;
+            AccessTokenStatus now = books.get().judge(hash, clock.wallMillis()).standing();
+            return now == AccessTokenStatus.GOOD || now == AccessTokenStatus.NOT_YET_KNOWN;
         }
 
         @Override
@@ -91,7 +91,7 @@ public final class Access {
      * Authenticates a request and records its permissions. Returns {@code false} after responding with 401, 429 or 503.
      */
     public boolean enter(HttpExchange exchange) {
-        TokenBook book = books.get();
+        AccessTokenTable book = books.get();
         if (book.isOpen()) {
             exchange.pass(anyone);
             return true;
@@ -104,16 +104,18 @@ public final class Access {
             refuse(exchange, header == null ? CHALLENGE : CHALLENGE + ", error=\"invalid_token\"", NO_TOKEN);
             return false;
         }
-        TokenHash hash = hash(header, sent == null ? "" : sent);
+        AccessTokenHash hash = hash(header, sent == null ? "" : sent);
         Verdict verdict = book.judge(hash, clock.wallMillis());
-        KnownToken token = verdict.token();
-        if (token != null && verdict.standing() == Standing.GOOD) {
+        AccessTokenState token = verdict.token();
+        if (token != null && verdict.standing() == AccessTokenStatus.GOOD) {
             exchange.pass(new ByToken(hash, token));
             return hasRoom(exchange, token);
         }
-        if (verdict.standing() == Standing.NOT_YET_KNOWN) {
+        if (verdict.standing() == AccessTokenStatus.NOT_YET_KNOWN) {
             exchange.problem(Problem.of(
-                    503, "starting", "this node has just started and is still fetching the access tokens from its peers"));
+                    503,
+                    "starting",
+                    "this node has just started and is still fetching the access tokens from its peers"));
         } else {
             refuse(exchange, CHALLENGE + ", error=\"invalid_token\"", why(verdict.standing(), token));
         }
@@ -122,10 +124,10 @@ public final class Access {
 
     /** Caches the last hash, because all requests of a client stream share one header object. */
     @SuppressWarnings("ReferenceEquality") // equals() would leak the length of a common prefix through its timing
-    private TokenHash hash(@Nullable String header, String token) {
-        TokenHash known = lastHash;
+    private AccessTokenHash hash(@Nullable String header, String token) {
+        AccessTokenHash known = lastHash;
         if (known == null || header == null || header != lastHeader) {
-            known = TokenHash.of(token);
+            known = AccessTokenHash.of(token);
             lastHeader = header;
             lastHash = known;
         }
@@ -134,7 +136,7 @@ public final class Access {
 
     private static final String NO_TOKEN = "this cluster requires an access token: Authorization: Bearer ...";
 
-    private static String why(Standing standing, @Nullable KnownToken token) {
+    private static String why(AccessTokenStatus standing, @Nullable AccessTokenState token) {
         String name = token == null ? "" : " " + token.name();
         return switch (standing) {
             case REVOKED -> "the token" + name + " was revoked";
@@ -158,7 +160,7 @@ public final class Access {
         exchange.problem(Problem.of(401, "unauthorized", why));
     }
 
-    private boolean hasRoom(HttpExchange exchange, KnownToken token) {
+    private boolean hasRoom(HttpExchange exchange, AccessTokenState token) {
         long wait = token.enter(clock.monotonicNanos(), clock.wallMillis());
         if (wait == 0) {
             return true;
@@ -168,8 +170,7 @@ public final class Access {
         exchange.problem(Problem.of(
                 429,
                 "rate-limited",
-                "the token " + token.name() + " exceeded its rate limit on this node; retry in " + seconds
-                        + " s"));
+                "the token " + token.name() + " exceeded its rate limit on this node; retry in " + seconds + " s"));
         return false;
     }
 

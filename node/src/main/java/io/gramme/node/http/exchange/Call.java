@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A request and its response channel, independent of the transport. The request arrived by HTTP ({@link HttpCall}), was
- * forwarded by another node ({@code PassedCall}), or is a frame of a client stream ({@code StreamCall}). The routes
+ * forwarded by another node ({@code ForwardedCall}), or is a frame of a client stream ({@code StreamCall}). The routes
  * treat all three alike. Confined to one event loop.
  */
 public interface Call {

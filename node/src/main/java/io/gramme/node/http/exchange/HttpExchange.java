@@ -36,9 +36,9 @@ public final class HttpExchange {
     private final long startNanos;
     private String route = "other";
     private @Nullable String operation;
-    private Pass pass = Pass.ANYONE;
+    private AuthenticatedCaller pass = AuthenticatedCaller.ANYONE;
     private @Nullable String from;
-    private Follower follower = NOBODY;
+    private ExchangeObserver follower = NOBODY;
     private Epoch epoch = Epoch.NONE;
     private @Nullable String query;
     private boolean answered;
@@ -92,7 +92,8 @@ public final class HttpExchange {
         if (!request.response().headWritten()) {
             bare(
                     request,
-                    Problem.of(500, "internal-error", "this is a bug in Gramme; search the node's log for request " + id),
+                    Problem.of(
+                            500, "internal-error", "this is a bug in Gramme; search the node's log for request " + id),
                     id);
         }
     }
@@ -114,7 +115,7 @@ public final class HttpExchange {
     }
 
     /** Observes a request and its outcome. */
-    public interface Follower {
+    public interface ExchangeObserver {
         default void onBody(byte[] body) {}
 
         /** Receives details that only the route knows. */
@@ -128,24 +129,24 @@ public final class HttpExchange {
     }
 
     /** The no-op observer. */
-    public static final Follower NOBODY = (status, problem) -> {};
+    public static final ExchangeObserver NOBODY = (status, problem) -> {};
 
     /** Sets the observer of this exchange, replacing any previous one. */
-    public void follow(Follower who) {
+    public void follow(ExchangeObserver who) {
         follower = who;
     }
 
     /** Returns the current observer, which may be {@link #NOBODY}. */
-    public Follower follower() {
+    public ExchangeObserver follower() {
         return follower;
     }
 
     /** Returns the result of authentication. */
-    public Pass pass() {
+    public AuthenticatedCaller pass() {
         return pass;
     }
 
-    public void pass(Pass granted) {
+    public void pass(AuthenticatedCaller granted) {
         pass = granted;
     }
 
@@ -311,7 +312,7 @@ public final class HttpExchange {
 
     private void send(int status, byte @Nullable [] body, @Nullable Problem problem) {
         // Notify the observer even if the client has gone, because the request still took effect.
-        Follower told = follower;
+        ExchangeObserver told = follower;
         follower = NOBODY;
         told.onAnswer(status, problem);
         timed.served(status);

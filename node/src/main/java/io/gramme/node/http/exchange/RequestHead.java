@@ -88,7 +88,9 @@ public final class RequestHead {
 
     private static @Nullable Problem host(List<String> hosts, HttpVersion version) {
         if (hosts.isEmpty()) {
-            return version.equals(HttpVersion.HTTP_1_0) ? null : malformed("an HTTP/1.1 request must have a Host header");
+            return version.equals(HttpVersion.HTTP_1_0)
+                    ? null
+                    : malformed("an HTTP/1.1 request must have a Host header");
         }
         if (hosts.size() > 1) {
             return malformed("Host is given twice");

@@ -13,7 +13,8 @@ final class RequestFrame {
     /** Returns the error, or {@code null} if the frame is valid. */
     static @Nullable Problem judge(Frame.Request request) {
         if (!isTarget(request.target())) {
-            return malformed("the target must be a path that starts with a slash, with an optional query and no spaces");
+            return malformed(
+                    "the target must be a path that starts with a slash, with an optional query and no spaces");
         }
         Fields fields = request.fields();
         for (int i = 0; i < fields.size(); i++) {

@@ -130,12 +130,14 @@ final class StreamCall implements Call {
             send(status, answered, bytes);
         } catch (IllegalArgumentException unfit) {
             instead(Problem.of(
-                    406, "not-acceptable", "the response does not fit in a frame; use HTTP instead: " + unfit.getMessage()));
+                    406,
+                    "not-acceptable",
+                    "the response does not fit in a frame; use HTTP instead: " + unfit.getMessage()));
         }
     }
 
     private void send(int status, Fields fields, byte[] body) {
-        session.answer(this, new Frame.Answer(request.id(), status, fields, body));
+        session.answer(this, new Frame.Response(request.id(), status, fields, body));
         over = true;
     }
 
@@ -159,7 +161,8 @@ final class StreamCall implements Call {
         String trace = HttpExchange.ofTrace(header(Headers.TRACEPARENT));
         LOG.error("request {} {} on a client stream failed unexpectedly{}", id, request.method(), trace, fault);
         if (!over) {
-            instead(Problem.of(500, "internal-error", "this is a bug in Gramme; search the node's log for request " + id));
+            instead(Problem.of(
+                    500, "internal-error", "this is a bug in Gramme; search the node's log for request " + id));
         }
     }
 }

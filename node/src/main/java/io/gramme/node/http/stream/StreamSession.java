@@ -124,7 +124,10 @@ public final class StreamSession {
         try {
             Problem problem = underWay.size() > Streams.LIMITS.requests()
                     ? Problem.of(
-                            503, "overloaded", Streams.LIMITS.requests() + " requests are already in flight on this stream, which is the limit")
+                            503,
+                            "overloaded",
+                            Streams.LIMITS.requests()
+                                    + " requests are already in flight on this stream, which is the limit")
                     : leaving
                             ? Problem.of(503, "draining", "this node is stopping; use another node")
                             : RequestFrame.judge(request);
@@ -155,7 +158,7 @@ public final class StreamSession {
     }
 
     /** @throws IllegalArgumentException if the response does not fit in a frame */
-    void answer(StreamCall call, Frame.Answer answer) {
+    void answer(StreamCall call, Frame.Response answer) {
         send(answer);
         leave(call);
     }

@@ -138,7 +138,7 @@ public final class Streams {
     }
 
     private static boolean isDraining(ClusterView view) {
-        return view.selfIndex() != ClusterView.NO_SEAT
+        return view.selfIndex() != ClusterView.NOT_JOINED
                 && view.peer(view.selfIndex()).conditions().contains(Condition.DRAINING);
     }
 

@@ -1,7 +1,7 @@
 package io.gramme.node.metrics.dropwizard;
 
-import io.gramme.node.metrics.ClusterFigures;
-import io.gramme.node.metrics.ClusterFigures.Trouble;
+import io.gramme.node.metrics.ClusterHealthSample;
+import io.gramme.node.metrics.ClusterHealthSample.Trouble;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -22,7 +22,7 @@ final class ClusterRecorder {
         this.oldestHint = instruments.level(Families.HINTS_OLDEST);
     }
 
-    synchronized void show(ClusterFigures now) {
+    synchronized void show(ClusterHealthSample now) {
         whole.set(now.whole());
         degraded.set(now.degraded());
         withoutQuorum.set(now.withoutQuorum());

@@ -4,7 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.gramme.node.metrics.AdmissionMetrics;
 import io.gramme.node.metrics.AntiEntropyMetrics;
 import io.gramme.node.metrics.BackgroundMetrics;
-import io.gramme.node.metrics.ClusterFigures;
+import io.gramme.node.metrics.ClusterHealthSample;
 import io.gramme.node.metrics.CoordinatorMetrics;
 import io.gramme.node.metrics.HandoffMetrics;
 import io.gramme.node.metrics.HttpMetrics;
@@ -26,7 +26,7 @@ public final class DropwizardMetrics {
     private final Instruments instruments;
     private final ClusterRecorder cluster;
     private final ObjectiveMetrics objectives;
-    private volatile Supplier<ClusterFigures> standing = () -> ClusterFigures.NONE;
+    private volatile Supplier<ClusterHealthSample> standing = () -> ClusterHealthSample.NONE;
 
     /** Registers the node's and the JVM's metrics in a registry. */
     public DropwizardMetrics(MetricRegistry registry, String version, String commit) {
@@ -50,7 +50,7 @@ public final class DropwizardMetrics {
     }
 
     /** @param now supplies the cluster's health; called on each scrape, on the scraping thread */
-    public void standing(Supplier<ClusterFigures> now) {
+    public void standing(Supplier<ClusterHealthSample> now) {
         standing = now;
     }
 

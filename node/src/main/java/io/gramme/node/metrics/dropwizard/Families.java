@@ -4,10 +4,15 @@ import java.util.List;
 
 /** Declares every metric of a node, in the order of the reference page. */
 final class Families {
-    static final Family BUILD = Family.gauge("gramme_build_info", "Always 1; the labels identify the build.", "version", "commit");
+    static final Family BUILD =
+            Family.gauge("gramme_build_info", "Always 1; the labels identify the build.", "version", "commit");
 
     static final Family HTTP_REQUESTS = Family.counter(
-            "gramme_http_requests_total", "Completed requests; the code is 0 if no response was sent.", "route", "method", "code");
+            "gramme_http_requests_total",
+            "Completed requests; the code is 0 if no response was sent.",
+            "route",
+            "method",
+            "code");
     static final Family HTTP_SECONDS = Family.seconds(
             "gramme_http_request_duration_seconds",
             "Time from the arrival of a request's headers to the end of its response.",
@@ -33,8 +38,8 @@ final class Families {
             "objective");
     static final Family OBJECTIVE_RATIO = Family.gauge(
             "gramme_objective_ratio", "Share of requests that must meet the objective.", "bucket", "objective");
-    static final Family OBJECTIVE_SECONDS = Family.gauge(
-            "gramme_objective_seconds", "Latency threshold of the bucket's objective.", "bucket");
+    static final Family OBJECTIVE_SECONDS =
+            Family.gauge("gramme_objective_seconds", "Latency threshold of the bucket's objective.", "bucket");
 
     static final Family QUORUM_FAILURES =
             Family.counter("gramme_quorum_failures_total", "Requests that missed their quorum.", "op", "reason");
@@ -43,7 +48,8 @@ final class Families {
             Family.counter("gramme_read_repairs_total", "Stale replicas updated by read repair.");
     static final Family FORWARDS = Family.counter("gramme_forwards_total", "Requests forwarded to an owner.");
     static final Family FALLBACK_COORDINATIONS = Family.counter(
-            "gramme_fallback_coordinations_total", "Requests coordinated by a fallback because no owner was reachable.");
+            "gramme_fallback_coordinations_total",
+            "Requests coordinated by a fallback because no owner was reachable.");
     static final Family STALE_RING =
             Family.counter("gramme_stale_ring_total", "Replica requests that encountered a different ring epoch.");
     static final Family RETRIES = Family.counter(
@@ -51,8 +57,7 @@ final class Families {
             "Retried writes that created no new version, by whether the original version is still live.",
             "version");
     static final Family MARKERS_ENDED = Family.counter(
-            "gramme_markers_ended_total",
-            "Actor markers invalidated because this node had lost state for the key.");
+            "gramme_markers_ended_total", "Actor markers invalidated because this node had lost state for the key.");
     static final Family LWW_DROPPED =
             Family.counter("gramme_lww_dropped_total", "Concurrent versions dropped by records with siblings=lww.");
 
@@ -65,7 +70,8 @@ final class Families {
     static final Family SYNCED_RECORDS =
             Family.numbers("gramme_log_fsync_records", "Records that one fsync made durable.");
     static final Family LOG_BYTES = Family.counter("gramme_log_written_bytes_total", "Bytes made durable in the log.");
-    static final Family READ_SECONDS = Family.seconds("gramme_storage_read_seconds", "Duration of a read from the store.");
+    static final Family READ_SECONDS =
+            Family.seconds("gramme_storage_read_seconds", "Duration of a read from the store.");
     static final Family COMPACTION_BYTES =
             Family.counter("gramme_compaction_bytes_total", "Bytes that compaction has read or written.", "direction");
     static final Family RUN_SECONDS =
@@ -83,14 +89,15 @@ final class Families {
     static final Family STORAGE_KEYS = Family.gauge("gramme_storage_keys", "Keys in the index.");
 
     static final Family HINTS_PENDING = Family.gauge("gramme_hints_pending", "Hints awaiting delivery.");
-    static final Family HINTS_BYTES = Family.gauge("gramme_hints_pending_bytes", "Size of the hints awaiting delivery.");
+    static final Family HINTS_BYTES =
+            Family.gauge("gramme_hints_pending_bytes", "Size of the hints awaiting delivery.");
     static final Family HINTS_OLDEST =
             Family.gauge("gramme_hints_oldest_seconds", "Age of the oldest pending hint, accurate to a minute.");
     static final Family HINTS_REPLAYED = Family.counter("gramme_hints_replayed_total", "Hints delivered.");
     static final Family HINTS_DROPPED =
             Family.counter("gramme_hints_dropped_total", "Hints dropped undelivered.", "reason");
-    static final Family HINTS_REFUSED =
-            Family.counter("gramme_hints_refused_total", "Hints refused because the store is full of hints that must not be dropped.");
+    static final Family HINTS_REFUSED = Family.counter(
+            "gramme_hints_refused_total", "Hints refused because the store is full of hints that must not be dropped.");
 
     static final Family SPANS_SENT =
             Family.counter("gramme_trace_spans_sent_total", "Spans accepted by the trace collector.");
@@ -103,23 +110,24 @@ final class Families {
             Family.counter("gramme_antientropy_keys_repaired_total", "Keys that differed and were merged.");
     static final Family REPAIR_BYTES =
             Family.counter("gramme_antientropy_sent_bytes_total", "Bytes sent to compare and repair.");
-    static final Family PARTITIONS_DUE =
-            Family.gauge("gramme_antientropy_partitions_due", "Partitions due for an exchange ahead of schedule, counted once per peer.");
+    static final Family PARTITIONS_DUE = Family.gauge(
+            "gramme_antientropy_partitions_due",
+            "Partitions due for an exchange ahead of schedule, counted once per peer.");
     static final Family TREE_DRIFT = Family.counter(
-            "gramme_antientropy_tree_drift_total", "Merkle tree leaves that did not match the store, which indicates a bug.");
-    static final Family DAMAGED_RECORDS = Family.counter(
-            "gramme_antientropy_damaged_records_total", "Records that a check found to be unreadable.");
+            "gramme_antientropy_tree_drift_total",
+            "Merkle tree leaves that did not match the store, which indicates a bug.");
+    static final Family DAMAGED_RECORDS =
+            Family.counter("gramme_antientropy_damaged_records_total", "Records that a check found to be unreadable.");
     static final Family RESCUED_RECORDS = Family.counter(
-            "gramme_antientropy_rescued_records_total",
-            "Unreadable records restored from the other owners.");
+            "gramme_antientropy_rescued_records_total", "Unreadable records restored from the other owners.");
     static final Family UNTRUSTED = Family.gauge(
             "gramme_antientropy_partitions_untrusted",
             "Partitions that are untrusted on this node until they are repaired.");
 
     static final Family PURGED =
             Family.counter("gramme_purged_total", "Dead records that this node confirmed as purged from every owner.");
-    static final Family CLOCKS_TRIMMED =
-            Family.counter("gramme_clocks_trimmed_total", "Version vectors that this node confirmed as trimmed on every owner.");
+    static final Family CLOCKS_TRIMMED = Family.counter(
+            "gramme_clocks_trimmed_total", "Version vectors that this node confirmed as trimmed on every owner.");
     static final Family PURGES_BLOCKED = Family.counter(
             "gramme_purges_blocked_total",
             "Dead records deferred to a later purge round, by the first obstacle.",
@@ -136,7 +144,8 @@ final class Families {
     static final Family BACKGROUND_BUDGET =
             Family.gauge("gramme_background_budget_bytes_per_second", "Current budget for all background work.");
 
-    static final Family MEMBERS = Family.gauge("gramme_gossip_members", "Members by state, including this node.", "state");
+    static final Family MEMBERS =
+            Family.gauge("gramme_gossip_members", "Members by state, including this node.", "state");
     static final Family PARTITIONS = Family.gauge(
             "gramme_ring_partitions",
             "Partitions by whether all of their owners, a majority, or fewer are up.",
@@ -146,12 +155,13 @@ final class Families {
             "1 for each current problem that this node sees on a member; absent if the cluster is healthy.",
             "member",
             "reason");
-    static final Family PROBES_FAILED =
-            Family.counter("gramme_gossip_probes_failed_total", "Probes that received neither a direct nor an indirect response.");
+    static final Family PROBES_FAILED = Family.counter(
+            "gramme_gossip_probes_failed_total", "Probes that received neither a direct nor an indirect response.");
     static final Family REFUTATIONS =
             Family.counter("gramme_gossip_refutations_total", "Suspicions about this node that it refuted.");
     static final Family PACKETS_REFUSED = Family.counter(
-            "gramme_gossip_packets_refused_total", "Packets rejected as malformed, wrongly signed or from another cluster.");
+            "gramme_gossip_packets_refused_total",
+            "Packets rejected as malformed, wrongly signed or from another cluster.");
     static final Family HEALTH_SCORE =
             Family.gauge("gramme_gossip_health_score", "Lifeguard's local health score; 0 is healthy.");
     static final Family CLOCK_SKEW =
@@ -165,17 +175,20 @@ final class Families {
             "gramme_peer_faults_total", "Broken streams, malformed messages and oversized datagrams.", "kind");
     static final Family PEER_OVERLOADED =
             Family.counter("gramme_peer_overloaded_total", "Requests not sent because the peer's queue was full.");
-    static final Family PEER_BYTES = Family.counter("gramme_peer_bytes_total", "Bytes exchanged with peers.", "direction");
+    static final Family PEER_BYTES =
+            Family.counter("gramme_peer_bytes_total", "Bytes exchanged with peers.", "direction");
     static final Family PEER_WRITES = Family.counter("gramme_peer_writes_total", "Writes of batched frames.");
 
     static final Family JVM_MEMORY_USED = Family.gauge("jvm_memory_used_bytes", "Memory in use.", "area");
     static final Family JVM_MEMORY_COMMITTED =
             Family.gauge("jvm_memory_committed_bytes", "Memory obtained from the operating system.", "area");
-    static final Family JVM_MEMORY_MAX = Family.gauge("jvm_memory_max_bytes", "Maximum memory; -1 if unbounded.", "area");
+    static final Family JVM_MEMORY_MAX =
+            Family.gauge("jvm_memory_max_bytes", "Maximum memory; -1 if unbounded.", "area");
     static final Family JVM_BUFFERS =
             Family.gauge("jvm_buffer_pool_used_bytes", "Memory used by direct and mapped buffers.", "pool");
     static final Family JVM_GC_COUNT = Family.counter("jvm_gc_collections_total", "Garbage collections.", "gc");
-    static final Family JVM_GC_SECONDS = Family.counter("jvm_gc_seconds_total", "Time spent in garbage collection.", "gc");
+    static final Family JVM_GC_SECONDS =
+            Family.counter("jvm_gc_seconds_total", "Time spent in garbage collection.", "gc");
     static final Family JVM_THREADS = Family.gauge("jvm_threads", "Live threads.");
     static final Family JVM_UPTIME = Family.gauge("jvm_uptime_seconds", "Time since the process started.");
 

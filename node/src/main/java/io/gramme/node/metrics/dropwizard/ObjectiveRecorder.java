@@ -33,30 +33,30 @@ final class ObjectiveRecorder implements ObjectiveMetrics {
     }
 
     /** A bucket's objectives. */
-    private record Asked(double answered, double inTime, double seconds) {}
+    private record ObjectiveTargets(double answered, double inTime, double seconds) {}
 
     private final class Series implements OfBucket {
         private final ByLabel<Objective, Counter> requests;
         private final ByLabel<Objective, Counter> missed;
-        private volatile Asked asked = new Asked(0, 0, 0);
+        private volatile ObjectiveTargets asked = new ObjectiveTargets(0, 0, 0);
 
         Series(String bucket) {
             requests = new ByLabel<>(
                     Objective.class, each -> instruments.counter(Families.OBJECTIVE_REQUESTS, bucket, each));
             missed = new ByLabel<>(
                     Objective.class, each -> instruments.counter(Families.OBJECTIVE_MISSED, bucket, each));
-            gauge(Families.OBJECTIVE_RATIO, Asked::answered, bucket, Objective.AVAILABILITY.text());
-            gauge(Families.OBJECTIVE_RATIO, Asked::inTime, bucket, Objective.LATENCY.text());
-            gauge(Families.OBJECTIVE_SECONDS, Asked::seconds, bucket);
+            gauge(Families.OBJECTIVE_RATIO, ObjectiveTargets::answered, bucket, Objective.AVAILABILITY.text());
+            gauge(Families.OBJECTIVE_RATIO, ObjectiveTargets::inTime, bucket, Objective.LATENCY.text());
+            gauge(Families.OBJECTIVE_SECONDS, ObjectiveTargets::seconds, bucket);
         }
 
-        private void gauge(Family family, ToDoubleFunction<Asked> figure, String... labels) {
+        private void gauge(Family family, ToDoubleFunction<ObjectiveTargets> figure, String... labels) {
             instruments.gauge(family, () -> figure.applyAsDouble(asked), labels);
         }
 
         @Override
         public void objectives(double answered, double inTime, double seconds) {
-            asked = new Asked(answered, inTime, seconds);
+            asked = new ObjectiveTargets(answered, inTime, seconds);
         }
 
         @Override

@@ -9,14 +9,14 @@ final class PurgeRecorder implements PurgeMetrics {
     private final Counter trimmed;
     private final ByLabel<Block, Counter> blocked;
     private final Counter forgotten;
-    private final Counter fenced;
+    private final Counter behindHorizon;
 
     PurgeRecorder(Instruments instruments) {
         this.purged = instruments.counter(Families.PURGED);
         this.trimmed = instruments.counter(Families.CLOCKS_TRIMMED);
         this.blocked = instruments.counters(Families.PURGES_BLOCKED, Block.class);
         this.forgotten = instruments.counter(Families.LEDGER_FORGOTTEN);
-        this.fenced = instruments.counter(Families.FENCED);
+        this.behindHorizon = instruments.counter(Families.FENCED);
     }
 
     @Override
@@ -40,7 +40,7 @@ final class PurgeRecorder implements PurgeMetrics {
     }
 
     @Override
-    public void fenced(long records) {
-        fenced.inc(records);
+    public void behindHorizon(long records) {
+        behindHorizon.inc(records);
     }
 }

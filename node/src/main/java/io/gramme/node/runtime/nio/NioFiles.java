@@ -27,14 +27,14 @@ public final class NioFiles implements Files {
     /** Cached, because looking it up reads the mount table, whereas querying it opens no file. */
     private final FileStore store;
 
-    private final SpareFiles spares;
+    private final ReservedDescriptors spares;
 
     /** @param root the data directory, which is created with its parents if it is missing */
     public NioFiles(Path root) throws IOException {
         Directories.make(root);
         this.root = root.toRealPath();
         this.store = java.nio.file.Files.getFileStore(this.root);
-        this.spares = new SpareFiles(this.root);
+        this.spares = new ReservedDescriptors(this.root);
     }
 
     @Override

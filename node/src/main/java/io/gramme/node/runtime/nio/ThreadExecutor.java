@@ -45,8 +45,7 @@ public final class ThreadExecutor implements SerialExecutor {
     @Override
     public void execute(Runnable task) {
         if (!queue.offer(task)) {
-            throw new RejectedExecutionException(
-                    thread.getName() + ": task queue is full (" + queue.size() + ")");
+            throw new RejectedExecutionException(thread.getName() + ": task queue is full (" + queue.size() + ")");
         }
     }
 

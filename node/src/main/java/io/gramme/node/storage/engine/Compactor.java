@@ -23,14 +23,14 @@ final class Compactor {
     private static final int CHUNK_FRAMES = 500;
 
     private final EngineContext context;
-    private final List<ShardMover> movers;
+    private final List<ShardCompactor> movers;
     private boolean running;
     private boolean considerAgain;
     private SegmentChoice choice;
     private int repliesDue;
     private final List<Request> requests = new ArrayList<>();
 
-    Compactor(EngineContext context, List<ShardMover> movers) {
+    Compactor(EngineContext context, List<ShardCompactor> movers) {
         this.context = context;
         this.movers = movers;
         this.choice = new SegmentChoice(context);
@@ -188,7 +188,7 @@ final class Compactor {
                 return;
             }
             chunksDue = movers.size();
-            for (ShardMover mover : movers) {
+            for (ShardCompactor mover : movers) {
                 mover.move(frames, isOldest, this::onMoved);
             }
         }

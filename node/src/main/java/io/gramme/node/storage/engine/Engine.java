@@ -5,7 +5,7 @@ import io.gramme.node.runtime.Files;
 import io.gramme.node.runtime.SerialExecutor;
 import io.gramme.node.storage.Storage;
 import io.gramme.node.storage.Trees;
-import io.gramme.node.storage.log.DiskRoom;
+import io.gramme.node.storage.log.DiskSpaceState;
 import io.gramme.node.storage.log.LogListener;
 import io.gramme.node.storage.log.LogPosition;
 import io.gramme.node.storage.log.LogWriter;
@@ -60,10 +60,10 @@ public final class Engine {
                 ports.meter().clock(),
                 ports.meter().metrics().get());
         LogWriter writer = new LogWriter(settings.log(), writerPorts, LogPosition.segment(recovered.end()) + 1);
-        ManifestKeeper manifest = new ManifestKeeper(
+        ManifestWriter manifest = new ManifestWriter(
                 cell(ports.files(), Manifest.NAME), recovered.manifest(), ports.background(), ports.fatal());
         this.context = new EngineContext(settings, ports, writer, manifest, recovered.segments());
-        List<ShardMover> movers = new ArrayList<>();
+        List<ShardCompactor> movers = new ArrayList<>();
         for (int shard = 0; shard < settings.shards(); shard++) {
             movers.add(compose(shard));
         }
@@ -133,7 +133,7 @@ public final class Engine {
         return sound;
     }
 
-    private ShardMover compose(int shard) {
+    private ShardCompactor compose(int shard) {
         SerialExecutor loop = ports.shardLoops().get(shard);
         ShardLog log = new ShardLog(settings.log(), loop, context.writer(), recovered.end());
         SegmentReads reads = new SegmentReads();
@@ -150,7 +150,7 @@ public final class Engine {
         log.afterCommit(() -> ofShard.forEach(GroupMaintenance::check));
         shards.add(storage);
         maintenance.add(ofShard);
-        return new ShardMover(context, storage, own, ofShard);
+        return new ShardCompactor(context, storage, own, ofShard);
     }
 
     /** The store of a shard, for its loop. */
@@ -208,7 +208,7 @@ public final class Engine {
      * @param name an unused name of letters, digits, dots and dashes
      * @param companions small files to include with the data
      */
-    public void snapshot(String name, List<Companion> companions, SnapshotListener listener) {
+    public void snapshot(String name, List<SnapshotCompanion> companions, SnapshotListener listener) {
         if (!name.matches("[A-Za-z0-9][A-Za-z0-9.-]{0,63}")) {
             throw new IllegalArgumentException("'" + name + "' is not a valid snapshot name");
         }
@@ -246,7 +246,7 @@ public final class Engine {
     }
 
     /** A snapshot's copy of a companion file. */
-    public DurableCell companion(String name, Companion companion) {
+    public DurableCell companion(String name, SnapshotCompanion companion) {
         return companion.in(ports.files(), Snapshot.DIRECTORY + "/" + name + "/");
     }
 
@@ -311,7 +311,7 @@ public final class Engine {
 
     /** Asynchronously reports the store's current size to the metrics. Callable from any thread. */
     public void takeStock() {
-        StockTaking.start(context, shards);
+        StorageSizeCollector.start(context, shards);
     }
 
     /**
@@ -404,7 +404,7 @@ public final class Engine {
         }
 
         @Override
-        public void onRoom(DiskRoom room) {
+        public void onRoom(DiskSpaceState room) {
             forEachShard((storage, groups) -> {
                 storage.log().onRoom(room);
                 if (room.isFull()) {

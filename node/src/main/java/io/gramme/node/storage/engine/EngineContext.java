@@ -22,7 +22,7 @@ final class EngineContext {
     private final EngineSettings settings;
     private final EnginePorts ports;
     private final LogWriter writer;
-    private final ManifestKeeper manifest;
+    private final ManifestWriter manifest;
     private final SegmentCatalog segments;
     private final Set<String> reportedPages = new HashSet<>();
     private final StorageMetrics metrics;
@@ -34,7 +34,7 @@ final class EngineContext {
             EngineSettings settings,
             EnginePorts ports,
             LogWriter writer,
-            ManifestKeeper manifest,
+            ManifestWriter manifest,
             SegmentCatalog segments) {
         this.settings = settings;
         this.ports = ports;
@@ -58,7 +58,7 @@ final class EngineContext {
         return writer;
     }
 
-    ManifestKeeper manifest() {
+    ManifestWriter manifest() {
         return manifest;
     }
 

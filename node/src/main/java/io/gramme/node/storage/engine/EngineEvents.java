@@ -1,7 +1,7 @@
 package io.gramme.node.storage.engine;
 
 import io.gramme.node.storage.IndexDamage;
-import io.gramme.node.storage.log.DiskRoom;
+import io.gramme.node.storage.log.DiskSpaceState;
 import io.gramme.node.storage.log.LogDamage;
 
 /**
@@ -33,5 +33,5 @@ public interface EngineEvents {
     void onIndexDamage(int group, IndexDamage damage);
 
     /** The disk has filled up, or has free space again. */
-    default void onRoom(DiskRoom room) {}
+    default void onRoom(DiskSpaceState room) {}
 }

@@ -29,7 +29,7 @@ public record EnginePorts(
         Timers writerTimers,
         SerialExecutor background,
         Function<String, RunStore> runStores,
-        Pace pace,
+        BackgroundThrottle pace,
         EngineEvents events,
         FatalHandler fatal,
         EngineMeter meter) {
@@ -45,7 +45,7 @@ public record EnginePorts(
             Timers writerTimers,
             SerialExecutor background,
             Function<String, RunStore> runStores,
-            Pace pace,
+            BackgroundThrottle pace,
             EngineEvents events,
             FatalHandler fatal) {
         this(files, shardLoops, writer, writerTimers, background, runStores, pace, events, fatal, EngineMeter.NONE);

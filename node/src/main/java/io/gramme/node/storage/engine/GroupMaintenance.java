@@ -2,7 +2,7 @@ package io.gramme.node.storage.engine;
 
 import io.gramme.node.storage.IndexDamage;
 import io.gramme.node.storage.RunBuild;
-import io.gramme.node.storage.log.DiskRoom;
+import io.gramme.node.storage.log.DiskSpaceState;
 import io.gramme.node.storage.log.LogPosition;
 import io.gramme.node.storage.log.ShardLog;
 import java.util.List;
@@ -166,7 +166,7 @@ final class GroupMaintenance {
 
     /** A merge temporarily needs as much free space as the runs that it replaces. */
     private boolean hasRoomToMerge() {
-        DiskRoom room = log.room();
+        DiskSpaceState room = log.room();
         return !room.isFull() || room.space().freeBytes() / 2 > group.index().runBytes();
     }
 

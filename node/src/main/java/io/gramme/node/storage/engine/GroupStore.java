@@ -26,7 +26,7 @@ final class GroupStore {
     private final GroupTrees trees;
     private final LiveBytes live;
     private final TreeMap<byte[], PendingWrite> pending = new TreeMap<>(IndexKey::compare);
-    private final HotEntries hot = new HotEntries();
+    private final IndexEntryCache hot = new IndexEntryCache();
     private long sequence;
     private int firstLetGo = Integer.MAX_VALUE;
 

@@ -73,8 +73,9 @@ final class Recovery {
             reportAllRuns(String.valueOf(damage.getMessage()));
         }
         if (manifest.partitions() != settings.partitions().count()) {
-            throw new IOException("the data directory has " + manifest.partitions() + " partitions, but the configuration has "
-                    + settings.partitions().count());
+            throw new IOException(
+                    "the data directory has " + manifest.partitions() + " partitions, but the configuration has "
+                            + settings.partitions().count());
         }
         cuts.putAll(manifest.cuts());
     }

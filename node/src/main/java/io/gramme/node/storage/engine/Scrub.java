@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies the checksums of every page of every sorted run and every frame of every sealed segment. Damage is reported
- * as if a read had found it. Runs on the background executor, throttled by {@link Pace}, one scrub at a time.
+ * as if a read had found it. Runs on the background executor, throttled by {@link BackgroundThrottle}, one scrub at a time.
  */
 final class Scrub {
     private static final int PAGES_A_STEP = 64;

@@ -227,7 +227,10 @@ final class ShardStorage implements Storage, Trees {
         Room room = (Room) reservation;
         Invariants.check(!room.used, "a reservation was used twice");
         Invariants.check(
-                payloadBytes <= room.payloadBytes, "%s bytes exceed the reservation of %s", payloadBytes, room.payloadBytes);
+                payloadBytes <= room.payloadBytes,
+                "%s bytes exceed the reservation of %s",
+                payloadBytes,
+                room.payloadBytes);
         room.used = true;
         return room.payloadBytes;
     }

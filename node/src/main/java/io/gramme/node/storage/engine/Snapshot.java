@@ -26,11 +26,11 @@ final class Snapshot {
     private final String directory;
     private final Engine.SnapshotListener listener;
     private final Manifest manifest;
-    private final List<Companion> companions;
+    private final List<SnapshotCompanion> companions;
     private final ArrayDeque<String> left = new ArrayDeque<>();
     private final List<SnapshotFile> taken = new ArrayList<>();
 
-    Snapshot(EngineContext context, String name, List<Companion> companions, Engine.SnapshotListener listener) {
+    Snapshot(EngineContext context, String name, List<SnapshotCompanion> companions, Engine.SnapshotListener listener) {
         this.context = context;
         this.companions = companions;
         this.files = context.ports().files();
@@ -49,8 +49,8 @@ final class Snapshot {
                         + (whole ? "" : " and is incomplete; choose another name and delete that directory"));
             }
             files.createDirectories(directory + "/" + SegmentFile.DIRECTORY);
-            copy(Companion.When.BEFORE);
-            copy(Companion.When.THROUGHOUT);
+            copy(SnapshotCompanion.When.BEFORE);
+            copy(SnapshotCompanion.When.THROUGHOUT);
         } catch (IOException fault) {
             failed(fault);
             return;
@@ -58,8 +58,8 @@ final class Snapshot {
         context.writer().seal(() -> context.background().execute(this::begin));
     }
 
-    private void copy(Companion.When when) throws IOException {
-        for (Companion companion : companions) {
+    private void copy(SnapshotCompanion.When when) throws IOException {
+        for (SnapshotCompanion companion : companions) {
             Optional<byte[]> bytes =
                     companion.when() == when ? companion.in(files, "").read() : Optional.empty();
             if (bytes.isPresent()) {
@@ -72,8 +72,8 @@ final class Snapshot {
 
     /** Verifies that no {@code THROUGHOUT} companion has changed. */
     private void check() throws IOException {
-        for (Companion companion : companions) {
-            if (companion.when() == Companion.When.THROUGHOUT) {
+        for (SnapshotCompanion companion : companions) {
+            if (companion.when() == SnapshotCompanion.When.THROUGHOUT) {
                 byte[] first = companion.in(files, directory + "/").read().orElse(new byte[0]);
                 if (!Arrays.equals(first, companion.in(files, "").read().orElse(new byte[0]))) {
                     throw new IOException(
@@ -137,7 +137,7 @@ final class Snapshot {
     }
 
     private void finish() throws IOException {
-        copy(Companion.When.AFTER);
+        copy(SnapshotCompanion.When.AFTER);
         check();
         TreeSet<String> directories = new TreeSet<>();
         for (SnapshotFile file : taken) {

@@ -42,7 +42,7 @@ public final class SnapshotReader implements AutoCloseable {
      */
     public static SnapshotReader open(Files folder, BiFunction<Files, String, RunStore> runStores) throws IOException {
         SnapshotFile.readList(folder, "");
-        Files files = new UnchangedFiles(folder);
+        Files files = new ReadOnlyFiles(folder);
         DurableCell cell = new DurableCell(files, "", Manifest.NAME);
         Manifest manifest =
                 Manifest.decode(cell.read().orElseThrow(() -> new IOException("the snapshot has no " + Manifest.NAME)));
@@ -66,7 +66,7 @@ public final class SnapshotReader implements AutoCloseable {
                 (delay, task) -> () -> {},
                 task -> {},
                 directory -> runStores.apply(files, directory),
-                Pace.UNLIMITED,
+                BackgroundThrottle.UNLIMITED,
                 events,
                 (message, cause) -> {});
         EngineSettings settings = EngineSettings.of(partitions, new TreeKey(0, 0), 1);

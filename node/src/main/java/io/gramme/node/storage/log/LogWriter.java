@@ -41,8 +41,8 @@ public final class LogWriter {
     private final StorageMetrics metrics;
     private final List<Submission> waiting = new ArrayList<>();
     private final ActiveSegment active;
-    private DiskRoom room = DiskRoom.UNKNOWN;
-    private Consumer<DiskRoom> onRoom = now -> {};
+    private DiskSpaceState room = DiskSpaceState.UNKNOWN;
+    private Consumer<DiskSpaceState> onRoom = now -> {};
     private long roomCheckBytes = ROOM_CHECK_BYTES;
     private long bytesSinceRoomCheck;
     private boolean lookTimed;
@@ -87,7 +87,7 @@ public final class LogWriter {
     /**
      * Sets the listener for changes of the disk's level, called on the writer's executor. Set it before {@link #start}.
      */
-    public void onRoom(Consumer<DiskRoom> told) {
+    public void onRoom(Consumer<DiskSpaceState> told) {
         onRoom = told;
     }
 
@@ -264,8 +264,8 @@ public final class LogWriter {
         Files.Space space = files.space();
         long reserve = settings.disk().reserveBytes(space.totalBytes());
         roomCheckBytes = Math.max(1, Math.min(ROOM_CHECK_BYTES, reserve / 4));
-        DiskRoom before = room;
-        room = DiskRoom.of(settings.disk(), space, before);
+        DiskSpaceState before = room;
+        room = DiskSpaceState.of(settings.disk(), space, before);
         if (room.level() != before.level()) {
             metrics.full(room.isFull());
             onRoom.accept(room);
@@ -308,7 +308,7 @@ public final class LogWriter {
         fatal.onFatal(
                 "the log could not be written or fsynced at " + LogPosition.text(active.position())
                         + "; the node is stopping and has not acknowledged the failed write. Check the disk, then"
- + " restart the node",
+                        + " restart the node",
                 fault);
     }
 }

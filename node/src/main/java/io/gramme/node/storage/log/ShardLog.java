@@ -38,7 +38,7 @@ public final class ShardLog {
     private int underWay;
     private long outstanding;
     private long committedEnd;
-    private DiskRoom room = DiskRoom.UNKNOWN;
+    private DiskSpaceState room = DiskSpaceState.UNKNOWN;
     private boolean stopped;
     private @Nullable Runnable closing;
     private Runnable afterCommit = () -> {};
@@ -258,12 +258,12 @@ public final class ShardLog {
     }
 
     /** The disk's state at the last check. */
-    public DiskRoom room() {
+    public DiskSpaceState room() {
         return room;
     }
 
     /** The disk's state changed. */
-    public void onRoom(DiskRoom now) {
+    public void onRoom(DiskSpaceState now) {
         room = now;
     }
 

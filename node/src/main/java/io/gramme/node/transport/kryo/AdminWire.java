@@ -2,10 +2,10 @@ package io.gramme.node.transport.kryo;
 
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
-import io.gramme.node.transport.AdminMessage.AdminAnswer;
-import io.gramme.node.transport.AdminMessage.AdminAsk;
 import io.gramme.node.transport.AdminMessage.Explain;
 import io.gramme.node.transport.AdminMessage.Explained;
+import io.gramme.node.transport.AdminMessage.ForwardedAdminReply;
+import io.gramme.node.transport.AdminMessage.ForwardedAdminRequest;
 import io.gramme.node.transport.AdminMessage.Scan;
 import io.gramme.node.transport.AdminMessage.Scanned;
 import io.gramme.ring.Key;
@@ -56,23 +56,23 @@ final class AdminWire {
         return new Explained(BoundedInput.body(input));
     }
 
-    static void writeAsk(Output output, AdminAsk ask) {
+    static void writeAsk(Output output, ForwardedAdminRequest ask) {
         BoundedInput.writeBytes(output, ask.head());
         BoundedInput.writeBytes(output, ask.body());
     }
 
-    static AdminAsk readAsk(Input input) {
-        byte[] head = BoundedInput.bytes(input, AdminAsk.MAX_HEAD_BYTES);
-        return new AdminAsk(head, BoundedInput.bytes(input, AdminAsk.MAX_BODY_BYTES));
+    static ForwardedAdminRequest readAsk(Input input) {
+        byte[] head = BoundedInput.bytes(input, ForwardedAdminRequest.MAX_HEAD_BYTES);
+        return new ForwardedAdminRequest(head, BoundedInput.bytes(input, ForwardedAdminRequest.MAX_BODY_BYTES));
     }
 
-    static void writeAnswer(Output output, AdminAnswer answer) {
+    static void writeAnswer(Output output, ForwardedAdminReply answer) {
         BoundedInput.writeBytes(output, answer.head());
         BoundedInput.writeBytes(output, answer.body());
     }
 
-    static AdminAnswer readAnswer(Input input) {
-        byte[] head = BoundedInput.bytes(input, AdminAsk.MAX_HEAD_BYTES);
-        return new AdminAnswer(head, BoundedInput.body(input));
+    static ForwardedAdminReply readAnswer(Input input) {
+        byte[] head = BoundedInput.bytes(input, ForwardedAdminRequest.MAX_HEAD_BYTES);
+        return new ForwardedAdminReply(head, BoundedInput.body(input));
     }
 }

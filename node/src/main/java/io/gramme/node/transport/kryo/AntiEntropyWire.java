@@ -3,13 +3,13 @@ package io.gramme.node.transport.kryo;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import io.gramme.node.transport.AntiEntropyMessage;
-import io.gramme.node.transport.AntiEntropyMessage.AskKeys;
-import io.gramme.node.transport.AntiEntropyMessage.AskLeaves;
-import io.gramme.node.transport.AntiEntropyMessage.AskRecords;
 import io.gramme.node.transport.AntiEntropyMessage.CompareRoot;
 import io.gramme.node.transport.AntiEntropyMessage.KeyList;
 import io.gramme.node.transport.AntiEntropyMessage.Keyed;
+import io.gramme.node.transport.AntiEntropyMessage.LeafKeysRequest;
+import io.gramme.node.transport.AntiEntropyMessage.LeavesRequest;
 import io.gramme.node.transport.AntiEntropyMessage.RecordList;
+import io.gramme.node.transport.AntiEntropyMessage.RecordsRequest;
 import io.gramme.node.transport.AntiEntropyMessage.TreeNodes;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
@@ -34,16 +34,16 @@ final class AntiEntropyWire {
         return new CompareRoot(partition, epoch, BoundedInput.bytes(input, AntiEntropyMessage.NODE_BYTES));
     }
 
-    static void writeLeaves(Output output, AskLeaves ask) {
+    static void writeLeaves(Output output, LeavesRequest ask) {
         output.writeVarInt(ask.partition(), true);
         BoundedInput.writeEpoch(output, ask.epoch());
         writeGaps(output, ask.leaves());
     }
 
-    static AskLeaves readLeaves(Input input) {
+    static LeavesRequest readLeaves(Input input) {
         int partition = input.readVarInt(true);
         Epoch epoch = BoundedInput.epoch(input);
-        return new AskLeaves(partition, epoch, readGaps(input));
+        return new LeavesRequest(partition, epoch, readGaps(input));
     }
 
     static void writeNodes(Output output, TreeNodes nodes) {
@@ -55,7 +55,7 @@ final class AntiEntropyWire {
         return new TreeNodes(BoundedInput.bytes(input, limit));
     }
 
-    static void writeKeys(Output output, AskKeys ask) {
+    static void writeKeys(Output output, LeafKeysRequest ask) {
         output.writeVarInt(ask.partition(), true);
         BoundedInput.writeEpoch(output, ask.epoch());
         writeGaps(output, ask.leaves());
@@ -63,12 +63,12 @@ final class AntiEntropyWire {
         output.writeLong(ask.after());
     }
 
-    static AskKeys readKeys(Input input) {
+    static LeafKeysRequest readKeys(Input input) {
         int partition = input.readVarInt(true);
         Epoch epoch = BoundedInput.epoch(input);
         int[] leaves = readGaps(input);
         boolean resumes = BoundedInput.flag(input);
-        return new AskKeys(partition, epoch, leaves, resumes, input.readLong());
+        return new LeafKeysRequest(partition, epoch, leaves, resumes, input.readLong());
     }
 
     static void writeKeyList(Output output, KeyList list) {
@@ -91,7 +91,7 @@ final class AntiEntropyWire {
         return new KeyList(keyHashes, versionHashes, BoundedInput.flag(input));
     }
 
-    static void writeWanted(Output output, AskRecords ask) {
+    static void writeWanted(Output output, RecordsRequest ask) {
         output.writeVarInt(ask.partition(), true);
         BoundedInput.writeEpoch(output, ask.epoch());
         output.writeVarInt(ask.keyHashes().length, true);
@@ -100,14 +100,14 @@ final class AntiEntropyWire {
         }
     }
 
-    static AskRecords readWanted(Input input) {
+    static RecordsRequest readWanted(Input input) {
         int partition = input.readVarInt(true);
         Epoch epoch = BoundedInput.epoch(input);
         long[] wanted = new long[BoundedInput.count(input, AntiEntropyMessage.MAX_WANTED, Long.BYTES)];
         for (int i = 0; i < wanted.length; i++) {
             wanted[i] = input.readLong();
         }
-        return new AskRecords(partition, epoch, wanted);
+        return new RecordsRequest(partition, epoch, wanted);
     }
 
     static void writeRecords(Output output, RecordList list) {

@@ -3,7 +3,7 @@ package io.gramme.node.transport.kryo;
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
-import io.gramme.node.transport.RowVersion;
+import io.gramme.node.transport.ReplicaSetVersion;
 import io.gramme.node.transport.WireLimits;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
@@ -60,19 +60,20 @@ final class BoundedInput {
     }
 
     /** Reads the optional trailing age of the replica sets. Without it, they date from the message's ring. */
-    static RowVersion rowsAtEnd(Input input, Epoch ring) {
+    static ReplicaSetVersion rowsAtEnd(Input input, Epoch ring) {
         if (input.position() == input.limit()) {
-            return RowVersion.exactly(ring);
+            return ReplicaSetVersion.exactly(ring);
         }
         long age = input.readVarLong(true);
         if (age < 1 || age >= ring.number()) {
-            throw new KryoException("replica sets cannot be " + Long.toUnsignedString(age) + " rings older than " + ring);
+            throw new KryoException(
+                    "replica sets cannot be " + Long.toUnsignedString(age) + " rings older than " + ring);
         }
-        return new RowVersion(ring, new Epoch(ring.term(), ring.number() - age));
+        return new ReplicaSetVersion(ring, new Epoch(ring.term(), ring.number() - age));
     }
 
     /** Writes how many ring versions older than the sender's ring the replica sets are; nothing if that is zero. */
-    static void writeAgeAtEnd(Output output, RowVersion rows) {
+    static void writeAgeAtEnd(Output output, ReplicaSetVersion rows) {
         long age = rows.ring().number() - rows.since().number();
         if (age > 0) {
             output.writeVarLong(age, true);

@@ -2,26 +2,26 @@ package io.gramme.node.transport.kryo;
 
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
-import io.gramme.node.transport.ClockMessage.ClockAsk;
-import io.gramme.node.transport.ClockMessage.ClockIs;
+import io.gramme.node.transport.ClockMessage.ClockReply;
+import io.gramme.node.transport.ClockMessage.ClockRequest;
 
 /** Serializes the clock messages. The field order must never change. */
 final class ClockWire {
     private ClockWire() {}
 
-    static void writeAsk(Output output, ClockAsk ask) {
+    static void writeAsk(Output output, ClockRequest ask) {
         // The request has no fields.
     }
 
-    static ClockAsk readAsk(Input input) {
-        return new ClockAsk();
+    static ClockRequest readAsk(Input input) {
+        return new ClockRequest();
     }
 
-    static void writeIs(Output output, ClockIs is) {
+    static void writeIs(Output output, ClockReply is) {
         output.writeLong(is.wallMillis());
     }
 
-    static ClockIs readIs(Input input) {
-        return new ClockIs(input.readLong());
+    static ClockReply readIs(Input input) {
+        return new ClockReply(input.readLong());
     }
 }

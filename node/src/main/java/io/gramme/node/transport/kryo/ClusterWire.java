@@ -3,46 +3,46 @@ package io.gramme.node.transport.kryo;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import io.gramme.node.transport.ClusterMessage;
-import io.gramme.node.transport.ClusterMessage.KeysAre;
-import io.gramme.node.transport.ClusterMessage.KeysAsk;
-import io.gramme.node.transport.ClusterMessage.NameAsk;
-import io.gramme.node.transport.ClusterMessage.NameIs;
+import io.gramme.node.transport.ClusterMessage.ClusterNameReply;
+import io.gramme.node.transport.ClusterMessage.ClusterNameRequest;
+import io.gramme.node.transport.ClusterMessage.HashKeysReply;
+import io.gramme.node.transport.ClusterMessage.HashKeysRequest;
 import java.nio.charset.StandardCharsets;
 
 /** Serializes the cluster name and hash key messages. The field order must never change. */
 final class ClusterWire {
     private ClusterWire() {}
 
-    static void writeAsk(Output output, NameAsk ask) {
+    static void writeAsk(Output output, ClusterNameRequest ask) {
         write(output, ask.name());
     }
 
-    static NameAsk readAsk(Input input) {
-        return new NameAsk(read(input));
+    static ClusterNameRequest readAsk(Input input) {
+        return new ClusterNameRequest(read(input));
     }
 
-    static void writeIs(Output output, NameIs is) {
+    static void writeIs(Output output, ClusterNameReply is) {
         write(output, is.name());
     }
 
-    static NameIs readIs(Input input) {
-        return new NameIs(read(input));
+    static ClusterNameReply readIs(Input input) {
+        return new ClusterNameReply(read(input));
     }
 
-    static void writeKeysAsk(Output output, KeysAsk ask) {
+    static void writeKeysAsk(Output output, HashKeysRequest ask) {
         // The request has no fields.
     }
 
-    static KeysAsk readKeysAsk(Input input) {
-        return new KeysAsk();
+    static HashKeysRequest readKeysAsk(Input input) {
+        return new HashKeysRequest();
     }
 
-    static void writeKeys(Output output, KeysAre keys) {
+    static void writeKeys(Output output, HashKeysReply keys) {
         BoundedInput.writeBytes(output, keys.keys());
     }
 
-    static KeysAre readKeys(Input input) {
-        return new KeysAre(BoundedInput.bytes(input, ClusterMessage.KEYS_BYTES));
+    static HashKeysReply readKeys(Input input) {
+        return new HashKeysReply(BoundedInput.bytes(input, ClusterMessage.KEYS_BYTES));
     }
 
     private static void write(Output output, String name) {

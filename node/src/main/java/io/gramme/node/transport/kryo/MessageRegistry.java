@@ -1,27 +1,29 @@
 package io.gramme.node.transport.kryo;
 
 import com.esotericsoftware.kryo.Kryo;
-import io.gramme.node.transport.AdminMessage.AdminAnswer;
-import io.gramme.node.transport.AdminMessage.AdminAsk;
+import io.gramme.node.transport.AccessTokenMessage.AccessTokensPush;
+import io.gramme.node.transport.AccessTokenMessage.AccessTokensReply;
 import io.gramme.node.transport.AdminMessage.Explain;
 import io.gramme.node.transport.AdminMessage.Explained;
+import io.gramme.node.transport.AdminMessage.ForwardedAdminReply;
+import io.gramme.node.transport.AdminMessage.ForwardedAdminRequest;
 import io.gramme.node.transport.AdminMessage.Scan;
 import io.gramme.node.transport.AdminMessage.Scanned;
-import io.gramme.node.transport.AntiEntropyMessage.AskKeys;
-import io.gramme.node.transport.AntiEntropyMessage.AskLeaves;
-import io.gramme.node.transport.AntiEntropyMessage.AskRecords;
 import io.gramme.node.transport.AntiEntropyMessage.CompareRoot;
 import io.gramme.node.transport.AntiEntropyMessage.KeyList;
+import io.gramme.node.transport.AntiEntropyMessage.LeafKeysRequest;
+import io.gramme.node.transport.AntiEntropyMessage.LeavesRequest;
 import io.gramme.node.transport.AntiEntropyMessage.RecordList;
+import io.gramme.node.transport.AntiEntropyMessage.RecordsRequest;
 import io.gramme.node.transport.AntiEntropyMessage.TreeNodes;
 import io.gramme.node.transport.BucketMessage.SettingsPush;
 import io.gramme.node.transport.BucketMessage.SettingsReply;
-import io.gramme.node.transport.ClockMessage.ClockAsk;
-import io.gramme.node.transport.ClockMessage.ClockIs;
-import io.gramme.node.transport.ClusterMessage.KeysAre;
-import io.gramme.node.transport.ClusterMessage.KeysAsk;
-import io.gramme.node.transport.ClusterMessage.NameAsk;
-import io.gramme.node.transport.ClusterMessage.NameIs;
+import io.gramme.node.transport.ClockMessage.ClockReply;
+import io.gramme.node.transport.ClockMessage.ClockRequest;
+import io.gramme.node.transport.ClusterMessage.ClusterNameReply;
+import io.gramme.node.transport.ClusterMessage.ClusterNameRequest;
+import io.gramme.node.transport.ClusterMessage.HashKeysReply;
+import io.gramme.node.transport.ClusterMessage.HashKeysRequest;
 import io.gramme.node.transport.ForwardMessage.Forward;
 import io.gramme.node.transport.ForwardMessage.Forwarded;
 import io.gramme.node.transport.GossipMessage.PushPull;
@@ -29,13 +31,13 @@ import io.gramme.node.transport.GossipMessage.PushPullReply;
 import io.gramme.node.transport.GossipMessage.TcpPing;
 import io.gramme.node.transport.GossipMessage.TcpPong;
 import io.gramme.node.transport.Message;
-import io.gramme.node.transport.PurgeMessage.HoldingsQuestion;
 import io.gramme.node.transport.PurgeMessage.HoldingsReport;
+import io.gramme.node.transport.PurgeMessage.HoldingsRequest;
 import io.gramme.node.transport.PurgeMessage.PurgeApply;
+import io.gramme.node.transport.PurgeMessage.PurgeCheckReply;
+import io.gramme.node.transport.PurgeMessage.PurgeCheckRequest;
 import io.gramme.node.transport.PurgeMessage.PurgeHoldings;
 import io.gramme.node.transport.PurgeMessage.PurgePrepare;
-import io.gramme.node.transport.PurgeMessage.RecallQuestion;
-import io.gramme.node.transport.PurgeMessage.RecallReport;
 import io.gramme.node.transport.Refusal.NotServed;
 import io.gramme.node.transport.Refusal.StaleRing;
 import io.gramme.node.transport.RegisterMessage.RegisterReply;
@@ -49,18 +51,16 @@ import io.gramme.node.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.node.transport.ReplicaMessage.WriteAck;
 import io.gramme.node.transport.RingMessage.RingBody;
 import io.gramme.node.transport.RingMessage.RingPull;
-import io.gramme.node.transport.TokenMessage.TokensPush;
-import io.gramme.node.transport.TokenMessage.TokensReply;
 import io.gramme.node.transport.TraceMessage.Traced;
-import io.gramme.node.transport.TransferMessage.MovesAsk;
+import io.gramme.node.transport.TransferMessage.MovesRequest;
 import io.gramme.node.transport.TransferMessage.MovesState;
 import io.gramme.node.transport.TransferMessage.Offer;
 import io.gramme.node.transport.TransferMessage.Page;
-import io.gramme.node.transport.TransferMessage.PageAsk;
-import io.gramme.node.transport.TransferMessage.SealAsk;
+import io.gramme.node.transport.TransferMessage.SealRequest;
 import io.gramme.node.transport.TransferMessage.Sealed;
-import io.gramme.node.transport.TransferMessage.SumsAsk;
+import io.gramme.node.transport.TransferMessage.TransferPageRequest;
 import io.gramme.node.transport.TransferMessage.TreeSums;
+import io.gramme.node.transport.TransferMessage.TreeSumsRequest;
 import io.gramme.node.transport.TransferMessage.Wanted;
 import java.util.List;
 
@@ -102,17 +102,17 @@ final class MessageRegistry {
             new Entry<>(160, PurgePrepare.class, PurgeWire::writePrepare, PurgeWire::readPrepare),
             new Entry<>(161, PurgeApply.class, PurgeWire::writeApply, PurgeWire::readApply),
             new Entry<>(162, PurgeHoldings.class, PurgeWire::writeHoldings, PurgeWire::readHoldings),
-            new Entry<>(163, HoldingsQuestion.class, PurgeWire::writeQuestion, PurgeWire::readQuestion),
+            new Entry<>(163, HoldingsRequest.class, PurgeWire::writeQuestion, PurgeWire::readQuestion),
             new Entry<>(164, HoldingsReport.class, PurgeWire::writeReport, PurgeWire::readReport),
-            new Entry<>(165, RecallQuestion.class, PurgeWire::writeRecall, PurgeWire::readRecall),
-            new Entry<>(166, RecallReport.class, PurgeWire::writeRecalled, PurgeWire::readRecalled),
-            new Entry<>(144, MovesAsk.class, TransferWire::writeMovesAsk, TransferWire::readMovesAsk),
+            new Entry<>(165, PurgeCheckRequest.class, PurgeWire::writeRecall, PurgeWire::readRecall),
+            new Entry<>(166, PurgeCheckReply.class, PurgeWire::writeRecalled, PurgeWire::readRecalled),
+            new Entry<>(144, MovesRequest.class, TransferWire::writeMovesAsk, TransferWire::readMovesAsk),
             new Entry<>(145, MovesState.class, TransferWire::writeMovesState, TransferWire::readMovesState),
-            new Entry<>(146, SealAsk.class, TransferWire::writeSealAsk, TransferWire::readSealAsk),
+            new Entry<>(146, SealRequest.class, TransferWire::writeSealAsk, TransferWire::readSealAsk),
             new Entry<>(147, Sealed.class, TransferWire::writeSealed, TransferWire::readSealed),
-            new Entry<>(148, SumsAsk.class, TransferWire::writeSumsAsk, TransferWire::readSumsAsk),
+            new Entry<>(148, TreeSumsRequest.class, TransferWire::writeSumsAsk, TransferWire::readSumsAsk),
             new Entry<>(149, TreeSums.class, TransferWire::writeTreeSums, TransferWire::readTreeSums),
-            new Entry<>(150, PageAsk.class, TransferWire::writePageAsk, TransferWire::readPageAsk),
+            new Entry<>(150, TransferPageRequest.class, TransferWire::writePageAsk, TransferWire::readPageAsk),
             new Entry<>(151, Page.class, TransferWire::writePage, TransferWire::readPage),
             new Entry<>(152, Offer.class, TransferWire::writeOffer, TransferWire::readOffer),
             new Entry<>(153, Wanted.class, TransferWire::writeWanted, TransferWire::readWanted),
@@ -121,22 +121,22 @@ final class MessageRegistry {
             new Entry<>(178, Scan.class, AdminWire::writeScan, AdminWire::readScan),
             new Entry<>(179, Scanned.class, AdminWire::writeScanned, AdminWire::readScanned),
             new Entry<>(128, CompareRoot.class, AntiEntropyWire::writeRoot, AntiEntropyWire::readRoot),
-            new Entry<>(129, AskLeaves.class, AntiEntropyWire::writeLeaves, AntiEntropyWire::readLeaves),
+            new Entry<>(129, LeavesRequest.class, AntiEntropyWire::writeLeaves, AntiEntropyWire::readLeaves),
             new Entry<>(130, TreeNodes.class, AntiEntropyWire::writeNodes, AntiEntropyWire::readNodes),
-            new Entry<>(131, AskKeys.class, AntiEntropyWire::writeKeys, AntiEntropyWire::readKeys),
+            new Entry<>(131, LeafKeysRequest.class, AntiEntropyWire::writeKeys, AntiEntropyWire::readKeys),
             new Entry<>(132, KeyList.class, AntiEntropyWire::writeKeyList, AntiEntropyWire::readKeyList),
-            new Entry<>(133, AskRecords.class, AntiEntropyWire::writeWanted, AntiEntropyWire::readWanted),
+            new Entry<>(133, RecordsRequest.class, AntiEntropyWire::writeWanted, AntiEntropyWire::readWanted),
             new Entry<>(134, RecordList.class, AntiEntropyWire::writeRecords, AntiEntropyWire::readRecords),
-            new Entry<>(192, ClockAsk.class, ClockWire::writeAsk, ClockWire::readAsk),
-            new Entry<>(193, ClockIs.class, ClockWire::writeIs, ClockWire::readIs),
-            new Entry<>(208, AdminAsk.class, AdminWire::writeAsk, AdminWire::readAsk),
-            new Entry<>(209, AdminAnswer.class, AdminWire::writeAnswer, AdminWire::readAnswer),
-            new Entry<>(224, NameAsk.class, ClusterWire::writeAsk, ClusterWire::readAsk),
-            new Entry<>(225, NameIs.class, ClusterWire::writeIs, ClusterWire::readIs),
-            new Entry<>(226, KeysAsk.class, ClusterWire::writeKeysAsk, ClusterWire::readKeysAsk),
-            new Entry<>(227, KeysAre.class, ClusterWire::writeKeys, ClusterWire::readKeys),
-            new Entry<>(240, TokensPush.class, TokenWire::writePush, TokenWire::readPush),
-            new Entry<>(241, TokensReply.class, TokenWire::writeReply, TokenWire::readReply),
+            new Entry<>(192, ClockRequest.class, ClockWire::writeAsk, ClockWire::readAsk),
+            new Entry<>(193, ClockReply.class, ClockWire::writeIs, ClockWire::readIs),
+            new Entry<>(208, ForwardedAdminRequest.class, AdminWire::writeAsk, AdminWire::readAsk),
+            new Entry<>(209, ForwardedAdminReply.class, AdminWire::writeAnswer, AdminWire::readAnswer),
+            new Entry<>(224, ClusterNameRequest.class, ClusterWire::writeAsk, ClusterWire::readAsk),
+            new Entry<>(225, ClusterNameReply.class, ClusterWire::writeIs, ClusterWire::readIs),
+            new Entry<>(226, HashKeysRequest.class, ClusterWire::writeKeysAsk, ClusterWire::readKeysAsk),
+            new Entry<>(227, HashKeysReply.class, ClusterWire::writeKeys, ClusterWire::readKeys),
+            new Entry<>(240, AccessTokensPush.class, AccessTokenWire::writePush, AccessTokenWire::readPush),
+            new Entry<>(241, AccessTokensReply.class, AccessTokenWire::writeReply, AccessTokenWire::readReply),
             new Entry<>(256, Traced.class, TraceWire::write, TraceWire::read));
 
     private MessageRegistry() {}

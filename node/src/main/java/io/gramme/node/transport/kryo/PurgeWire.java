@@ -4,16 +4,16 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import io.gramme.node.transport.PurgeMessage;
 import io.gramme.node.transport.PurgeMessage.Holding;
-import io.gramme.node.transport.PurgeMessage.HoldingsQuestion;
 import io.gramme.node.transport.PurgeMessage.HoldingsReport;
+import io.gramme.node.transport.PurgeMessage.HoldingsRequest;
 import io.gramme.node.transport.PurgeMessage.PurgeApply;
+import io.gramme.node.transport.PurgeMessage.PurgeCheckItem;
+import io.gramme.node.transport.PurgeMessage.PurgeCheckReply;
+import io.gramme.node.transport.PurgeMessage.PurgeCheckRequest;
+import io.gramme.node.transport.PurgeMessage.PurgeCheckResult;
 import io.gramme.node.transport.PurgeMessage.PurgeHoldings;
 import io.gramme.node.transport.PurgeMessage.PurgeItem;
 import io.gramme.node.transport.PurgeMessage.PurgePrepare;
-import io.gramme.node.transport.PurgeMessage.Recall;
-import io.gramme.node.transport.PurgeMessage.RecallItem;
-import io.gramme.node.transport.PurgeMessage.RecallQuestion;
-import io.gramme.node.transport.PurgeMessage.RecallReport;
 import io.gramme.node.transport.WireLimits;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
@@ -26,7 +26,7 @@ final class PurgeWire {
     /** Two lengths, a hash and a flag. */
     private static final int LEAST_ITEM_BYTES = 11;
 
-    private static final Recall[] RECALLS = Recall.values();
+    private static final PurgeCheckResult[] RECALLS = PurgeCheckResult.values();
     /** Two lengths, a hash, a timestamp and a length. */
     private static final int LEAST_RECALL_BYTES = 19;
 
@@ -92,21 +92,21 @@ final class PurgeWire {
         return new PurgeHoldings(each);
     }
 
-    static void writeQuestion(Output output, HoldingsQuestion message) {
+    static void writeQuestion(Output output, HoldingsRequest message) {
         output.writeVarInt(message.partition(), true);
         BoundedInput.writeEpoch(output, message.epoch());
     }
 
-    static HoldingsQuestion readQuestion(Input input) {
+    static HoldingsRequest readQuestion(Input input) {
         int partition = input.readVarInt(true);
-        return new HoldingsQuestion(partition, BoundedInput.epoch(input));
+        return new HoldingsRequest(partition, BoundedInput.epoch(input));
     }
 
-    static void writeRecall(Output output, RecallQuestion message) {
+    static void writeRecall(Output output, PurgeCheckRequest message) {
         output.writeVarInt(message.partition(), true);
         BoundedInput.writeEpoch(output, message.epoch());
         output.writeVarInt(message.items().size(), true);
-        for (RecallItem item : message.items()) {
+        for (PurgeCheckItem item : message.items()) {
             BoundedInput.writeKey(output, item.key());
             output.writeLong(item.versionHash());
             output.writeLong(item.hlc());
@@ -114,34 +114,34 @@ final class PurgeWire {
         }
     }
 
-    static RecallQuestion readRecall(Input input) {
+    static PurgeCheckRequest readRecall(Input input) {
         int partition = input.readVarInt(true);
         Epoch epoch = BoundedInput.epoch(input);
         int count = BoundedInput.count(input, PurgeMessage.MAX_ITEMS, LEAST_RECALL_BYTES);
-        List<RecallItem> items = new ArrayList<>(count);
+        List<PurgeCheckItem> items = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             Key key = BoundedInput.key(input);
             long versionHash = input.readLong();
             long hlc = input.readLong();
-            items.add(new RecallItem(key, versionHash, hlc, BoundedInput.bytes(input, WireLimits.MAX_BODY_BYTES)));
+            items.add(new PurgeCheckItem(key, versionHash, hlc, BoundedInput.bytes(input, WireLimits.MAX_BODY_BYTES)));
         }
-        return new RecallQuestion(partition, epoch, items);
+        return new PurgeCheckRequest(partition, epoch, items);
     }
 
-    static void writeRecalled(Output output, RecallReport message) {
+    static void writeRecalled(Output output, PurgeCheckReply message) {
         output.writeVarInt(message.each().size(), true);
-        for (Recall recall : message.each()) {
+        for (PurgeCheckResult recall : message.each()) {
             output.writeByte(recall.code());
         }
     }
 
-    static RecallReport readRecalled(Input input) {
+    static PurgeCheckReply readRecalled(Input input) {
         int count = BoundedInput.count(input, PurgeMessage.MAX_ITEMS, 1);
-        List<Recall> each = new ArrayList<>(count);
+        List<PurgeCheckResult> each = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             each.add(BoundedInput.constant(input, RECALLS));
         }
-        return new RecallReport(each);
+        return new PurgeCheckReply(each);
     }
 
     static void writeReport(Output output, HoldingsReport message) {

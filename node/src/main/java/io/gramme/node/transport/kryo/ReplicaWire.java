@@ -12,7 +12,7 @@ import io.gramme.node.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.node.transport.ReplicaMessage.WriteAck;
 import io.gramme.node.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.transport.ReplicaMessage.WriteStatus;
-import io.gramme.node.transport.RowVersion;
+import io.gramme.node.transport.ReplicaSetVersion;
 import io.gramme.node.transport.WireLimits;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
@@ -46,7 +46,7 @@ final class ReplicaWire {
         boolean targetMissed = BoundedInput.flag(input);
         Key key = BoundedInput.key(input);
         byte[] record = BoundedInput.body(input);
-        RowVersion rows = BoundedInput.rowsAtEnd(input, ring);
+        ReplicaSetVersion rows = BoundedInput.rowsAtEnd(input, ring);
         return new ReplicaWrite(partition, rows, kind, keptFor, needed, targetMissed, key, record);
     }
 

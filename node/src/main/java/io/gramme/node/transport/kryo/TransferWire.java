@@ -5,18 +5,18 @@ import com.esotericsoftware.kryo.io.Output;
 import io.gramme.node.transport.TransferMessage;
 import io.gramme.node.transport.TransferMessage.Checked;
 import io.gramme.node.transport.TransferMessage.Item;
-import io.gramme.node.transport.TransferMessage.MovesAsk;
+import io.gramme.node.transport.TransferMessage.MovesRequest;
 import io.gramme.node.transport.TransferMessage.MovesState;
 import io.gramme.node.transport.TransferMessage.Offer;
 import io.gramme.node.transport.TransferMessage.Owned;
 import io.gramme.node.transport.TransferMessage.Page;
-import io.gramme.node.transport.TransferMessage.PageAsk;
 import io.gramme.node.transport.TransferMessage.PageKind;
 import io.gramme.node.transport.TransferMessage.Proof;
-import io.gramme.node.transport.TransferMessage.SealAsk;
+import io.gramme.node.transport.TransferMessage.SealRequest;
 import io.gramme.node.transport.TransferMessage.Sealed;
-import io.gramme.node.transport.TransferMessage.SumsAsk;
+import io.gramme.node.transport.TransferMessage.TransferPageRequest;
 import io.gramme.node.transport.TransferMessage.TreeSums;
+import io.gramme.node.transport.TransferMessage.TreeSumsRequest;
 import io.gramme.node.transport.TransferMessage.Wanted;
 import io.gramme.node.transport.WireLimits;
 import io.gramme.ring.Epoch;
@@ -39,10 +39,10 @@ final class TransferWire {
 
     private TransferWire() {}
 
-    static void writeMovesAsk(Output output, MovesAsk ask) {}
+    static void writeMovesAsk(Output output, MovesRequest ask) {}
 
-    static MovesAsk readMovesAsk(Input input) {
-        return new MovesAsk();
+    static MovesRequest readMovesAsk(Input input) {
+        return new MovesRequest();
     }
 
     static void writeMovesState(Output output, MovesState state) {
@@ -100,12 +100,12 @@ final class TransferWire {
         });
     }
 
-    static void writeSealAsk(Output output, SealAsk ask) {
+    static void writeSealAsk(Output output, SealRequest ask) {
         writeAll(output, ask.wanted(), TransferWire::writeOwned);
     }
 
-    static SealAsk readSealAsk(Input input) {
-        return new SealAsk(readOwneds(input));
+    static SealRequest readSealAsk(Input input) {
+        return new SealRequest(readOwneds(input));
     }
 
     static void writeSealed(Output output, Sealed sealed) {
@@ -116,16 +116,16 @@ final class TransferWire {
         return new Sealed(readAll(input, Partitions.MAX, 1, from -> from.readVarInt(true)));
     }
 
-    static void writeSumsAsk(Output output, SumsAsk ask) {
+    static void writeSumsAsk(Output output, TreeSumsRequest ask) {
         output.writeVarInt(ask.partition(), true);
         BoundedInput.writeEpoch(output, ask.epoch());
         output.writeVarInt(ask.branch() + 1, true);
     }
 
-    static SumsAsk readSumsAsk(Input input) {
+    static TreeSumsRequest readSumsAsk(Input input) {
         int partition = input.readVarInt(true);
         Epoch epoch = BoundedInput.epoch(input);
-        return new SumsAsk(partition, epoch, input.readVarInt(true) - 1);
+        return new TreeSumsRequest(partition, epoch, input.readVarInt(true) - 1);
     }
 
     static void writeTreeSums(Output output, TreeSums sums) {
@@ -140,7 +140,7 @@ final class TransferWire {
         return new TreeSums(boot, marks, BoundedInput.body(input));
     }
 
-    static void writePageAsk(Output output, PageAsk ask) {
+    static void writePageAsk(Output output, TransferPageRequest ask) {
         output.writeVarInt(ask.partition(), true);
         BoundedInput.writeEpoch(output, ask.epoch());
         output.writeByte(ask.kind().code());
@@ -152,13 +152,13 @@ final class TransferWire {
         output.writeVarInt(ask.maxBytes(), true);
     }
 
-    static PageAsk readPageAsk(Input input) {
+    static TransferPageRequest readPageAsk(Input input) {
         int partition = input.readVarInt(true);
         Epoch epoch = BoundedInput.epoch(input);
         PageKind kind = BoundedInput.constant(input, KINDS);
         int leaf = input.readVarInt(true) - 1;
         @Nullable Key after = BoundedInput.flag(input) ? BoundedInput.key(input) : null;
-        return new PageAsk(partition, epoch, kind, leaf, after, input.readVarInt(true));
+        return new TransferPageRequest(partition, epoch, kind, leaf, after, input.readVarInt(true));
     }
 
     static void writePage(Output output, Page page) {

@@ -1,6 +1,6 @@
 package io.gramme.node.transport.wire;
 
-import io.gramme.node.transport.HelloPolicy.Verdict;
+import io.gramme.node.transport.HandshakePolicy.Verdict;
 import io.gramme.node.transport.wire.FrameReader.BrokenStream;
 import io.gramme.node.transport.wire.PeerLog.Trouble;
 import org.jspecify.annotations.Nullable;

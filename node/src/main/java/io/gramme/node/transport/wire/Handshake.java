@@ -2,8 +2,8 @@ package io.gramme.node.transport.wire;
 
 import io.gramme.node.runtime.Invariants;
 import io.gramme.node.transport.ClusterSecret;
+import io.gramme.node.transport.HandshakePolicy.Verdict;
 import io.gramme.node.transport.Hello;
-import io.gramme.node.transport.HelloPolicy.Verdict;
 import io.gramme.node.transport.wire.FrameReader.BrokenStream;
 import io.gramme.ring.ClusterId;
 import io.gramme.ring.NodeId;
@@ -117,7 +117,7 @@ final class Handshake {
     }
 
     /** Whether either side has no cluster id yet. */
-    boolean isUnfounded() {
+    boolean lacksClusterId() {
         return own.hello().cluster() == null || peer().cluster() == null;
     }
 

@@ -42,10 +42,10 @@ record HelloFrame(int minVersion, int maxVersion, Hello hello, byte[] challenge,
         Hello.ProcessId process = hello.process();
         out.putLong(process.node().high()).putLong(process.node().low());
         out.putLong(process.bootCounter()).putLong(process.nonce());
-        out.putLong(hello.disk().generation()).putLong(hello.disk().leaseEnd());
+        out.putLong(hello.disk().generation()).putLong(hello.disk().counterRangeEnd());
         out.putLong(hello.disk().syncedSequence());
         out.putLong(hello.ring().epoch().packed()).putLong(hello.ring().hash());
-        out.putLong(hello.foundersHash()).put(challenge).put((byte) keyIds.size());
+        out.putLong(hello.seedListHash()).put(challenge).put((byte) keyIds.size());
         keyIds.forEach(out::putLong);
         return out.array();
     }

@@ -4,7 +4,7 @@ import io.gramme.node.runtime.Clock;
 import io.gramme.node.runtime.Timers;
 import io.gramme.node.transport.Datagrams;
 import io.gramme.node.transport.PeerAddress;
-import io.gramme.ring.names.NameBook;
+import io.gramme.ring.names.DnsCache;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves host names between a transport and its sockets, which accept only IP addresses. Peers keep their names but
- * may return at other addresses; {@link NameBook} decides when a name is resolved again. Confined to one event loop.
+ * may return at other addresses; {@link DnsCache} decides when a name is resolved again. Confined to one event loop.
  */
 public final class HostNames {
     /** How long to wait for the lookup of a name without cached addresses. */
@@ -28,7 +28,7 @@ public final class HostNames {
     private final NameLookup lookup;
     private final Clock clock;
     private final Timers timers;
-    private final NameBook book = new NameBook();
+    private final DnsCache book = new DnsCache();
     private final Map<String, List<Waiter>> waiting = new HashMap<>();
 
     private static final class Waiter {
@@ -70,7 +70,7 @@ public final class HostNames {
 
             @Override
             public boolean doubt(PeerAddress peer) {
-                return !isAddress(peer.host()) && doubted(peer.host());
+                return !isAddress(peer.host()) && distrusted(peer.host());
             }
         };
     }
@@ -100,11 +100,11 @@ public final class HostNames {
 
     /** A host of only digits counts as a name, because it may be a container id. */
     private static boolean isAddress(String host) {
-        return NameBook.isAddress(host) && (host.contains(".") || host.contains(":"));
+        return DnsCache.isAddress(host) && (host.contains(".") || host.contains(":"));
     }
 
     /** Demotes the name's last used address, and returns whether another address is now tried first. */
-    private boolean doubted(String name) {
+    private boolean distrusted(String name) {
         List<String> known = book.addresses(name);
         if (!known.isEmpty()) {
             book.doubt(name, known.get(0));

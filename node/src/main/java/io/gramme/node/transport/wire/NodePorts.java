@@ -3,7 +3,7 @@ package io.gramme.node.transport.wire;
 import io.gramme.node.metrics.TransportMetrics;
 import io.gramme.node.runtime.Clock;
 import io.gramme.node.transport.ClusterSecret;
-import io.gramme.node.transport.HelloPolicy;
+import io.gramme.node.transport.HandshakePolicy;
 import java.util.function.Supplier;
 
 /**
@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 public record NodePorts(
         Clock clock,
         ClusterSecret secret,
-        HelloPolicy policy,
+        HandshakePolicy policy,
         Supplier<byte[]> challenges,
         TransportMetrics metrics,
         TransportConfig config) {}

@@ -139,7 +139,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
     }
 
     private static boolean allows(Connection open, Request message) {
-        return message.allowedUnfounded() || !open.handshake().isUnfounded();
+        return message.allowedWithoutClusterId() || !open.handshake().lacksClusterId();
     }
 
     private Connection openConnection() {
@@ -251,7 +251,11 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         if (mayBePlain()) {
             return kind.turn();
         }
-        shard.log().warn(Trouble.HELLO_REFUSED, closed.remote(), "closed the connection during the TLS handshake; " + shard.tooOld());
+        shard.log()
+                .warn(
+                        Trouble.HELLO_REFUSED,
+                        closed.remote(),
+                        "closed the connection during the TLS handshake; " + shard.tooOld());
         return false;
     }
 
@@ -321,7 +325,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
     }
 
     /** Reopens a connection that was opened before this node had a cluster id. */
-    void onFounded() {
+    void onClusterIdKnown() {
         if (connection != null && connection.handshake().ownCluster() == null) {
             connection.close();
         }

@@ -22,10 +22,10 @@ final class PeerLog {
         TOO_MANY_CONNECTIONS
     }
 
-    private record Said(long atMillis, int unsaid) {}
+    private record LastWarning(long atMillis, int unsaid) {}
 
     private final Clock clock;
-    private final Map<Trouble, Said> said = new HashMap<>();
+    private final Map<Trouble, LastWarning> said = new HashMap<>();
 
     PeerLog(Clock clock) {
         this.clock = clock;
@@ -33,12 +33,12 @@ final class PeerLog {
 
     void warn(Trouble trouble, String remote, String what) {
         long now = clock.monotonicMillis();
-        Said last = said.get(trouble);
+        LastWarning last = said.get(trouble);
         if (last != null && now - last.atMillis < QUIET_MILLIS) {
-            said.put(trouble, new Said(last.atMillis, last.unsaid + 1));
+            said.put(trouble, new LastWarning(last.atMillis, last.unsaid + 1));
             return;
         }
-        said.put(trouble, new Said(now, 0));
+        said.put(trouble, new LastWarning(now, 0));
         String more = last != null && last.unsaid > 0 ? " (" + last.unsaid + " similar messages suppressed)" : "";
         LOG.warn("peer {}: {}{}", remote, what, more);
     }

@@ -3,8 +3,8 @@ package io.gramme.node.transport.wire;
 import io.gramme.node.metrics.TransportMetrics;
 import io.gramme.node.runtime.Invariants;
 import io.gramme.node.transport.Failure;
+import io.gramme.node.transport.HandshakePolicy.Verdict;
 import io.gramme.node.transport.Hello;
-import io.gramme.node.transport.HelloPolicy.Verdict;
 import io.gramme.node.transport.Message;
 import io.gramme.node.transport.MessageCodec.MalformedMessage;
 import io.gramme.node.transport.Outcome;
@@ -138,7 +138,7 @@ final class ShardTransport implements Transport, Connection.Owner {
     @Override
     public void requestAt(PeerAddress address, Request message, int budgetMillis, OnOutcome onOutcome) {
         checkBudget(budgetMillis);
-        Invariants.check(message.allowedUnfounded(), "%s must not be sent to an address", message.getClass());
+        Invariants.check(message.allowedWithoutClusterId(), "%s must not be sent to an address", message.getClass());
         PeerLink link = addressLinks.get(address);
         if (link == null && addressLinks.size() < MAX_ADDRESS_LINKS && !closed) {
             link = new PeerLink(this, address, null);
@@ -182,7 +182,9 @@ final class ShardTransport implements Transport, Connection.Owner {
 
     private static void checkBudget(int budgetMillis) {
         Invariants.check(
-                budgetMillis > 0 && budgetMillis <= WireLimits.MAX_BUDGET_MILLIS, "invalid budget of %d ms", budgetMillis);
+                budgetMillis > 0 && budgetMillis <= WireLimits.MAX_BUDGET_MILLIS,
+                "invalid budget of %d ms",
+                budgetMillis);
     }
 
     private @Nullable PeerLink link(NodeId peer) {
@@ -266,7 +268,10 @@ final class ShardTransport implements Transport, Connection.Owner {
     /** Accepts an inbound stream. Call on this shard's event loop. */
     void accept(Pipe pipe) {
         if (closed || accepted >= config().connections()) {
-            log.warn(Trouble.TOO_MANY_CONNECTIONS, pipe.remote(), "connection closed: " + accepted + " connections are already open");
+            log.warn(
+                    Trouble.TOO_MANY_CONNECTIONS,
+                    pipe.remote(),
+                    "connection closed: " + accepted + " connections are already open");
             pipe.close();
             return;
         }
@@ -304,8 +309,8 @@ final class ShardTransport implements Transport, Connection.Owner {
         }
         if (!(message instanceof Request request)) {
             answer(connection, id, new NotServed(Reason.MALFORMED));
-        } else if (connection.handshake().isUnfounded() && !request.allowedUnfounded()) {
-            answer(connection, id, new NotServed(Reason.UNFOUNDED));
+        } else if (connection.handshake().lacksClusterId() && !request.allowedWithoutClusterId()) {
+            answer(connection, id, new NotServed(Reason.NO_CLUSTER_ID));
         } else {
             long millis = id == 0 ? WireLimits.MAX_BUDGET_MILLIS : budgetMillis;
             long now = node.ports().clock().monotonicNanos();
@@ -390,8 +395,8 @@ final class ShardTransport implements Transport, Connection.Owner {
         boolean founded = hello.cluster() == null && newer.cluster() != null;
         hello = newer;
         if (founded) {
-            links.values().forEach(PeerLink::onFounded);
-            addressLinks.values().forEach(PeerLink::onFounded);
+            links.values().forEach(PeerLink::onClusterIdKnown);
+            addressLinks.values().forEach(PeerLink::onClusterIdKnown);
             for (Connection connection : List.copyOf(connections)) {
                 // This includes handshakes in progress, which would stay restricted to bootstrap messages.
                 if (connection.handshake().ownCluster() == null) {

@@ -2,10 +2,10 @@ package io.gramme.node.transport.wire;
 
 import io.gramme.node.runtime.SerialExecutor;
 import io.gramme.node.transport.Datagrams;
+import io.gramme.node.transport.EncryptedDatagrams;
 import io.gramme.node.transport.Hello;
 import io.gramme.node.transport.NodeTransport;
 import io.gramme.node.transport.PeerDirectory;
-import io.gramme.node.transport.SealedDatagrams;
 import io.gramme.node.transport.Shards;
 import io.gramme.node.transport.Transport;
 import java.util.ArrayList;
@@ -15,14 +15,14 @@ import java.util.function.Consumer;
 /** A node's transport over the {@link Network} that its shards are given. */
 public final class WireTransport implements NodeTransport {
     private final NodePorts ports;
-    private final SealedDatagrams datagrams;
+    private final EncryptedDatagrams datagrams;
     private final Shards shards;
     private final List<ShardTransport> transports = new ArrayList<>();
 
     /** @param shards the ports of each shard; the first is the control loop's */
     public WireTransport(NodePorts ports, List<ShardPorts> shards, Datagrams datagrams, Hello hello) {
         this.ports = ports;
-        this.datagrams = new SealedDatagrams(datagrams, ports.secret(), ports.challenges());
+        this.datagrams = new EncryptedDatagrams(datagrams, ports.secret(), ports.challenges());
         this.shards = new Shards(shards.size());
         for (ShardPorts shard : shards) {
             transports.add(new ShardTransport(this, shard, hello));

@@ -8,8 +8,8 @@ import io.gramme.ring.Member;
 import io.gramme.ring.MemberState;
 import io.gramme.ring.Members;
 import io.gramme.ring.Ownership;
+import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
-import io.gramme.ring.Row;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,7 +28,8 @@ class FallbackOrderTest {
 
     private Ring moving(Ring base, int partition) {
         int[] others = base.fallbacks(partition);
-        Ownership.Rows rows = new Ownership.Rows(base.current(partition), Row.of(others[0], others[1], others[2]));
+        Ownership.ReplicaSets rows =
+                new Ownership.ReplicaSets(base.current(partition), ReplicaSet.of(others[0], others[1], others[2]));
         Epoch epoch = base.epoch().next();
         Ownership ownership = base.ownership().with(Map.of(partition, rows), epoch);
         return new Ring(base.shape(), epoch, base.members(), ownership, base.group(), base.level());

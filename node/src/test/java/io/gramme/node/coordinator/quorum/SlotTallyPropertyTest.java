@@ -2,7 +2,7 @@ package io.gramme.node.coordinator.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.ring.Row;
+import io.gramme.ring.ReplicaSet;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -22,7 +22,7 @@ class SlotTallyPropertyTest {
             for (int slot = 0; slot < size; slot++) {
                 owners[slot] = 10 + slot;
             }
-            SlotTally tally = new SlotTally(Row.of(owners), 8);
+            SlotTally tally = new SlotTally(ReplicaSet.of(owners), 8);
             Set<Pair> pairs = new HashSet<>();
             for (int answer = random.nextInt(6); answer > 0; answer--) {
                 if (random.nextBoolean()) {
@@ -33,7 +33,7 @@ class SlotTallyPropertyTest {
                     int node = random.nextInt(3);
                     int first = random.nextInt(size);
                     int second = random.nextInt(size);
-                    tally.standIn(node, new int[] {owners[first], owners[second], 99});
+                    tally.fallback(node, new int[] {owners[first], owners[second], 99});
                     pairs.add(new Pair(node, first));
                     pairs.add(new Pair(node, second));
                 }
@@ -48,8 +48,8 @@ class SlotTallyPropertyTest {
 
     @Test
     void aStandInMovesToAnotherSlotWhenTheOwnerAnswersItself() {
-        SlotTally tally = new SlotTally(Row.of(1, 2, 3), 8);
-        tally.standIn(7, new int[] {2, 1});
+        SlotTally tally = new SlotTally(ReplicaSet.of(1, 2, 3), 8);
+        tally.fallback(7, new int[] {2, 1});
         tally.owner(1);
         assertThat(tally.count()).isEqualTo(2);
         tally.owner(2);
@@ -58,9 +58,9 @@ class SlotTallyPropertyTest {
 
     @Test
     void oneNodeForAllSlotsIsOne() {
-        SlotTally tally = new SlotTally(Row.of(1, 2, 3), 8);
-        tally.standIn(7, new int[] {1, 2, 3});
-        tally.standIn(7, new int[] {3});
+        SlotTally tally = new SlotTally(ReplicaSet.of(1, 2, 3), 8);
+        tally.fallback(7, new int[] {1, 2, 3});
+        tally.fallback(7, new int[] {3});
         assertThat(tally.count()).isEqualTo(1);
         assertThat(tally.owners()).isZero();
     }

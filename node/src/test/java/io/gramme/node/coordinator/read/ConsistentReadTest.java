@@ -14,7 +14,7 @@ import io.gramme.node.coordinator.quorum.PreferenceList;
 import io.gramme.node.coordinator.read.ReadEffect.Answer;
 import io.gramme.node.coordinator.read.ReadEffect.Repair;
 import io.gramme.ring.Epoch;
-import io.gramme.ring.Row;
+import io.gramme.ring.ReplicaSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +37,7 @@ class ConsistentReadTest {
     /** Owner 0 is away, the reading node 3 keeps its hint. */
     private static ReadCore core(int r) {
         PreferenceList preferences =
-                new PreferenceList(Row.of(0, 1, 2), Row.EMPTY, 3, new int[] {3}, node -> node != 0);
+                new PreferenceList(ReplicaSet.of(0, 1, 2), ReplicaSet.EMPTY, 3, new int[] {3}, node -> node != 0);
         ReadCore core = new ReadCore(
                 new ConsistencyLevel(r, 0, true),
                 preferences,

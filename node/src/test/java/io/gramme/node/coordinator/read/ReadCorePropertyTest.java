@@ -18,7 +18,7 @@ import io.gramme.node.coordinator.quorum.PreferenceList;
 import io.gramme.node.coordinator.read.ReadEffect.Answer;
 import io.gramme.node.coordinator.read.ReadEffect.Ask;
 import io.gramme.node.coordinator.read.ReadEffect.Repair;
-import io.gramme.ring.Row;
+import io.gramme.ring.ReplicaSet;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -76,7 +76,7 @@ class ReadCorePropertyTest {
                 owners[i] = i;
             }
             int[] others = fallbacks.stream().mapToInt(Integer::intValue).toArray();
-            return new PreferenceList(Row.of(owners), Row.EMPTY, self, others, usable::contains);
+            return new PreferenceList(ReplicaSet.of(owners), ReplicaSet.EMPTY, self, others, usable::contains);
         }
     }
 

@@ -13,7 +13,7 @@ import io.gramme.node.coordinator.write.WriteEffect.Answer;
 import io.gramme.node.coordinator.write.WriteEffect.KeepHint;
 import io.gramme.node.coordinator.write.WriteEffect.SendToFallback;
 import io.gramme.node.coordinator.write.WriteEffect.SendToOwner;
-import io.gramme.ring.Row;
+import io.gramme.ring.ReplicaSet;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -40,7 +40,7 @@ class WriteCorePropertyTest {
         PreferenceList preferences() {
             int[] owners = row.stream().mapToInt(Integer::intValue).toArray();
             int[] others = fallbacks.stream().mapToInt(Integer::intValue).toArray();
-            return new PreferenceList(Row.of(owners), Row.EMPTY, self, others, usable::contains);
+            return new PreferenceList(ReplicaSet.of(owners), ReplicaSet.EMPTY, self, others, usable::contains);
         }
 
         boolean selfIsOwner() {

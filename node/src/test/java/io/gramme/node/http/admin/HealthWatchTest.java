@@ -7,7 +7,7 @@ import io.gramme.node.membership.ClusterView.PeerView;
 import io.gramme.node.membership.ClusterViews;
 import io.gramme.node.membership.Condition;
 import io.gramme.node.membership.Liveness;
-import io.gramme.node.membership.PeerTrouble;
+import io.gramme.node.membership.PeerProblem;
 import io.gramme.node.runtime.Clock;
 import io.gramme.ring.Addresses;
 import io.gramme.ring.ClusterId;
@@ -16,8 +16,8 @@ import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import io.gramme.ring.RingShape;
 import io.gramme.ring.change.Change;
-import io.gramme.ring.change.Founding;
-import io.gramme.ring.plan.Newcomer;
+import io.gramme.ring.change.InitialRing;
+import io.gramme.ring.plan.JoiningNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -64,12 +64,12 @@ class HealthWatchTest {
     private final Ring ring = founded();
 
     private static Ring founded() {
-        List<Newcomer> founders = new ArrayList<>();
+        List<JoiningNode> initialMembers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             String at = "127.0.0.1:" + (7070 + i);
-            founders.add(new Newcomer(new NodeId(0, i), "n" + (i + 1), "z", 1, new Addresses(at, at, at)));
+            initialMembers.add(new JoiningNode(new NodeId(0, i), "n" + (i + 1), "z", 1, new Addresses(at, at, at)));
         }
-        return ((Change.Changed) Founding.found(RingShape.of(new ClusterId(1, 1), 16, 3), founders)).next();
+        return ((Change.Changed) InitialRing.found(RingShape.of(new ClusterId(1, 1), 16, 3), initialMembers)).next();
     }
 
     private ClusterView view(PeerView second, PeerView third) {
@@ -102,11 +102,11 @@ class HealthWatchTest {
             assertThat(health.degraded()).isPositive();
             assertThat(health.reasons()).as("%s", liveness).hasSize(1);
         }
-        PeerView all = new PeerView(Liveness.ALIVE, true, Set.of(Condition.values()), Set.of(PeerTrouble.values()));
+        PeerView all = new PeerView(Liveness.ALIVE, true, Set.of(Condition.values()), Set.of(PeerProblem.values()));
         List<HealthReason> reasons =
                 ClusterHealth.of(view(all, DEAD), ring, List.of("n9")).reasons();
         // Not what somebody ordered, and a node without a seat is no member.
-        assertThat(reasons).hasSize(Condition.values().length - 3 + PeerTrouble.values().length + 2);
+        assertThat(reasons).hasSize(Condition.values().length - 3 + PeerProblem.values().length + 2);
         assertThat(reasons).allSatisfy(reason -> {
             assertThat(reason.text()).startsWith(reason.member() + " ");
             assertThat(reason.next()).isNotBlank();

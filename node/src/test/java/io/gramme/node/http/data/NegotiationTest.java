@@ -38,26 +38,26 @@ class NegotiationTest {
     @Test
     void aValueComesAsItIsUnlessTheDocumentIsLikedBetter() {
         String document = "application/vnd.gramme.siblings+json";
-        assertThat(Negotiation.ofValue(null, "text/plain")).isEqualTo(Shown.Accepted.ANY);
+        assertThat(Negotiation.ofValue(null, "text/plain")).isEqualTo(ValueResponses.Accepted.ANY);
         assertThat(Negotiation.ofValue("Text/Plain", "text/plain;charset=utf-8"))
-                .isEqualTo(Shown.Accepted.ANY);
-        assertThat(Negotiation.ofValue("application/octet-stream", "")).isEqualTo(Shown.Accepted.ANY);
-        assertThat(Negotiation.ofValue(document + ", */*", "text/plain")).isEqualTo(Shown.Accepted.ANY);
-        assertThat(Negotiation.ofValue(document, "text/plain")).isEqualTo(Shown.Accepted.DOCUMENT);
+                .isEqualTo(ValueResponses.Accepted.ANY);
+        assertThat(Negotiation.ofValue("application/octet-stream", "")).isEqualTo(ValueResponses.Accepted.ANY);
+        assertThat(Negotiation.ofValue(document + ", */*", "text/plain")).isEqualTo(ValueResponses.Accepted.ANY);
+        assertThat(Negotiation.ofValue(document, "text/plain")).isEqualTo(ValueResponses.Accepted.DOCUMENT);
         assertThat(Negotiation.ofValue(document + ", text/plain;q=0.5", "text/plain"))
-                .isEqualTo(Shown.Accepted.DOCUMENT);
+                .isEqualTo(ValueResponses.Accepted.DOCUMENT);
         assertThat(Negotiation.ofValue("text/plain;q=0.000, */*", "text/plain"))
                 .as("the value's own type is refused, any other taken")
-                .isEqualTo(Shown.Accepted.DOCUMENT);
-        assertThat(Negotiation.ofValue("image/png", "text/plain")).isEqualTo(Shown.Accepted.NONE);
+                .isEqualTo(ValueResponses.Accepted.DOCUMENT);
+        assertThat(Negotiation.ofValue("image/png", "text/plain")).isEqualTo(ValueResponses.Accepted.NONE);
     }
 
     @Test
     void theTypeOfFailuresSaysNothingOfValues() {
         assertThat(Negotiation.ofValue("application/problem+json", "text/plain"))
-                .isEqualTo(Shown.Accepted.ANY);
+                .isEqualTo(ValueResponses.Accepted.ANY);
         assertThat(Negotiation.ofValue("application/problem+json, image/png", "text/plain"))
-                .isEqualTo(Shown.Accepted.NONE);
+                .isEqualTo(ValueResponses.Accepted.NONE);
         assertThat(best("application/problem+json")).isEqualTo("application/json");
     }
 }

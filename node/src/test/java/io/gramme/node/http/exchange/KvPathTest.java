@@ -62,7 +62,7 @@ class KvPathTest {
             if (random.nextInt(4) == 0) {
                 name = "..".substring(random.nextInt(2)).getBytes();
             }
-            String path = KvPath.VALUES + Escaped.segment(bucket) + "/" + Escaped.segment(name);
+            String path = KvPath.VALUES + PercentEncoding.segment(bucket) + "/" + PercentEncoding.segment(name);
             assertThat(path).matches("[A-Za-z0-9/._~%-]+");
             assertThat(KvPath.parse(path, KvPath.VALUES)).isEqualTo(new KvPath.OfKey(Key.of(bucket, name)));
         }

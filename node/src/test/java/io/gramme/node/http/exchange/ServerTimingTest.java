@@ -3,7 +3,7 @@ package io.gramme.node.http.exchange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.requests.Phases;
-import io.gramme.node.requests.Phases.Deed;
+import io.gramme.node.requests.Phases.ReplicaAction;
 import org.junit.jupiter.api.Test;
 
 class ServerTimingTest {
@@ -13,9 +13,9 @@ class ServerTimingTest {
     void namesEachPhaseAndReplica() {
         Phases phases = new Phases(0, MILLI);
         phases.begun(3 * MILLI);
-        phases.ask(Deed.WRITE, "n1", 3 * MILLI).answered(5 * MILLI);
-        phases.ask(Deed.WRITE, "n\"2\"", 3 * MILLI).failed(4 * MILLI, "unreachable");
-        phases.ask(Deed.WRITE_HINT, "n3", 4 * MILLI);
+        phases.ask(ReplicaAction.WRITE, "n1", 3 * MILLI).answered(5 * MILLI);
+        phases.ask(ReplicaAction.WRITE, "n\"2\"", 3 * MILLI).failed(4 * MILLI, "unreachable");
+        phases.ask(ReplicaAction.WRITE_HINT, "n3", 4 * MILLI);
         phases.reached(6 * MILLI);
         assertThat(ServerTiming.of(0, phases, 7 * MILLI + 1_000))
                 .isEqualTo("receive;dur=1.000, queue;dur=2.000, replicas;dur=3.000, write;desc=\"n1\";dur=2.000, "

@@ -4,8 +4,8 @@ import io.gramme.node.access.OpenBook;
 import io.gramme.node.audit.AuditLog;
 import io.gramme.node.buckets.BucketEditor;
 import io.gramme.node.buckets.BucketSettings;
-import io.gramme.node.causality.ContextTokens;
-import io.gramme.node.coordinator.Achieved;
+import io.gramme.node.causality.EncodedContexts;
+import io.gramme.node.coordinator.AchievedQuorum;
 import io.gramme.node.coordinator.Coordinator;
 import io.gramme.node.coordinator.Explanation;
 import io.gramme.node.coordinator.ListRequest;
@@ -18,7 +18,7 @@ import io.gramme.node.http.audit.AuditTrail;
 import io.gramme.node.http.data.BucketRoutes;
 import io.gramme.node.http.data.DataApi;
 import io.gramme.node.http.data.DataServices;
-import io.gramme.node.http.data.Shown;
+import io.gramme.node.http.data.ValueResponses;
 import io.gramme.node.http.exchange.Access;
 import io.gramme.node.http.exchange.HttpSettings;
 import io.gramme.node.membership.ClusterView;
@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Client streams on virtual time, over real routes and a coordinator that answers when it is told to. */
 final class StreamBench implements Coordinator {
-    static final Achieved REACHED = new Achieved(2, 3, 2, 0, 0, Epoch.NONE);
+    static final AchievedQuorum REACHED = new AchievedQuorum(2, 3, 2, 0, 0, Epoch.NONE);
 
     final List<Consumer<ReadResult>> reads = new ArrayList<>();
     final SimLoop loop = new SimLoop();
@@ -71,7 +71,7 @@ final class StreamBench implements Coordinator {
                 this,
                 views,
                 bucket -> BucketSettings.NONE,
-                new Shown(new ContextTokens(keys)),
+                new ValueResponses(new EncodedContexts(keys)),
                 keys,
                 new HttpSettings("c", 2_000, HttpSettings.HARD_VALUE_BYTES, "v", List.of()),
                 clock,
@@ -154,8 +154,8 @@ final class StreamBench implements Coordinator {
         /** The answers among that, as {@code id:status}. */
         List<String> answers() {
             return heard().stream()
-                    .filter(Frame.Answer.class::isInstance)
-                    .map(Frame.Answer.class::cast)
+                    .filter(Frame.Response.class::isInstance)
+                    .map(Frame.Response.class::cast)
                     .map(answer -> answer.id() + ":" + answer.status())
                     .toList();
         }

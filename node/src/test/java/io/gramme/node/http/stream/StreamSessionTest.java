@@ -16,9 +16,9 @@ import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import io.gramme.ring.RingShape;
 import io.gramme.ring.change.Change;
-import io.gramme.ring.change.Founding;
+import io.gramme.ring.change.InitialRing;
 import io.gramme.ring.change.Recovery;
-import io.gramme.ring.plan.Newcomer;
+import io.gramme.ring.plan.JoiningNode;
 import io.gramme.ring.stream.Fields;
 import io.gramme.ring.stream.Frame;
 import java.nio.charset.StandardCharsets;
@@ -46,12 +46,12 @@ class StreamSessionTest {
     }
 
     private static Ring founded() {
-        List<Newcomer> founders = new ArrayList<>();
+        List<JoiningNode> initialMembers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             String at = "127.0.0.1:" + (7070 + i);
-            founders.add(new Newcomer(new NodeId(0, i), "n" + i, "z", 1, new Addresses(at, at, at)));
+            initialMembers.add(new JoiningNode(new NodeId(0, i), "n" + i, "z", 1, new Addresses(at, at, at)));
         }
-        return next(Founding.found(RingShape.of(new ClusterId(1, 1), 16, 3), founders));
+        return next(InitialRing.found(RingShape.of(new ClusterId(1, 1), 16, 3), initialMembers));
     }
 
     private static Ring next(Change change) {
@@ -307,10 +307,11 @@ class StreamSessionTest {
         client.send(new Frame.Draining(), StreamBench.get(1));
         List<Frame> heard = client.heard();
         assertThat(heard).hasSize(1);
-        Frame.Answer answer = (Frame.Answer) heard.get(0);
+        Frame.Response answer = (Frame.Response) heard.get(0);
         assertThat(answer.id()).isZero();
         assertThat(answer.status()).isEqualTo(400);
-        assertThat(new String(answer.body(), StandardCharsets.UTF_8)).contains("only nodes may send this type of frame");
+        assertThat(new String(answer.body(), StandardCharsets.UTF_8))
+                .contains("only nodes may send this type of frame");
         assertThat(client.ended).isTrue();
         assertThat(bench.reads).isEmpty();
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.GeneratedDocument;
 import io.gramme.node.membership.Condition;
-import io.gramme.node.membership.PeerTrouble;
+import io.gramme.node.membership.PeerProblem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -95,7 +95,7 @@ class MonitoringReferenceTest {
         Set<String> alone = Set.of("disk-full", "certificate-ends");
         assertThat(Stream.concat(
                         Stream.of(Condition.values()).map(Condition::text),
-                        Stream.of(PeerTrouble.values()).map(PeerTrouble::text)))
+                        Stream.of(PeerProblem.values()).map(PeerProblem::text)))
                 .filteredOn(reason -> !ordered.contains(reason) && !alone.contains(reason))
                 .hasSizeGreaterThan(10)
                 .allSatisfy(reason ->

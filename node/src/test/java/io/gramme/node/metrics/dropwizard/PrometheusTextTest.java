@@ -7,7 +7,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.gramme.node.metrics.AdmissionMetrics;
 import io.gramme.node.metrics.AntiEntropyMetrics;
 import io.gramme.node.metrics.BackgroundMetrics;
-import io.gramme.node.metrics.ClusterFigures;
+import io.gramme.node.metrics.ClusterHealthSample;
 import io.gramme.node.metrics.CoordinatorMetrics;
 import io.gramme.node.metrics.HandoffMetrics;
 import io.gramme.node.metrics.HttpMetrics;
@@ -56,8 +56,8 @@ class PrometheusTextTest {
 
     @Test
     void aTroubleIsShownAsLongAsItLasts() {
-        AtomicReference<ClusterFigures> now = new AtomicReference<>(
-                new ClusterFigures(1, 2, 3, List.of(new ClusterFigures.Trouble("n2", "dead")), 60));
+        AtomicReference<ClusterHealthSample> now = new AtomicReference<>(
+                new ClusterHealthSample(1, 2, 3, List.of(new ClusterHealthSample.Trouble("n2", "dead")), 60));
         metrics.standing(now::get);
         ExpositionParser bad = ExpositionParser.parse(metrics.prometheusText());
         assertThat(bad.value("gramme_member_trouble", Map.of("member", "n2", "reason", "dead")))
@@ -65,7 +65,7 @@ class PrometheusTextTest {
         assertThat(bad.value("gramme_ring_partitions", Map.of("state", "without_quorum")))
                 .isEqualTo(3);
         assertThat(bad.value("gramme_hints_oldest_seconds", Map.of())).isEqualTo(60);
-        now.set(new ClusterFigures(6, 0, 0, List.of(), 0));
+        now.set(new ClusterHealthSample(6, 0, 0, List.of(), 0));
         assertThat(metrics.prometheusText())
                 .doesNotContain("gramme_member_trouble")
                 .contains("gramme_ring_partitions{state=\"whole\"} 6");
@@ -133,7 +133,8 @@ class PrometheusTextTest {
     }
 
     private void recordAll() {
-        metrics.standing(() -> new ClusterFigures(1, 2, 3, List.of(new ClusterFigures.Trouble("n2", "dead")), 60));
+        metrics.standing(
+                () -> new ClusterHealthSample(1, 2, 3, List.of(new ClusterHealthSample.Trouble("n2", "dead")), 60));
         CoordinatorMetrics coordinator = metrics.coordinator();
         coordinator.finished(CoordinatorMetrics.Operation.GET, CoordinatorMetrics.Result.OK, 1_000_000);
         coordinator.finished(CoordinatorMetrics.Operation.GET, CoordinatorMetrics.Result.OK, 3_000_000);

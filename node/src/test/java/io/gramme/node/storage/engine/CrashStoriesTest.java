@@ -22,7 +22,7 @@ class CrashStoriesTest {
     private static final String FILLER = "a value that is long enough to fill segments of a few kilobytes soon ";
 
     /** Steps of background work wait here, so that a test decides when compaction goes on. */
-    private static final class HeldPace implements Pace {
+    private static final class HeldPace implements BackgroundThrottle {
         final List<Runnable> held = new ArrayList<>();
         boolean holding;
 

@@ -36,7 +36,11 @@ class EngineMetricsTest {
 
     private EngineOnDisk engine(EngineSettings settings) {
         return new EngineOnDisk(
-                files, 1, settings, Pace.UNLIMITED, new EngineMeter(new TickingClock(), metrics::storage));
+                files,
+                1,
+                settings,
+                BackgroundThrottle.UNLIMITED,
+                new EngineMeter(new TickingClock(), metrics::storage));
     }
 
     private double value(String sample) {

@@ -39,14 +39,14 @@ final class EngineOnDisk {
     }
 
     EngineOnDisk(SimFiles files, long seed, EngineSettings settings) {
-        this(files, seed, settings, Pace.UNLIMITED);
+        this(files, seed, settings, BackgroundThrottle.UNLIMITED);
     }
 
-    EngineOnDisk(SimFiles files, long seed, EngineSettings settings, Pace pace) {
+    EngineOnDisk(SimFiles files, long seed, EngineSettings settings, BackgroundThrottle pace) {
         this(files, seed, settings, pace, EngineMeter.NONE);
     }
 
-    EngineOnDisk(SimFiles files, long seed, EngineSettings settings, Pace pace, EngineMeter meter) {
+    EngineOnDisk(SimFiles files, long seed, EngineSettings settings, BackgroundThrottle pace, EngineMeter meter) {
         this.files = files;
         this.shards = settings.shards();
         Randomness randomness = new SeededRandomness(seed);

@@ -30,7 +30,7 @@ class FsyncGroupsTest {
                 writer.timers(log),
                 shard.executor(),
                 directory -> new MapDbRuns(files, directory),
-                Pace.UNLIMITED,
+                BackgroundThrottle.UNLIMITED,
                 EngineEvents.NONE,
                 (message, cause) -> told.add(message),
                 EngineMeter.NONE);

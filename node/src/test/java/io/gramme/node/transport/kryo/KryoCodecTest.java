@@ -11,7 +11,7 @@ import io.gramme.node.transport.MessageCodec.MalformedMessage;
 import io.gramme.node.transport.PurgeMessage;
 import io.gramme.node.transport.Refusal;
 import io.gramme.node.transport.ReplicaMessage;
-import io.gramme.node.transport.RowVersion;
+import io.gramme.node.transport.ReplicaSetVersion;
 import io.gramme.node.transport.WireLimits;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
@@ -98,7 +98,7 @@ class KryoCodecTest {
     void aReadThatTellsWhatItsSenderHoldsArrivesWhole() throws MalformedMessage {
         var read = new ReplicaMessage.ReplicaRead(
                 7,
-                RowVersion.exactly(new Epoch(2, 3)),
+                ReplicaSetVersion.exactly(new Epoch(2, 3)),
                 ReplicaMessage.ReadMode.UNLESS_KNOWN,
                 0x8123456789abcdefL,
                 Key.of("b", "k"));
@@ -109,7 +109,7 @@ class KryoCodecTest {
     /** Golden lines are of rows as old as the sender's ring, as all builds have sent them. */
     @Test
     void howOldRowsAreArrivesWhole() throws MalformedMessage {
-        RowVersion rows = new RowVersion(new Epoch(2, 300), new Epoch(2, 44));
+        ReplicaSetVersion rows = new ReplicaSetVersion(new Epoch(2, 300), new Epoch(2, 44));
         Key key = Key.of("b", "k");
         List<Message> messages = List.of(
                 new ReplicaMessage.ReplicaRead(7, rows, ReplicaMessage.ReadMode.DIGEST, key),
@@ -129,7 +129,7 @@ class KryoCodecTest {
 
     @Test
     void refusesRowsOlderThanAnyRing() {
-        RowVersion rows = RowVersion.exactly(new Epoch(1, 9));
+        ReplicaSetVersion rows = ReplicaSetVersion.exactly(new Epoch(1, 9));
         byte[] bytes =
                 codec.encode(new ReplicaMessage.ReplicaRead(7, rows, ReplicaMessage.ReadMode.DIGEST, Key.of("b", "k")));
         for (byte age : new byte[] {0, 9, 127}) {

@@ -6,8 +6,8 @@ import io.gramme.node.runtime.Randomness;
 import io.gramme.node.runtime.SerialExecutor;
 import io.gramme.node.runtime.Timers;
 import io.gramme.node.transport.ClusterSecret;
+import io.gramme.node.transport.HandshakePolicy;
 import io.gramme.node.transport.Hello;
-import io.gramme.node.transport.HelloPolicy;
 import io.gramme.node.transport.MessageCodec;
 import io.gramme.node.transport.NodeTransport;
 import io.gramme.node.transport.Shards;
@@ -52,7 +52,7 @@ public final class SimTransport {
     }
 
     /** Makes the transport; called once. */
-    public NodeTransport make(ClusterSecret secret, Hello hello, HelloPolicy policy) {
+    public NodeTransport make(ClusterSecret secret, Hello hello, HandshakePolicy policy) {
         List<ShardPorts> shards = new ArrayList<>();
         List<HostNames> names = new ArrayList<>();
         for (Loop loop : loops) {

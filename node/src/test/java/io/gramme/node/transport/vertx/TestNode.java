@@ -5,8 +5,8 @@ import io.gramme.node.runtime.Clock;
 import io.gramme.node.runtime.SeededRandomness;
 import io.gramme.node.runtime.vertx.EventLoop;
 import io.gramme.node.transport.ClusterSecret;
+import io.gramme.node.transport.HandshakePolicy;
 import io.gramme.node.transport.Hello;
-import io.gramme.node.transport.HelloPolicy;
 import io.gramme.node.transport.Outcome;
 import io.gramme.node.transport.PeerAddress;
 import io.gramme.node.transport.PeerDirectory;
@@ -50,7 +50,7 @@ final class TestNode implements AutoCloseable {
         ClusterId cluster = CLUSTER;
 
         ClusterSecret secret = ClusterSecret.of("a secret", null);
-        HelloPolicy policy = peer -> HelloPolicy.Verdict.ACCEPTED;
+        HandshakePolicy policy = peer -> HandshakePolicy.Verdict.ACCEPTED;
         int port;
         TransportConfig config = QUICK;
 

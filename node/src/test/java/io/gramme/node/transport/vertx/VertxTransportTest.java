@@ -1,6 +1,6 @@
 package io.gramme.node.transport.vertx;
 
-import static io.gramme.node.transport.HelloPolicy.Verdict;
+import static io.gramme.node.transport.HandshakePolicy.Verdict;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

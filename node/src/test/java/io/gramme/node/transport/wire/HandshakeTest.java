@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gramme.node.transport.ClusterSecret;
+import io.gramme.node.transport.HandshakePolicy.Verdict;
 import io.gramme.node.transport.Hello;
-import io.gramme.node.transport.HelloPolicy.Verdict;
 import io.gramme.node.transport.wire.FrameReader.BrokenStream;
 import io.gramme.node.transport.wire.Handshake.Step;
 import io.gramme.ring.ClusterId;
@@ -168,8 +168,8 @@ class HandshakeTest {
             Handshake acceptor = Handshake.accept(new Handshake.Side(secret, hello(2, null), challenge(2), 1, 2));
             byte[] challenge = frame(give(acceptor, frame(dialer.opening())));
             assertThat(give(dialer, challenge)).isInstanceOf(Step.Judge.class);
-            assertThat(dialer.isUnfounded()).isTrue();
-            assertThat(acceptor.isUnfounded()).isTrue();
+            assertThat(dialer.lacksClusterId()).isTrue();
+            assertThat(acceptor.lacksClusterId()).isTrue();
         }
     }
 

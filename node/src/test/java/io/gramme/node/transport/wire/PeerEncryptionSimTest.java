@@ -2,7 +2,7 @@ package io.gramme.node.transport.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.transport.ClockMessage.ClockIs;
+import io.gramme.node.transport.ClockMessage.ClockReply;
 import io.gramme.node.transport.ClusterSecret;
 import io.gramme.node.transport.Failure;
 import io.gramme.node.transport.Outcome;
@@ -23,7 +23,7 @@ class PeerEncryptionSimTest {
     private void assertAnswered(Peer asking, int peer) {
         List<Outcome> outcome = asking.ask(peer);
         peers.run(100);
-        assertThat(outcome).containsExactly(new ClockIs(peer));
+        assertThat(outcome).containsExactly(new ClockReply(peer));
     }
 
     private static void assertEncrypted(Peer one, Peer two) {
@@ -44,7 +44,7 @@ class PeerEncryptionSimTest {
         others.new Peer(2, ClusterSecret.none(), false);
         List<Outcome> outcome = open.ask(2);
         others.run(100);
-        assertThat(outcome).containsExactly(new ClockIs(2));
+        assertThat(outcome).containsExactly(new ClockReply(2));
         assertThat(open.sockets.open(true)).isZero();
     }
 

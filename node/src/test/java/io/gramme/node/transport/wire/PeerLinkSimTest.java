@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.runtime.Randomness;
 import io.gramme.node.runtime.SeededRandomness;
 import io.gramme.node.runtime.sim.SimLoop;
-import io.gramme.node.transport.ClockMessage.ClockIs;
+import io.gramme.node.transport.ClockMessage.ClockReply;
 import io.gramme.node.transport.Failure;
 import io.gramme.node.transport.ForwardMessage.Forward;
 import io.gramme.node.transport.ForwardMessage.Forwarded;
@@ -40,7 +40,7 @@ class PeerLinkSimTest {
         Peer two = peers.start(2);
         List<Outcome> first = one.ask(2);
         run(100);
-        assertThat(first).containsExactly(new ClockIs(2));
+        assertThat(first).containsExactly(new ClockReply(2));
         two.losePower();
         for (int since = 0; since < 10_000; since += 370) {
             run(30_000 + since);
@@ -52,7 +52,7 @@ class PeerLinkSimTest {
             one.executor.execute(() -> one.transport.shard(0).isBack(SimPeers.id(2)));
             List<Outcome> back = one.ask(2);
             run(100);
-            assertThat(back).as("back after " + since).containsExactly(new ClockIs(2));
+            assertThat(back).as("back after " + since).containsExactly(new ClockReply(2));
             two.losePower();
         }
     }

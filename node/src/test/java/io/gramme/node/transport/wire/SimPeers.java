@@ -7,11 +7,11 @@ import io.gramme.node.runtime.sim.SimClock;
 import io.gramme.node.runtime.sim.SimExecutor;
 import io.gramme.node.runtime.sim.SimLoop;
 import io.gramme.node.runtime.sim.SimTimers;
-import io.gramme.node.transport.ClockMessage.ClockAsk;
-import io.gramme.node.transport.ClockMessage.ClockIs;
+import io.gramme.node.transport.ClockMessage.ClockReply;
+import io.gramme.node.transport.ClockMessage.ClockRequest;
 import io.gramme.node.transport.ClusterSecret;
+import io.gramme.node.transport.HandshakePolicy.Verdict;
 import io.gramme.node.transport.Hello;
-import io.gramme.node.transport.HelloPolicy.Verdict;
 import io.gramme.node.transport.NodeTransport;
 import io.gramme.node.transport.Outcome;
 import io.gramme.node.transport.PeerAddress;
@@ -87,7 +87,7 @@ final class SimPeers {
                     new Hello.RingState(Epoch.FIRST, 5),
                     0);
             transport = sim.make(secret, hello, peer -> Verdict.ACCEPTED);
-            transport.shard(0).handle(ClockAsk.class, (ask, responder) -> responder.reply(new ClockIs(number)));
+            transport.shard(0).handle(ClockRequest.class, (ask, responder) -> responder.reply(new ClockReply(number)));
             if (firstRelease) {
                 sim.playFirstRelease();
             }
@@ -110,7 +110,7 @@ final class SimPeers {
 
         List<Outcome> ask(int peer) {
             List<Outcome> outcomes = new ArrayList<>();
-            executor.execute(() -> transport.shard(0).request(id(peer), new ClockAsk(), 2_000, outcomes::add));
+            executor.execute(() -> transport.shard(0).request(id(peer), new ClockRequest(), 2_000, outcomes::add));
             return outcomes;
         }
     }

@@ -1,0 +1,51 @@
+package io.gramme.chaos.cluster;
+
+import io.gramme.node.causality.CausalContext;
+import io.gramme.node.causality.RequestId;
+import io.gramme.node.coordinator.ReadRequest;
+import io.gramme.node.coordinator.ReadResult;
+import io.gramme.node.coordinator.WriteRequest;
+import io.gramme.node.coordinator.WriteResult;
+import io.gramme.ring.Key;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** The transport by which a client's requests reach a node. */
+public interface ClientTransport {
+    /**
+     * Sends a read to a running machine.
+     *
+     * @param then receives the result, if any, and the node's wall clock at that moment
+     */
+    Call<ReadResult> read(int machine, ReadRequest request, ObjLongConsumer<ReadResult> then);
+
+    /** Sends a write to a running machine. */
+    Call<WriteResult> write(int machine, WriteRequest request, Consumer<WriteResult> then);
+
+    /** Returns a context as it is after a round trip through the client. */
+    default @Nullable CausalContext carried(Key key, @Nullable CausalContext context) {
+        return context;
+    }
+
+    /** Returns the request id that nodes see when the client generates the given one. */
+    default RequestId named(RequestId drawn) {
+        return drawn;
+    }
+
+    /** Returns a transport that calls the coordinator directly. */
+    static ClientTransport direct(Cluster cluster) {
+        return new ClientTransport() {
+            @Override
+            public Call<ReadResult> read(int machine, ReadRequest request, ObjLongConsumer<ReadResult> then) {
+                RunningNode node = cluster.node(machine);
+                return node.read(request, result -> then.accept(result, node.wallMillis()));
+            }
+
+            @Override
+            public Call<WriteResult> write(int machine, WriteRequest request, Consumer<WriteResult> then) {
+                return cluster.node(machine).write(request, then);
+            }
+        };
+    }
+}

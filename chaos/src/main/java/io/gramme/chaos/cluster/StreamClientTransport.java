@@ -1,0 +1,212 @@
+package io.gramme.chaos.cluster;
+
+import io.gramme.node.causality.CausalContext;
+import io.gramme.node.causality.DecodedContext;
+import io.gramme.node.causality.EncodedContexts;
+import io.gramme.node.causality.RequestId;
+import io.gramme.node.coordinator.ReadRequest;
+import io.gramme.node.coordinator.ReadResult;
+import io.gramme.node.coordinator.WriteRequest;
+import io.gramme.node.coordinator.WriteResult;
+import io.gramme.node.http.exchange.RequestIds;
+import io.gramme.node.runtime.Invariants;
+import io.gramme.node.runtime.Randomness;
+import io.gramme.node.runtime.sim.SimLoop;
+import io.gramme.ring.Key;
+import io.gramme.ring.Ring;
+import io.gramme.ring.stream.Frame;
+import io.gramme.ring.stream.FrameReader;
+import io.gramme.ring.stream.FrameWriter;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends requests as frames over client streams, with one connection per node. Connections occasionally break and
+ * requests are occasionally cancelled. Each response is checked against the coordinator's result before it is
+ * delivered.
+ */
+public final class StreamClientTransport implements ClientTransport {
+    private static final int CUT_EVERY = 150;
+    private static final int CANCEL_EVERY = 100;
+    private static final int CUT_WITHIN_NANOS = 20_000_000;
+
+    private final Cluster cluster;
+    private final SimLoop time;
+    private final Randomness random;
+    private final Map<Integer, Connection> connections = new HashMap<>();
+    private final Map<RequestId, String> names = new HashMap<>();
+    private final ClientTransport direct;
+    private final Runnable onAnswer;
+    private final Runnable onLost;
+    private @Nullable EncodedContexts tokens;
+
+    /**
+     * @param onAnswer called for each response
+     * @param onLost called for each request that will get no response
+     */
+    public StreamClientTransport(Cluster cluster, Runnable onAnswer, Runnable onLost) {
+        this.onAnswer = onAnswer;
+        this.onLost = onLost;
+        this.cluster = cluster;
+        this.time = cluster.simulation().loop();
+        this.random = cluster.simulation().fork("client streams");
+        this.direct = ClientTransport.direct(cluster);
+    }
+
+    private EncodedContexts tokens(RunningNode node, Ring ring) {
+        EncodedContexts known = tokens;
+        if (known == null) {
+            known = new EncodedContexts(node.node().contextKeys(ring.shape().cluster()));
+            tokens = known;
+        }
+        return known;
+    }
+
+    @Override
+    public @Nullable CausalContext carried(Key key, @Nullable CausalContext context) {
+        // A client that has a context has already received a response.
+        EncodedContexts known = tokens;
+        return context == null || known == null
+                ? context
+                : ((DecodedContext.Valid) known.decode(key, known.encode(key, context))).context();
+    }
+
+    @Override
+    public RequestId named(RequestId drawn) {
+        String name = Long.toHexString(drawn.high()) + Long.toHexString(drawn.low());
+        RequestId id = RequestIds.ofName(name);
+        names.put(id, name);
+        return id;
+    }
+
+    @Override
+    public Call<ReadResult> read(int machine, ReadRequest request, ObjLongConsumer<ReadResult> then) {
+        RunningNode node = cluster.node(machine);
+        Ring ring = node.ring();
+        if (ring == null) {
+            return direct.read(machine, request, then);
+        }
+        StreamRequestCheck ask = StreamRequestCheck.of(request, tokens(node, ring));
+        Call<ReadResult> call = new Call<>(cluster.machine(machine).name(), time.nowNanos(), request.budgetMillis());
+        ask(machine, ask, call, (result, wallMillis) -> {
+            call.end((ReadResult) result, time.nowNanos());
+            then.accept((ReadResult) result, wallMillis);
+        });
+        return call;
+    }
+
+    @Override
+    public Call<WriteResult> write(int machine, WriteRequest request, Consumer<WriteResult> then) {
+        RunningNode node = cluster.node(machine);
+        Ring ring = node.ring();
+        if (ring == null) {
+            return direct.write(machine, request, then);
+        }
+        RequestId id = request.id();
+        StreamRequestCheck ask = StreamRequestCheck.of(request, id == null ? null : names.get(id), tokens(node, ring));
+        Call<WriteResult> call = new Call<>(cluster.machine(machine).name(), time.nowNanos(), request.budgetMillis());
+        ask(machine, ask, call, (result, wallMillis) -> {
+            call.end((WriteResult) result, time.nowNanos());
+            then.accept((WriteResult) result);
+        });
+        return call;
+    }
+
+    private void ask(int machine, StreamRequestCheck ask, Call<?> call, ObjLongConsumer<Object> then) {
+        RunningNode node = cluster.node(machine);
+        Connection connection = connections.get(machine);
+        if (connection == null || connection.node != node || connection.ended) {
+            if (connection != null) {
+                connection.onEnd();
+            }
+            connection = new Connection(node);
+            connections.put(machine, connection);
+        }
+        connection.ask(ask, call, then);
+        if (random.nextInt(CUT_EVERY) == 0) {
+            time.schedule(random.nextInt(CUT_WITHIN_NANOS), "stream", connection.link::cut);
+        }
+    }
+
+    private record Open(StreamRequestCheck ask, Call<?> call, ObjLongConsumer<Object> then) {}
+
+    /** The client's end of one stream. */
+    private final class Connection implements StreamLink.Client {
+        private final RunningNode node;
+        private final StreamLink link;
+        private final FrameReader in = new FrameReader(1 << 30);
+        private final TreeMap<Integer, Open> open = new TreeMap<>();
+        private int lastId;
+        private boolean ended;
+
+        Connection(RunningNode node) {
+            this.node = node;
+            this.link =
+                    new StreamLink(time, node.loops().get(0), random.fork(node.machine() + connections.size()), this);
+            link.open(port -> node.streams().open(port));
+        }
+
+        void ask(StreamRequestCheck ask, Call<?> call, ObjLongConsumer<Object> then) {
+            int id = ++lastId;
+            open.put(id, new Open(ask, call, then));
+            FrameWriter out = new FrameWriter();
+            out.write(ask.frame(id));
+            if (random.nextInt(CANCEL_EVERY) == 0) {
+                out.write(new Frame.Cancel(id));
+                lose(id);
+            }
+            link.ask(out.take());
+        }
+
+        private void lose(int id) {
+            Open lost = open.remove(id);
+            if (lost != null) {
+                lost.call.lose();
+                onLost.run();
+            }
+        }
+
+        @Override
+        public void onBytes(byte[] bytes) {
+            in.feed(bytes, bytes.length);
+            for (Frame frame = in.next(); frame != null; frame = in.next()) {
+                if (frame instanceof Frame.Response answer) {
+                    onAnswer(answer);
+                } else if (frame instanceof Frame.Ping ping) {
+                    FrameWriter out = new FrameWriter();
+                    out.write(new Frame.Pong(ping.id()));
+                    link.ask(out.take());
+                } else {
+                    Invariants.check(!(frame instanceof Frame.Malformed), "a node sent a malformed frame: %s", frame);
+                }
+            }
+        }
+
+        private void onAnswer(Frame.Response answer) {
+            Open asked = open.remove(answer.id());
+            StreamService.ObservedRequest heard =
+                    node.streams().heard(String.valueOf(answer.fields().get("gramme-request-id")));
+            if (asked != null) {
+                onAnswer.run();
+                Object result = asked.ask.judged(
+                        answer,
+                        heard,
+                        Invariants.present(tokens, "a node that received a request must have had a ring"));
+                asked.then.accept(result, heard == null ? node.wallMillis() : heard.wallMillis());
+            }
+        }
+
+        @Override
+        public void onEnd() {
+            ended = true;
+            List<Integer> left = new ArrayList<>(open.keySet());
+            left.forEach(this::lose);
+        }
+    }
+}

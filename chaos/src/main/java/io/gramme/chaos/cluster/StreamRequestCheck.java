@@ -1,0 +1,216 @@
+package io.gramme.chaos.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.node.causality.CausalContext;
+import io.gramme.node.causality.Content;
+import io.gramme.node.causality.DecodedContext;
+import io.gramme.node.causality.EncodedContexts;
+import io.gramme.node.causality.LiveView;
+import io.gramme.node.coordinator.AchievedQuorum;
+import io.gramme.node.coordinator.Outcome;
+import io.gramme.node.coordinator.ReadRequest;
+import io.gramme.node.coordinator.ReadResult;
+import io.gramme.node.coordinator.RequestFailure;
+import io.gramme.node.coordinator.WriteRequest;
+import io.gramme.node.coordinator.WriteResult;
+import io.gramme.node.http.exchange.Json;
+import io.gramme.node.http.exchange.KvPath;
+import io.gramme.node.http.exchange.PercentEncoding;
+import io.gramme.node.runtime.Invariants;
+import io.gramme.ring.Key;
+import io.gramme.ring.stream.Fields;
+import io.gramme.ring.stream.Frame;
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A read or write encoded as a client stream frame. Verifies that the coordinator received exactly this request, and
+ * that the response frame matches the coordinator's result.
+ */
+record StreamRequestCheck(Object request, Key key, String method, String target, Fields fields, byte[] body) {
+    private static final byte[] NOTHING = {};
+
+    static StreamRequestCheck of(ReadRequest request, EncodedContexts tokens) {
+        Key key = request.key();
+        StringBuilder target = target(key, request.budgetMillis());
+        number(target, "r", request.r());
+        number(target, "pr", request.pr());
+        if (request.consistent()) {
+            target.append("&consistent");
+        }
+        Fields fields = new Fields();
+        CausalContext after = request.readAfter();
+        if (after != null) {
+            fields.add("gramme-read-after", tokens.encode(key, after));
+        }
+        return new StreamRequestCheck(request, key, "GET", target.toString(), fields, NOTHING);
+    }
+
+    /** @param name the idempotency key from which the request id was derived, or {@code null} */
+    static StreamRequestCheck of(WriteRequest request, @Nullable String name, EncodedContexts tokens) {
+        Key key = request.key();
+        Content content = request.content();
+        WriteRequest.Options options = request.options();
+        StringBuilder target = target(key, request.budgetMillis());
+        number(target, "w", options.w());
+        number(target, "pw", options.pw());
+        if (options.rejectSiblings()) {
+            target.append("&siblings=reject");
+        }
+        if (options.returnBody()) {
+            target.append("&returnbody");
+        }
+        if (content.expiryMillis() != 0) {
+            target.append("&ttl=")
+                    .append(content.expiryMillis() - content.lastModifiedMillis())
+                    .append("ms");
+        }
+        Fields fields = new Fields();
+        if (!content.contentType().isEmpty()) {
+            fields.add("content-type", content.contentType());
+        }
+        if (name != null) {
+            fields.add("idempotency-key", name);
+        }
+        if (options.ifNoneMatchAny()) {
+            fields.add("if-none-match", "*");
+        }
+        CausalContext context = request.context();
+        if (context != null) {
+            fields.add("gramme-context", tokens.encode(key, context));
+        }
+        String method = content.tombstone() ? "DELETE" : "PUT";
+        return new StreamRequestCheck(
+                request, key, method, target.toString(), fields, content.value().toByteArray());
+    }
+
+    private static StringBuilder target(Key key, int budgetMillis) {
+        return new StringBuilder(KvPath.VALUES)
+                .append(PercentEncoding.segment(key.bucket()))
+                .append('/')
+                .append(PercentEncoding.segment(key.name()))
+                .append("?timeout=")
+                .append(budgetMillis)
+                .append("ms");
+    }
+
+    private static void number(StringBuilder target, String name, @Nullable Integer value) {
+        if (value != null) {
+            target.append('&').append(name).append('=').append(value);
+        }
+    }
+
+    Frame.Request frame(int id) {
+        return new Frame.Request(id, method, target, fields, body);
+    }
+
+    /** Returns the result that the response represents; throws if the two do not match. */
+    Object judged(Frame.Response answer, StreamService.@Nullable ObservedRequest heard, EncodedContexts tokens) {
+        if (heard == null) {
+            return refusal(answer);
+        }
+        check(isAsked(heard.request()), answer, "the coordinator received " + heard.request());
+        Object result = heard.result();
+        if (result instanceof RequestFailure failure) {
+            String type = String.valueOf(document(answer).path("type").asText());
+            check(answer.status() >= 400 && type.endsWith("/" + failure.reason().text()), answer, failure);
+        } else if (result instanceof ReadResult.NotFound none) {
+            check(answer.status() == 404 && tells(answer, none.achieved()), answer, none);
+            check(none.context() == null || tells(answer, none.context(), tokens), answer, none);
+        } else if (result instanceof ReadResult.Found found) {
+            check(shows(answer, found.view()) && tells(answer, found.achieved()), answer, found);
+            check(tells(answer, found.view().context(), tokens), answer, found);
+        } else {
+            WriteResult.Written written = (WriteResult.Written) result;
+            LiveView view = written.view();
+            boolean none = view == null || view.isNotFound();
+            boolean shown = none
+                    ? answer.status() == 204
+                    : shows(answer, Invariants.present(view, "the write's result has no view"));
+            check(shown && tells(answer, written.achieved()), answer, written);
+            check(tells(answer, written.context(), tokens), answer, written);
+        }
+        return result;
+    }
+
+    private void check(boolean holds, Frame.Response answer, Object said) {
+        Invariants.check(
+                holds,
+                "%s %s %s got the response %s %s, which does not match: %s",
+                method,
+                target,
+                fields,
+                answer.status(),
+                answer.fields(),
+                said);
+    }
+
+    /** A request that reached no coordinator must have been rejected as retryable, with no effect. */
+    private RequestFailure refusal(Frame.Response answer) {
+        JsonNode problem = document(answer);
+        check(
+                answer.status() == 503 && problem.path("outcome").asText().equals("none"),
+                answer,
+                "no coordinator received the request");
+        return RequestFailure.of(
+                RequestFailure.Reason.STARTING,
+                Outcome.NONE,
+                problem.path("detail").asText());
+    }
+
+    private static JsonNode document(Frame.Response answer) {
+        return Objects.requireNonNullElseGet(Json.parse(answer.body()), Json::object);
+    }
+
+    private boolean isAsked(Object asked) {
+        if (request instanceof ReadRequest sent) {
+            return asked instanceof ReadRequest came
+                    && sent.key().equals(came.key())
+                    && Objects.equals(sent.r(), came.r())
+                    && Objects.equals(sent.pr(), came.pr())
+                    && sent.consistent() == came.consistent()
+                    && sent.budgetMillis() == came.budgetMillis()
+                    && isSame(sent.readAfter(), came.readAfter());
+        }
+        WriteRequest sent = (WriteRequest) request;
+        return asked instanceof WriteRequest came
+                && sent.key().equals(came.key())
+                && sent.content().tombstone() == came.content().tombstone()
+                && sent.content().value().equals(came.content().value())
+                && sent.content().contentType().equals(came.content().contentType())
+                && (sent.content().expiryMillis() == 0) == (came.content().expiryMillis() == 0)
+                && Objects.equals(sent.id(), came.id())
+                && sent.options().equals(came.options())
+                && sent.budgetMillis() == came.budgetMillis()
+                && isSame(sent.context(), came.context());
+    }
+
+    private static boolean isSame(@Nullable CausalContext one, @Nullable CausalContext other) {
+        return (one == null) == (other == null)
+                && (one == null || other == null || (one.covers(other) && other.covers(one)));
+    }
+
+    private static boolean tells(Frame.Response answer, AchievedQuorum achieved) {
+        return (achieved.replies() + "/" + achieved.asked())
+                .equals(answer.fields().get("gramme-replies"));
+    }
+
+    private boolean tells(Frame.Response answer, CausalContext context, EncodedContexts tokens) {
+        String token = answer.fields().get("gramme-context");
+        return token != null
+                && tokens.decode(key, token) instanceof DecodedContext.Valid valid
+                && context.covers(valid.context())
+                && (valid.context().covers(context) || token.length() > EncodedContexts.MAX_CHARACTERS - 64);
+    }
+
+    private static boolean shows(Frame.Response answer, LiveView view) {
+        int siblings = view.siblings().size();
+        if (siblings != 1) {
+            return answer.status() == 300 && document(answer).path("siblings").size() == siblings;
+        }
+        return answer.status() == 200
+                && Arrays.equals(
+                        answer.body(), view.siblings().get(0).content().value().toByteArray());
+    }
+}

@@ -1,0 +1,48 @@
+package io.gramme.chaos.mutation;
+
+import io.gramme.chaos.mutation.UnifiedDiff.DoesNotApply;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * A scenario or test that is expected to detect a mutation.
+ *
+ * @param kind whether it is a scenario or a test
+ * @param what the scenario's name, or {@code MODULE/CLASS} with a fully qualified class and an optional {@code #method}
+ */
+record Detector(Kind kind, String what) {
+    enum Kind {
+        /** A simulator scenario, run with successive seeds. */
+        SCENARIO,
+        /** A test class or method of a module, run once. */
+        TEST
+    }
+
+    static Detector parse(String text) throws DoesNotApply {
+        List<String> words = List.of(text.trim().split(" +"));
+        if (words.size() == 2 && words.get(0).equals("scenario")) {
+            return new Detector(Kind.SCENARIO, words.get(1));
+        }
+        if (words.size() == 2 && words.get(0).equals("test") && words.get(1).contains("/")) {
+            return new Detector(Kind.TEST, words.get(1));
+        }
+        throw new DoesNotApply("\"" + text + "\" is neither \"scenario NAME\" nor \"test MODULE/CLASS\"");
+    }
+
+    /** The path of the test's source file, relative to the root of the source tree. */
+    String sourceOfTest() {
+        int slash = what.indexOf('/');
+        String test = what.substring(slash + 1).replaceFirst("#.*", "");
+        return what.substring(0, slash) + "/src/test/java/" + test.replace('.', '/') + ".java";
+    }
+
+    /** The working directory of the process. Tests resolve files against their module's directory. */
+    Path directory(Path root) {
+        return kind == Kind.TEST ? root.resolve(what.substring(0, what.indexOf('/'))) : root;
+    }
+
+    @Override
+    public String toString() {
+        return kind == Kind.SCENARIO ? what : what.substring(what.lastIndexOf('.') + 1);
+    }
+}

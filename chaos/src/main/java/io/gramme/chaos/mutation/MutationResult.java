@@ -1,0 +1,80 @@
+package io.gramme.chaos.mutation;
+
+import java.util.List;
+
+/**
+ * The result of one mutation: a line of the results file and of the table in the documentation.
+ *
+ * @param patch the fingerprint of the tested patch
+ * @param commit the commit that it was tested on
+ * @param hunt the scenario or test that detected it; empty if none did
+ * @param caught the result of the last run
+ * @param said the failure message, or the reason that there is no verdict
+ */
+record MutationResult(
+        String name, String patch, String commit, State state, String hunt, MutationRunResult caught, String said) {
+    private static final String TAB = "\t";
+    private static final int FIELDS = 9;
+
+    MutationResult {
+        said = said.replaceAll("\\s+", " ").trim();
+    }
+
+    /** The verdict. */
+    enum State {
+        NOTICED,
+        SURVIVED,
+        /** The patch no longer applies, the mutant was not loaded, or the unmodified code also fails. */
+        BROKEN
+    }
+
+    boolean noticed() {
+        return state == State.NOTICED;
+    }
+
+    String progress() {
+        return name + ": "
+                + switch (state) {
+                    case NOTICED ->
+                        "detected after " + caught.runs() + " runs of " + hunt + ", " + seconds() + " s: " + said;
+                    case SURVIVED -> "SURVIVED " + seconds() + " s";
+                    case BROKEN -> "BROKEN: " + said;
+                };
+    }
+
+    /** The CPU time in seconds, with one decimal. */
+    String seconds() {
+        return String.format("%.1f", caught.cpuMillis() / 1_000.0);
+    }
+
+    String toLine() {
+        return String.join(
+                TAB,
+                name,
+                patch,
+                commit,
+                state.name(),
+                hunt,
+                caught.runs() + "",
+                caught.seed() + "",
+                caught.cpuMillis() + "",
+                said);
+    }
+
+    /** @throws IllegalArgumentException if the line is malformed */
+    static MutationResult ofLine(String line) {
+        List<String> fields = List.of(line.split(TAB, -1));
+        if (fields.size() != FIELDS) {
+            throw new IllegalArgumentException("not a result: " + line);
+        }
+        State state = State.valueOf(fields.get(3));
+        MutationRunResult caught = new MutationRunResult(
+                state == State.NOTICED,
+                Long.parseLong(fields.get(5)),
+                Long.parseLong(fields.get(6)),
+                Long.parseLong(fields.get(7)),
+                "");
+        return new MutationResult(
+                fields.get(0), fields.get(1), fields.get(2), state, fields.get(4), caught, fields.get(8));
+    }
+}

@@ -1,0 +1,45 @@
+package io.gramme.chaos.mutation;
+
+import io.gramme.chaos.run.Scenarios;
+import io.gramme.chaos.sim.Scenario;
+import io.gramme.chaos.sim.Trace;
+import io.gramme.chaos.sim.Verdict;
+import java.util.List;
+
+/** The child process that runs a scenario with successive seeds until one fails, and prints a {@link MutationRunResult} line. */
+public final class MutationRunMain {
+    private MutationRunMain() {}
+
+    /** Arguments: the scenario's name, the first seed, the last seed, and the operations per seed. */
+    public static void main(String[] arguments) {
+        Scenario scenario = Scenarios.all().get(arguments[0]);
+        if (scenario == null) {
+            throw new IllegalArgumentException("unknown scenario " + arguments[0]);
+        }
+        MutationHarness.Seeds seeds = new MutationHarness.Seeds(
+                Long.parseLong(arguments[1]), Long.parseLong(arguments[2]), Integer.parseInt(arguments[3]));
+        System.out.println(hunt(scenario, seeds).toLine());
+        System.out.flush();
+        Runtime.getRuntime().halt(0);
+    }
+
+    static MutationRunResult hunt(Scenario scenario, MutationHarness.Seeds seeds) {
+        for (long seed = seeds.first(); seed <= seeds.last(); seed++) {
+            List<String> problems = problemsOf(scenario, seed, seeds.operations());
+            if (!problems.isEmpty()) {
+                return MutationRunResult.red(seed - seeds.first() + 1, seed, problems.get(0));
+            }
+        }
+        return MutationRunResult.green(seeds.last() - seeds.first() + 1);
+    }
+
+    /** An exception counts as a failure, because it comes from a check that is always enabled. */
+    private static List<String> problemsOf(Scenario scenario, long seed, int operations) {
+        try {
+            Verdict verdict = scenario.run(seed, operations, Trace.hashOnly());
+            return verdict.problems();
+        } catch (RuntimeException | AssertionError | StackOverflowError broken) {
+            return List.of(broken.toString());
+        }
+    }
+}

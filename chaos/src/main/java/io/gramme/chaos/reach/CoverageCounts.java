@@ -1,0 +1,60 @@
+package io.gramme.chaos.reach;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Counts coverage events. Concurrent runs may add to a shared instance; a run's own is confined to its thread. */
+public final class CoverageCounts {
+    /** The minimum number of occurrences of each event per thousand seeds. */
+    public static final long LEAST_PER_THOUSAND = 10;
+
+    private final Map<CoverageEvent, Long> counts = new EnumMap<>(CoverageEvent.class);
+    private final Set<CoverageEvent> impossible;
+
+    public CoverageCounts() {
+        this(Set.of());
+    }
+
+    /** @param impossible events that cannot occur in these runs and are therefore not required */
+    public CoverageCounts(Set<CoverageEvent> impossible) {
+        this.impossible = impossible;
+    }
+
+    synchronized void count(CoverageEvent event) {
+        counts.merge(event, 1L, Long::sum);
+    }
+
+    public synchronized long of(CoverageEvent event) {
+        return counts.getOrDefault(event, 0L);
+    }
+
+    /** Adds the counts of another run. */
+    public synchronized void add(CoverageCounts other) {
+        other.counts.forEach((event, count) -> counts.merge(event, count, Long::sum));
+    }
+
+    /** Describes the events that were too rare for this many seeds. There is no minimum below a thousand seeds. */
+    public List<String> missing(long seeds) {
+        List<String> missing = new ArrayList<>();
+        long least = LEAST_PER_THOUSAND * (seeds / 1_000);
+        for (CoverageEvent event : CoverageEvent.values()) {
+            if (of(event) < least && !impossible.contains(event)) {
+                missing.add(event.text() + ": " + of(event) + " times in " + seeds + " seeds, at least " + least
+                        + " required");
+            }
+        }
+        return missing;
+    }
+
+    /** Every event with its count, one line each. */
+    public List<String> lines() {
+        List<String> lines = new ArrayList<>();
+        for (CoverageEvent event : CoverageEvent.values()) {
+            lines.add(String.format("%10d  %s", of(event), event.text()));
+        }
+        return lines;
+    }
+}

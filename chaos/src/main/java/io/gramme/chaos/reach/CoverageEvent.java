@@ -1,0 +1,65 @@
+package io.gramme.chaos.reach;
+
+/** A coverage event: something that must happen regularly for the runs to exercise a mechanism. */
+public enum CoverageEvent {
+    WRITE_FORWARDED("a write was forwarded to an owner"),
+    FALLBACK_COORDINATED("a fallback coordinated a write"),
+    HINT_KEPT("a fallback stored a hint"),
+    HINT_DELIVERED("a hint was delivered"),
+    SOLE_COPY_DELIVERED("a hint that was the only copy was delivered"),
+    HINT_READ("a read was served from a hint"),
+    READ_REPAIRED("a read repaired an owner"),
+    ANTI_ENTROPY_REPAIRED("anti-entropy found a difference and merged it"),
+    EXCHANGE_POSTPONED("an exchange waited for that of another owner"),
+    DIGEST_SENT("an owner responded with a digest"),
+    SIBLINGS_SHOWN("a read returned siblings"),
+    VERSION_DROPPED("last-writer-wins dropped a concurrent version"),
+    ISOLATED_DOT_FOLDED("a dot beyond a gap was folded into the vector"),
+    ALIAS_MADE("two attempts of one write were merged into one version"),
+    LIVE_RETRY_ANSWERED("a retry found its live version"),
+    RETIRED_RETRY_ANSWERED("a retry was recognized by the request id of an overwritten version"),
+    MARKER_ENDED("an incoming record revealed lost data and invalidated an actor marker"),
+    TORN_TAIL_CUT("a torn tail was truncated from the log"),
+    SEGMENT_DELETED("compaction deleted a segment"),
+    RELOCATION_REPLAYED("recovery replayed a frame that compaction had moved"),
+    RUN_BUILT("a delta was flushed to a sorted run"),
+    RUNS_MERGED("sorted runs were merged"),
+    FAULT_STOPPED_A_NODE("a disk fault stopped a node"),
+    DISK_FULL_REFUSED("a write was rejected because a disk was full"),
+    QUORUM_MISSED("a quorum became impossible"),
+    DEADLINE_PASSED("a deadline passed before the quorum"),
+    DISCONNECTED("a connection between two nodes was lost or closed"),
+    HELLO_REFUSED("a handshake was rejected"),
+    LARGE_RECORD_SENT("a record was sent in several frames"),
+    SUSPICION_REFUTED("a node refuted a suspicion"),
+    DECLARED_DEAD("a node was declared dead"),
+    STALE_EPOCH_MET("a request encountered a different ring epoch"),
+    PLAN_DECIDED("an operator's plan was committed"),
+    PLAN_LOST("an operator's plan lost to a concurrent one"),
+    PARTITION_SWITCHED("a partition switched to its new replica set"),
+    MOVE_REPLACED("a move was cancelled or retargeted"),
+    MOVES_CANCELLED("an operator cancelled moves"),
+    MEMBER_REMOVED("a member was removed from the ring"),
+    LEVEL_RAISED("the feature level rose after an upgrade"),
+    DIED_IN_MID_MOVE("a process died during a move"),
+    GENERATION_RAISED("a node raised its generation"),
+    PURGE_COMPLETED("records were purged from every owner"),
+    PURGE_BLOCKED("a purge was blocked"),
+    LEDGER_FORGOTTEN("a purge ledger entry expired"),
+    UNREADABLE_MET("a lookup encountered unreadable data"),
+    DAMAGE_FOUND("a corrupt record was found"),
+    DAMAGE_RESCUED("a corrupt record was restored from the other owners"),
+    STREAM_ANSWERED("a client received a response over a stream"),
+    STREAM_CALL_LOST("a client stream broke, or a request on it was cancelled, before the response");
+
+    private final String text;
+
+    CoverageEvent(String text) {
+        this.text = text;
+    }
+
+    /** A one-sentence description without a full stop. */
+    public String text() {
+        return text;
+    }
+}

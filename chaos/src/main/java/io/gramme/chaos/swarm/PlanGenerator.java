@@ -1,0 +1,299 @@
+package io.gramme.chaos.swarm;
+
+import io.gramme.chaos.cluster.ClusterShape;
+import io.gramme.chaos.cluster.RetentionPeriods;
+import io.gramme.node.runtime.Randomness;
+import io.gramme.node.runtime.SeededRandomness;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Generates one plan from a seed. Independent choices use separate forks of the randomness. */
+final class PlanGenerator {
+    private static final int[] SIZES = {3, 3, 4, 5};
+    private static final long MILLI = 1_000_000;
+    /** The approximate duration of moving sixteen small partitions. */
+    private static final int MOVE_MILLIS = 4_000;
+
+    private static final int REQUESTS_AN_HOUR = 180;
+    private static final int HOURS_BETWEEN_CHANGES = 3;
+    /** Measured in requests of a long run (three per minute); longer than any of its faults. */
+    private static final int CALM_BEFORE = 30;
+
+    private static final int CALM_AFTER = 45;
+    /** The number of attempts to raise the feature level during or after an upgrade. */
+    private static final int RAISES = 6;
+
+    private final long seed;
+    private final int operations;
+    private final Randomness random;
+    private final Randomness rings;
+    private final Map<Action, Integer> clientWeights = new EnumMap<>(Action.class);
+    private final Map<Action, Integer> faultWeights = new EnumMap<>(Action.class);
+    private final List<Step> steps = new ArrayList<>();
+    private int machines;
+    private int spares;
+    private int victim;
+    private int ringChangeEvery;
+    private boolean undisturbed;
+    private RetentionPeriods ages = RetentionPeriods.AGELESS;
+    private @Nullable Tempo tempo;
+    private long now;
+
+    /**
+     * The pace of a run.
+     *
+     * @param paceNanos the mean time between two requests
+     * @param faultsPerThousand faults per thousand requests
+     * @param stretch the factor by which faults last longer than usual
+     */
+    private record Tempo(long paceNanos, int faultsPerThousand, int stretch) {}
+
+    PlanGenerator(long seed, int operations) {
+        this.seed = seed;
+        this.operations = operations;
+        this.random = new SeededRandomness(seed).fork("plan");
+        this.rings = random.fork("rings");
+        this.machines = SIZES[random.nextInt(SIZES.length)];
+    }
+
+    /** A long run: five machines, three requests a minute, and a fault of up to several minutes every five or six. */
+    static PlanGenerator ofHours(long seed, int hours) {
+        PlanGenerator drawing = new PlanGenerator(seed, hours * REQUESTS_AN_HOUR);
+        drawing.tempo = new Tempo(20_000 * MILLI, 60, 20);
+        drawing.machines = 5;
+        return drawing;
+    }
+
+    SwarmPlan plan() {
+        victim = random.nextInt(4) == 0 ? random.nextInt(machines) : -1;
+        int crippled = machines > 3 && random.nextInt(4) == 0 ? random.nextInt(machines) : -1;
+        int keys = 1 + random.nextInt(random.nextInt(2) == 0 ? 4 : 16);
+        int valueBytes = random.nextInt(4) == 0 ? 2_000 : 20;
+        chooseRingChanges();
+        choosePurges();
+        chooseClients();
+        chooseFaults();
+        boolean needsAll = ringChangeEvery > 0
+                || faultWeights.containsKey(Action.LOST_DISK)
+                || faultWeights.containsKey(Action.BIT_FLIP);
+        if (victim >= 0 && needsAll) {
+            // Otherwise two of three voters would be lost, or an owner needed to repair a corrupt record.
+            crippled = -1;
+        }
+        ClusterShape shape = shape();
+        Tempo drawn = new Tempo(MILLI << random.nextInt(6), 1 << random.nextInt(8), 1);
+        if (undisturbed) {
+            // Without faults, stronger guarantees can be checked during moves.
+            faultWeights.clear();
+            victim = -1;
+            crippled = -1;
+        }
+        drawSteps(tempo == null ? slower(drawn) : tempo);
+        shape = tempo == null && !undisturbed ? upgraded(shape) : shape;
+        steps.sort(null);
+        return new SwarmPlan(seed, shape, victim, crippled, spares, keys, valueBytes, steps, false);
+    }
+
+    /** One seed in eight starts on an older release and performs a rolling upgrade under load. */
+    private ClusterShape upgraded(ClusterShape shape) {
+        Randomness releases = random.fork("releases");
+        if (releases.nextInt(8) > 0) {
+            return shape;
+        }
+        for (int machine = 0; machine < machines + spares; machine++) {
+            add((long) (releases.nextDouble() * 0.7 * now), Action.NEW_RELEASE, machine);
+        }
+        for (int i = 0; i < RAISES; i++) {
+            add((long) (releases.nextDouble() * now), Action.RAISE_LEVEL, 0);
+        }
+        return shape.speaking(1);
+    }
+
+    private ClusterShape shape() {
+        String repair = tempo == null ? "10s" : "60s";
+        ClusterShape shape = ClusterShape.of(machines)
+                .with(Convergence.REPAIR_INTERVAL, repair)
+                .with(ages);
+        if (faultWeights.containsKey(Action.BIT_FLIP)) {
+            // The scrub should find bit rot, not only the restart after healing.
+            shape = shape.with("repair.auditInterval", "3s");
+        }
+        if (random.nextInt(4) == 0) {
+            shape = shape.withStore(16 << 10, 1 << 20);
+        }
+        shape = random.nextInt(5) == 0 ? shape.withShards(2) : shape;
+        return tempo == null ? lazy(shape) : shape;
+    }
+
+    /** One seed in ten uses interval fsync and small segments, most of which compaction moves. */
+    private ClusterShape lazy(ClusterShape shape) {
+        Randomness syncs = random.fork("syncs");
+        if (syncs.nextInt(10) > 0) {
+            return shape;
+        }
+        return shape.with("storage.sync", "interval")
+                .with("storage.syncInterval", 20 + syncs.nextInt(2_000) + "ms")
+                .withStore(4 << 10, 8 << 10);
+    }
+
+    /**
+     * Two seeds in five change the ring every few hundred operations, and a long run does so every three hours. Faults
+     * in a long run last for minutes, so its changes avoid them: a leaving member that is dead for a minute is removed,
+     * along with any data that only it holds.
+     */
+    private void chooseRingChanges() {
+        if (tempo != null) {
+            spares = 2;
+            ringChangeEvery = HOURS_BETWEEN_CHANGES * REQUESTS_AN_HOUR;
+            ages = ages.cleaning(Duration.ofMinutes(10));
+        } else if (rings.nextInt(5) < 2) {
+            spares = 1 + rings.nextInt(2);
+            ringChangeEvery = 80 + rings.nextInt(250);
+            ages = ages.cleaning(Duration.ofSeconds(rings.nextInt(2) == 0 ? 5 : 600));
+            undisturbed = random.fork("undisturbed").nextInt(5) == 0;
+        }
+    }
+
+    /** Two seeds in five enable purging. */
+    private void choosePurges() {
+        Randomness purges = random.fork("purges");
+        int draw = purges.nextInt(20);
+        if (draw < 8) {
+            Duration after = Duration.ofSeconds(1 + purges.nextInt(8));
+            boolean forgets = draw < 3 && tempo == null;
+            ages = ages.purging(after, forgets ? SwarmPlan.SHORT_MEMORY : SwarmPlan.LONG_MEMORY);
+            clientWeights.put(Action.DELETE, 3 + purges.nextInt(6));
+        }
+    }
+
+    /** Slows the pace, so that moves and purges have time to complete. */
+    private Tempo slower(Tempo drawn) {
+        long least = ringChangeEvery > 0 || ages.purges() ? 8 * MILLI : 0;
+        return new Tempo(Math.max(least, drawn.paceNanos), drawn.faultsPerThousand, drawn.stretch);
+    }
+
+    private void chooseClients() {
+        for (Action action : Action.values()) {
+            if (!action.isFault() && random.nextInt(3) > 0) {
+                clientWeights.putIfAbsent(action, 1 + random.nextInt(8));
+            }
+        }
+        clientWeights.put(Action.READ, 1 + random.nextInt(4));
+        clientWeights.putIfAbsent(Action.READ_MODIFY_WRITE, 1);
+    }
+
+    private void chooseFaults() {
+        for (Action action : Action.values()) {
+            boolean begins = action.isFault() && action != Action.RING_CHANGE && durationOf(action) >= 0;
+            boolean early = action == Action.CLOCK_STEP && ages.ledgerKeep().equals(SwarmPlan.SHORT_MEMORY);
+            if (begins && !early && (victim >= 0 || !isOfVictim(action)) && random.nextInt(2) == 0) {
+                faultWeights.put(action, 1 + random.nextInt(isOfVictim(action) ? 3 : 6));
+            }
+        }
+        if (faultWeights.containsKey(Action.CLONED_DISK)) {
+            spares++;
+        }
+    }
+
+    /** Whether a fault loses synced data or clones a disk. In one run, all such faults target the same machine. */
+    private static boolean isOfVictim(Action action) {
+        return switch (action) {
+            case RESTORE, BACKUP, LOST_DISK, CLONED_DISK, BIT_FLIP -> true;
+            default -> false;
+        };
+    }
+
+    private void drawSteps(Tempo used) {
+        int faultsPerThousand = faultWeights.isEmpty() ? 0 : used.faultsPerThousand;
+        int pauseEvery = ages.purges() ? 80 : 200;
+        for (int i = 0; i < operations; i++) {
+            now += (long) (random.nextDouble() * 2 * used.paceNanos);
+            if (random.nextInt(pauseEvery) == 0) {
+                now += random.nextInt(10_000) * MILLI;
+            }
+            while (!isCalm(i) && random.nextInt(1_000) < faultsPerThousand) {
+                fault(used.stretch);
+            }
+            if (ringChangeEvery > 0 && i % ringChangeEvery == ringChangeEvery / 2) {
+                ringChange(faultsPerThousand > 0);
+            }
+            int among = random.nextInt(4) == 0 ? machines + spares : machines;
+            add(now, pick(clientWeights), random.nextInt(among));
+        }
+    }
+
+    /** Whether an operation is in the fault-free window around a long run's ring change. */
+    private boolean isCalm(int operation) {
+        int sinceChange = ringChangeEvery == 0 ? 0 : operation % ringChangeEvery - ringChangeEvery / 2;
+        return tempo != null && sinceChange > -CALM_BEFORE && sinceChange < CALM_AFTER;
+    }
+
+    /** Adds a ring change, often with a crash during it. */
+    private void ringChange(boolean faulty) {
+        add(now, Action.RING_CHANGE, 0);
+        if (faulty && rings.nextInt(2) == 0) {
+            Action death = rings.nextInt(2) == 0 ? Action.POWER_CUT : Action.PROCESS_DEATH;
+            int machine = rings.nextInt(machines + spares);
+            long at = now + rings.nextInt(MOVE_MILLIS) * MILLI;
+            add(at, death, machine);
+            add(at + (1 + rings.nextInt(10_000)) * MILLI, Action.START, machine);
+        }
+    }
+
+    /** Returns a fault's maximum duration in milliseconds: 0 if instantaneous, -1 if it only ends other faults. */
+    private static int durationOf(Action fault) {
+        return switch (fault) {
+            case POWER_CUT, PROCESS_DEATH, CLEAN_STOP -> 20_000;
+            case PAUSE -> 8_000;
+            case PARTITION, ONE_WAY_PARTITION, BRIDGE -> 20_000;
+            case ROUGH_LINKS, SLOW_LINKS -> 15_000;
+            case SLOW_DISK, FULL_DISK -> 10_000;
+            case FSYNC_ERROR, SHORT_APPEND, RESTORE, LOST_DISK, CLONED_DISK -> 5_000;
+            case CLOCK_DRIFT, CLOCK_STEP, BACKUP, BIT_FLIP, RING_CHANGE -> 0;
+            default -> -1;
+        };
+    }
+
+    private static Action endOf(Action fault) {
+        return switch (fault) {
+            case PAUSE -> Action.RESUME;
+            case PARTITION, ONE_WAY_PARTITION, BRIDGE -> Action.HEAL_PARTITIONS;
+            case ROUGH_LINKS, SLOW_LINKS -> Action.HEALTHY_LINKS;
+            case SLOW_DISK -> Action.FAST_DISK;
+            case FULL_DISK -> Action.ROOMY_DISK;
+            case CLONED_DISK -> Action.CLONE_ENDS;
+            default -> Action.START;
+        };
+    }
+
+    private void fault(int stretch) {
+        Action action = pick(faultWeights);
+        int machine = isOfVictim(action) ? victim : random.nextInt(machines + spares);
+        add(now, action, machine);
+        int most = durationOf(action);
+        if (most > 0) {
+            int scale = (random.nextInt(3) == 0 ? most : most / 20) * stretch;
+            add(now + (1 + random.nextInt(scale)) * MILLI, endOf(action), machine);
+        }
+    }
+
+    private void add(long at, Action action, int machine) {
+        steps.add(new Step(steps.size(), at, action, machine, random.nextLong()));
+    }
+
+    private Action pick(Map<Action, Integer> weights) {
+        int total = weights.values().stream().mapToInt(Integer::intValue).sum();
+        int draw = random.nextInt(total);
+        for (Map.Entry<Action, Integer> entry : weights.entrySet()) {
+            draw -= entry.getValue();
+            if (draw < 0) {
+                return entry.getKey();
+            }
+        }
+        throw new IllegalStateException("weights " + weights);
+    }
+}

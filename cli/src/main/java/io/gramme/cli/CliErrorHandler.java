@@ -1,0 +1,117 @@
+package io.gramme.cli;
+
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/**
+ * Reports command failures and usage errors, with a suggested next step. This is a class because the class data archive
+ * cannot store lambdas of picocli's types.
+ */
+final class CliErrorHandler implements CommandLine.IParameterExceptionHandler, CommandLine.IExecutionExceptionHandler {
+    private final CliContext tool;
+
+    CliErrorHandler(CliContext tool) {
+        this.tool = tool;
+    }
+
+    @Override
+    public int handleExecutionException(Exception thrown, CommandLine command, CommandLine.ParseResult parsed) {
+        CommandFailure failure = UnexpectedErrors.failure(thrown);
+        tool.console().fail(failure);
+        if (failure.getCause() != null && tool.verbose) {
+            failure.getCause().printStackTrace(tool.console().err());
+        }
+        return failure.exitCode();
+    }
+
+    @Override
+    public int handleParseException(ParameterException wrong, String[] arguments) {
+        CommandLine command = wrong.getCommandLine();
+        PrintWriter err = command.getErr();
+        String unmatched = unmatched(wrong);
+        boolean hasCommands = !command.getSubcommands().isEmpty();
+        if (unmatched.startsWith("-")) {
+            sayUnknownOption(unmatched, command, err);
+        } else if (!unmatched.isEmpty() && hasCommands) {
+            sayUnknownCommand(unmatched, command, err);
+        } else if (hasCommands && wrong.getClass().equals(ParameterException.class)) {
+            sayMissingCommand(command, err);
+        } else {
+            err.println("gramme: " + wrong.getMessage());
+            err.println("next: " + command.getCommandSpec().qualifiedName() + " --help");
+        }
+        err.flush();
+        return ExitCodes.USAGE;
+    }
+
+    /** The first unmatched argument, or an empty string for other kinds of error. */
+    private static String unmatched(ParameterException wrong) {
+        return wrong instanceof UnmatchedArgumentException unmatched
+                ? unmatched.getUnmatched().get(0)
+                : "";
+    }
+
+    private static void sayUnknownOption(String word, CommandLine command, PrintWriter err) {
+        String typed = word.split("=", 2)[0];
+        String name = command.getCommandSpec().qualifiedName();
+        err.println("gramme: unknown option '" + typed + "' for " + name);
+        List<String> meant = new ArrayList<>();
+        for (PositionalParamSpec parameter : command.getCommandSpec().positionalParameters()) {
+            if (parameter.paramLabel().endsWith("=VALUE")) {
+                meant.add(typed.replaceFirst("^-+", "") + "=VALUE");
+            }
+        }
+        if (meant.isEmpty()) {
+            List<String> names = command.getCommandSpec().optionsMap().keySet().stream()
+                    .filter(option -> option.startsWith("--"))
+                    .toList();
+            meant.addAll(SpellingSuggestions.by(typed, names));
+        }
+        err.println(meant.isEmpty() ? "next: " + name + " --help" : "did you mean: " + String.join(", ", meant));
+        if (meant.isEmpty() && !command.getCommandSpec().positionalParameters().isEmpty()) {
+            err.println("to pass it as an argument, put -- before it: " + name + " ... -- " + word);
+        }
+    }
+
+    /** Lists the subcommands of a group that was invoked without one. Omits the global options. */
+    private static void sayMissingCommand(CommandLine parent, PrintWriter err) {
+        String name = parent.getCommandSpec().qualifiedName();
+        err.println("gramme: a command is missing after '" + name + "':");
+        int width = 0;
+        Map<String, String> all = new TreeMap<>();
+        for (Map.Entry<String, CommandLine> below : parent.getSubcommands().entrySet()) {
+            UsageMessageSpec usage = below.getValue().getCommandSpec().usageMessage();
+            if (!usage.hidden()) {
+                all.put(below.getKey(), usage.description()[0]);
+                width = Math.max(width, below.getKey().length());
+            }
+        }
+        for (Map.Entry<String, String> one : all.entrySet()) {
+            String gap = " ".repeat(width - one.getKey().length() + 2);
+            err.println("  " + one.getKey() + gap + one.getValue());
+        }
+        err.println("next: " + name + " --help");
+    }
+
+    private static void sayUnknownCommand(String word, CommandLine parent, PrintWriter err) {
+        String before = parent.getCommandSpec().qualifiedName();
+        List<String> names = parent.getSubcommands().entrySet().stream()
+                .filter(one -> !one.getValue().getCommandSpec().usageMessage().hidden())
+                .map(Map.Entry::getKey)
+                .toList();
+        err.println("gramme: unknown command '" + before + " " + word + "'");
+        List<String> meant = SpellingSuggestions.by(word, names);
+        err.println(
+                meant.isEmpty()
+                        ? "next: " + before + " --help"
+                        : "did you mean: " + before + " " + String.join(", " + before + " ", meant));
+    }
+}

@@ -1,0 +1,71 @@
+package io.gramme.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.cli.NodeHttp.CliRequest;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Best-effort tab completion of bucket and key names. It uses only the one page that a node returns within 400 ms, so
+ * the result may be incomplete, and it is empty if no node responds.
+ */
+final class NameCompletions {
+    private static final Duration PATIENCE = Duration.ofMillis(400);
+    private static final int MOST = 50;
+
+    private final Supplier<TargetCluster> target;
+
+    /** @param target supplies the cluster's addresses when they are first needed */
+    NameCompletions(Supplier<TargetCluster> target) {
+        this.target = target;
+    }
+
+    /** Completes {@code bucket/key}. Before the slash, completes bucket names. */
+    List<String> keys(String begun) {
+        int slash = begun.indexOf('/');
+        if (slash < 0) {
+            return buckets().stream().map(bucket -> bucket + "/").toList();
+        }
+        String bucket = begun.substring(0, slash);
+        QueryStringBuilder query = new QueryStringBuilder()
+                .add("prefix", begun.substring(slash + 1))
+                .add("limit", MOST)
+                .add("timeout", PATIENCE.toMillis() + "ms");
+        List<String> names = new ArrayList<>();
+        for (JsonNode key : asked("/v1/kv/" + KeyName.escaped(bucket) + query).path("keys")) {
+            names.add(bucket + "/" + key.path("key").asText());
+        }
+        return plain(names);
+    }
+
+    /** The buckets that have settings. Other buckets cannot be enumerated. */
+    List<String> buckets() {
+        List<String> names = new ArrayList<>();
+        asked("/v1/buckets")
+                .path("buckets")
+                .forEach(bucket -> names.add(bucket.path("bucket").asText()));
+        return plain(names);
+    }
+
+    private JsonNode asked(String path) {
+        try {
+            TargetCluster where = target.get();
+            CliResponse answer = new NodeHttp(PATIENCE, where.credentials()).send(where.bases(), CliRequest.get(path));
+            return answer.isGood() ? answer.json() : Json.object();
+        } catch (CommandFailure silent) {
+            return Json.object();
+        }
+    }
+
+    /** Keeps the names that can be typed without quotes and are not Base64-encoded. */
+    private static List<String> plain(List<String> names) {
+        return names.stream()
+                .filter(name -> !name.isEmpty() && !name.endsWith("/") && name.matches("[^\\s'\"\\\\]+"))
+                .filter(name -> StandardCharsets.UTF_8.newEncoder().canEncode(name))
+                .sorted()
+                .toList();
+    }
+}

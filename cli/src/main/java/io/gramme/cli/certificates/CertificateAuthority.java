@@ -1,0 +1,127 @@
+package io.gramme.cli.certificates;
+
+import java.math.BigInteger;
+import java.security.KeyPair;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
+import java.util.HexFormat;
+import java.util.List;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x500.X500NameBuilder;
+import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.jspecify.annotations.Nullable;
+
+/** A certificate authority (CA) that signs the certificates of one cluster's nodes and clients. */
+public final class CertificateAuthority {
+    private static final int SERIAL_BITS = 127;
+    private static final int MARK_BYTES = 3;
+    /** Strict parsers reject longer names. Truncation is safe: hosts are matched against alternative names only. */
+    private static final int LONGEST_COMMON_NAME = 64;
+    /** Certificates are backdated, because other machines' clocks may be behind. */
+    private static final Duration EARLIER = Duration.ofDays(1);
+
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private final IssuedCertificate own;
+    private final Instant now;
+
+    /**
+     * Opens an existing CA.
+     *
+     * @param now the time from which the validity of issued certificates is computed
+     */
+    public CertificateAuthority(IssuedCertificate own, Instant now) {
+        this.own = own;
+        this.now = now;
+    }
+
+    /** The subject of a certificate. */
+    private record Subject(
+            X500Name name, Kind kind, @Nullable GeneralNames hosts, PublicKey key) {}
+
+    /**
+     * Creates a self-signed CA.
+     *
+     * @param name the display name; a random suffix distinguishes CAs with the same name
+     */
+    public static CertificateAuthority make(String name, int days, Instant now) {
+        byte[] mark = new byte[MARK_BYTES];
+        RANDOM.nextBytes(mark);
+        KeyPair pair = Keys.make();
+        String marked = name + " " + HexFormat.of().formatHex(mark);
+        Subject itself = new Subject(named(marked), Kind.AUTHORITY, null, pair.getPublic());
+        X509Certificate certificate = sign(itself, null, pair.getPrivate(), days, now);
+        return new CertificateAuthority(new IssuedCertificate(certificate, pair.getPrivate()), now);
+    }
+
+    public IssuedCertificate own() {
+        return own;
+    }
+
+    /**
+     * Issues a certificate with a new key.
+     *
+     * @param names a node's host names and addresses, or a client's name
+     * @throws IllegalArgumentException if a host is invalid
+     */
+    public IssuedCertificate issue(Kind kind, List<String> names, int days) {
+        GeneralNames hosts = kind == Kind.NODE ? Extensions.hosts(names) : null;
+        return issue(named(names.get(0)), kind, hosts, days);
+    }
+
+    private IssuedCertificate issue(X500Name name, Kind kind, @Nullable GeneralNames hosts, int days) {
+        KeyPair pair = Keys.make();
+        Subject subject = new Subject(name, kind, hosts, pair.getPublic());
+        return new IssuedCertificate(sign(subject, own.certificate(), own.key(), days, now), pair.getPrivate());
+    }
+
+    /** Reissues a certificate, which may be the CA's own, with a new validity period and the same key. */
+    public X509Certificate renew(X509Certificate old, int days) {
+        Subject subject = new Subject(nameOf(old), Kind.of(old), Extensions.hosts(old), old.getPublicKey());
+        X509Certificate issuer = old.equals(own.certificate()) ? null : own.certificate();
+        return sign(subject, issuer, own.key(), days, now);
+    }
+
+    /** Reissues a certificate with a new validity period and a new key. */
+    public IssuedCertificate renewWithNewKey(X509Certificate old, int days) {
+        return issue(nameOf(old), Kind.of(old), Extensions.hosts(old), days);
+    }
+
+    /** @param issuer {@code null} for a self-signed certificate */
+    private static X509Certificate sign(
+            Subject subject, @Nullable X509Certificate issuer, PrivateKey by, int days, Instant now) {
+        X509v3CertificateBuilder builder = new X509v3CertificateBuilder(
+                issuer == null ? subject.name() : nameOf(issuer),
+                // The serial number is positive and has a fixed length.
+                new BigInteger(SERIAL_BITS, RANDOM).setBit(SERIAL_BITS - 1),
+                Date.from(now.minus(EARLIER)),
+                Date.from(now.plus(Duration.ofDays(days))),
+                subject.name(),
+                SubjectPublicKeyInfo.getInstance(subject.key().getEncoded()));
+        Extensions.add(builder, subject.kind(), subject.key());
+        if (subject.hosts() != null) {
+            Extensions.addHosts(builder, subject.hosts());
+        }
+        if (issuer != null) {
+            Extensions.addIssuer(builder, issuer);
+        }
+        return Signing.signed(builder, by);
+    }
+
+    private static X500Name nameOf(X509Certificate certificate) {
+        return X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
+    }
+
+    private static X500Name named(String name) {
+        String common = name.length() > LONGEST_COMMON_NAME ? name.substring(0, LONGEST_COMMON_NAME) : name;
+        return new X500NameBuilder(BCStyle.INSTANCE).addRDN(BCStyle.CN, common).build();
+    }
+}

@@ -1,7 +1,0 @@
-package io.gramme.cli.certificates;
-
-import java.security.PrivateKey;
-import java.security.cert.X509Certificate;
-
-/** A certificate and its private key. */
-public record Issued(X509Certificate certificate, PrivateKey key) {}

@@ -1,0 +1,7 @@
+package io.gramme.cli.certificates;
+
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+
+/** A certificate and its private key. */
+public record IssuedCertificate(X509Certificate certificate, PrivateKey key) {}

@@ -1,0 +1,96 @@
+package io.gramme.gossip;
+
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends packets and piggybacks pending changes on them, as in SWIM. While changes are pending, it also sends them to a
+ * few random members in periodic gossip rounds, as in memberlist.
+ */
+final class Disseminator {
+    /** The bytes for the two counts of the piggybacked lists. */
+    private static final int COUNTS = 2;
+
+    private final Local local;
+    private final MemberTable members;
+    private final Envelope envelope;
+    private final RetransmitQueue changes = new RetransmitQueue(Bounds.MEMBERS + 1);
+    private final RetransmitQueue announcements = new RetransmitQueue(Bounds.ANNOUNCEMENT_KINDS);
+    private long roundAtMillis;
+
+    Disseminator(Local local, MemberTable members, Envelope envelope) {
+        this.local = local;
+        this.members = members;
+        this.envelope = envelope;
+    }
+
+    void spread(Delta delta) {
+        changes.put(delta.node(), PacketCodec.encoded(delta));
+    }
+
+    void spread(Announcement announcement) {
+        announcements.put(announcement.kind(), PacketCodec.encoded(announcement));
+    }
+
+    int backlog() {
+        return changes.size() + announcements.size();
+    }
+
+    /** The time of the next round; never, if there are no pending changes or no other members. */
+    long dueMillis() {
+        boolean idle = backlog() == 0 || members.all().isEmpty();
+        return idle ? Long.MAX_VALUE : roundAtMillis;
+    }
+
+    void onTick(long now) {
+        if (now < dueMillis()) {
+            return;
+        }
+        roundAtMillis = now + local.config.gossipIntervalMillis();
+        for (Member member : members.pick(local.config.gossipFanout(), member -> hearsRounds(member, now))) {
+            send(member.meta.peer(), new Message.News(), null);
+        }
+    }
+
+    private boolean hearsRounds(Member member, long now) {
+        boolean newlyDead =
+                member.state == MemberState.DEAD && now - member.sinceMillis <= local.config.gossipToDeadMillis();
+        return member.isPresent() || newlyDead;
+    }
+
+    /** Sends a message without piggybacked changes. */
+    void sendAlone(Address to, Message message) {
+        Writer out = envelope.open(Envelope.Form.DATAGRAM, 256);
+        PacketCodec.writeHead(out, local.process, local.marks, message);
+        out.number(0);
+        out.number(0);
+        send(to, out);
+    }
+
+    /** Sends a message with the mandatory change {@code first}, if given, and as many pending changes as fit. */
+    void send(Address to, Message message, @Nullable Delta first) {
+        Writer out = envelope.open(Envelope.Form.DATAGRAM, 256);
+        PacketCodec.writeHead(out, local.process, local.marks, message);
+        int limit = ClusterMath.retransmitLimit(local.config, members.size());
+        byte[] must = first == null ? new byte[0] : PacketCodec.encoded(first);
+        int room = Bounds.DATAGRAM_BYTES - out.size() - COUNTS - must.length;
+        int count = first == null ? 0 : 1;
+        List<byte[]> kinds = announcements.take(room, Bounds.ANNOUNCEMENT_KINDS, limit);
+        for (byte[] kind : kinds) {
+            room -= kind.length;
+        }
+        List<byte[]> riders = changes.take(room, Bounds.DELTAS - count, limit);
+        riders.removeIf(rider -> Arrays.equals(rider, must));
+        out.number(count + riders.size()).raw(must);
+        riders.forEach(out::raw);
+        out.number(kinds.size());
+        kinds.forEach(out::raw);
+        send(to, out);
+    }
+
+    private void send(Address to, Writer packet) {
+        local.tally.sent++;
+        local.outbox.add(new Effect.SendDatagram(to, envelope.seal(packet)));
+    }
+}

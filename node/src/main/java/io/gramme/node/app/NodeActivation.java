@@ -1,0 +1,147 @@
+package io.gramme.node.app;
+
+import io.gramme.node.causality.ActorIdentity;
+import io.gramme.node.config.GrammeConfig;
+import io.gramme.node.membership.SharedKeys;
+import io.gramme.node.runtime.Gather;
+import io.gramme.node.storage.engine.Engine;
+import io.gramme.ring.Ring;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the node ready: once a ring is known, it opens the store and gives every shard its actor identity. Confined to
+ * the control loop.
+ */
+final class NodeActivation {
+    private static final long STOCK_MILLIS = 5_000;
+
+    private final GrammeConfig config;
+    private final NodePorts ports;
+    private final EngineHooks hooks;
+    private final List<Runnable> onReady = new ArrayList<>();
+    private List<NodeShard> shards = List.of();
+    private Supplier<@Nullable ActorIdentity> actors = () -> null;
+    private Consumer<Engine> onStore = engine -> {};
+    private @Nullable NodeStore store;
+    private boolean ready;
+    private boolean stopping;
+
+    /** @param store the store if it was opened with the directory; {@code null} before the first ring */
+    NodeActivation(GrammeConfig config, NodePorts ports, EngineHooks hooks, @Nullable NodeStore store) {
+        this.config = config;
+        this.ports = ports;
+        this.hooks = hooks;
+        this.store = store;
+    }
+
+    /**
+     * Sets the shards to activate. Call before anything runs.
+     *
+     * @param acting supplies the actor identity in the newest ring, or {@code null} if the node is not a member
+     * @param opened called once the store is open
+     */
+    void over(List<NodeShard> all, Supplier<@Nullable ActorIdentity> acting, Consumer<Engine> opened) {
+        shards = all;
+        actors = acting;
+        onStore = opened;
+        if (store != null) {
+            Engine engine = store.engine();
+            ports.control().loop().execute(() -> opened.accept(engine));
+        }
+    }
+
+    @Nullable
+    NodeStore store() {
+        return store;
+    }
+
+    /** Returns the end position of the log when it was opened, or 0 if it is not open yet. */
+    long openedEnd() {
+        return store == null ? 0 : store.engine().openedEnd();
+    }
+
+    /** Returns the position up to which the log is fsynced, or 0 if it is not open yet. */
+    long syncedEnd() {
+        return store == null ? 0 : store.engine().syncedEnd();
+    }
+
+    /** Handles a new ring: opens the store if necessary, and updates the shards' identity. */
+    void onRing(Ring ring, SharedKeys keys) {
+        if (store != null) {
+            seat(this::becomeReady);
+        } else {
+            keys.find(ring, found -> ports.cells().execute(() -> open(found)));
+        }
+    }
+
+    private void open(byte[] keys) {
+        try {
+            NodeStore opened = NodeStore.open(config, ports, keys, hooks);
+            ports.control().loop().execute(() -> {
+                store = opened;
+                onStore.accept(opened.engine());
+                seat(this::becomeReady);
+            });
+        } catch (IOException fault) {
+            ports.fatal().onFatal("the store could not be opened", fault);
+        }
+    }
+
+    /** Gives every shard its actor identity, then runs a task on the control loop. */
+    void seat(Runnable then) {
+        ActorIdentity acting = actors.get();
+        NodeStore open = store;
+        Gather.<Boolean>onLoops(
+                ports.loops(),
+                ports.control().loop(),
+                number -> {
+                    if (acting == null || open == null) {
+                        return false;
+                    }
+                    shards.get(number).become(acting, open.shard(number));
+                    return true;
+                },
+                all -> then.run());
+    }
+
+    private void becomeReady() {
+        NodeStore open = store;
+        if (open != null && !ready && !stopping) {
+            ready = true;
+            takeStock(open.engine());
+            onReady.forEach(Runnable::run);
+            onReady.clear();
+        }
+    }
+
+    /** Periodically updates the engine's size metrics. */
+    private void takeStock(Engine engine) {
+        if (!stopping) {
+            engine.takeStock();
+            ports.control().timers().schedule(STOCK_MILLIS, () -> takeStock(engine));
+        }
+    }
+
+    /** Runs a task once the node is ready, or immediately if it already is. */
+    void whenReady(Runnable task) {
+        if (ready) {
+            task.run();
+        } else {
+            onReady.add(task);
+        }
+    }
+
+    boolean isReady() {
+        return ready && !stopping;
+    }
+
+    /** Marks the node as stopping, so that it never becomes ready again. */
+    void stop() {
+        stopping = true;
+    }
+}

@@ -1,0 +1,134 @@
+package io.gramme.node.app;
+
+import io.gramme.node.access.AccessTokenTable;
+import io.gramme.node.audit.AuditLog;
+import io.gramme.node.background.Tasks;
+import io.gramme.node.handoff.HintTarget;
+import io.gramme.node.http.HttpAssembly;
+import io.gramme.node.http.admin.AdminRoutes;
+import io.gramme.node.http.admin.AuditRoutes;
+import io.gramme.node.http.admin.DrainRoutes;
+import io.gramme.node.http.admin.EventRoutes;
+import io.gramme.node.http.admin.OperatorRoutes;
+import io.gramme.node.http.admin.PlanRoutes;
+import io.gramme.node.http.admin.RepairRoutes;
+import io.gramme.node.http.admin.RequestRoutes;
+import io.gramme.node.http.admin.SnapshotRoutes;
+import io.gramme.node.http.admin.TokenRoutes;
+import io.gramme.node.http.admin.TransferRoutes;
+import io.gramme.node.http.admin.UpgradeRoutes;
+import io.gramme.node.http.audit.AuditEvent;
+import io.gramme.node.http.audit.AuditTrail;
+import io.gramme.node.membership.ClusterViews;
+import io.gramme.node.membership.JoinCandidates;
+import io.gramme.node.runtime.nio.SystemRandomness;
+import io.gramme.node.snapshot.Snapshots;
+import io.gramme.node.transport.Transport;
+import io.gramme.ring.Ring;
+import io.gramme.ring.plan.JoiningNode;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Exposes a node's components to its HTTP servers. */
+final class NodeHttpSource implements HttpAssembly.Source {
+    private final Node node;
+    private final Snapshots snapshots;
+    private final OperatorRoutes.Settings settings;
+    private volatile boolean ready;
+
+    NodeHttpSource(Node node, Snapshots snapshots, OperatorRoutes.Settings settings) {
+        this.node = node;
+        this.snapshots = snapshots;
+        this.settings = settings;
+        node.onReady(this::onReady);
+    }
+
+    private void onReady() {
+        ready = true;
+        if (node.isFromSnapshot()) {
+            // A restore runs on this machine while the node is stopped, so the caller is unknown.
+            new AuditTrail(node.audit(), node::name, node.clock())
+                    .add(new AuditEvent("unknown", "this machine", "snapshot restore", "done", "", ""));
+        }
+    }
+
+    @Override
+    public HttpAssembly.@Nullable Shard shard(int shard) {
+        Ring ring = ready ? node.views(shard).current().ring() : null;
+        if (ring == null) {
+            return null;
+        }
+        return new HttpAssembly.Shard(
+                node.coordinator(shard),
+                node.views(shard),
+                node.contextKeys(ring.shape().cluster()),
+                node.bucketViews(shard),
+                node.bucketEditor(shard),
+                node.tokens(shard),
+                node.recent(shard),
+                node.shards.get(shard).tracer());
+    }
+
+    @Override
+    public ClusterViews views() {
+        return node.views(0);
+    }
+
+    @Override
+    public List<String> notReady() {
+        return Readiness.waitingFor(node);
+    }
+
+    @Override
+    public List<JoiningNode> unjoinedNodes() {
+        return new JoinCandidates(node.membership()).live();
+    }
+
+    @Override
+    public List<String> unjoinedWithKeys() {
+        return node.membership().unjoinedWithKeys();
+    }
+
+    @Override
+    public Tasks tasks() {
+        return node.tasks();
+    }
+
+    @Override
+    public Transport peers() {
+        return node.transport(0);
+    }
+
+    @Override
+    public Supplier<AccessTokenTable> tokens() {
+        return node.tokens(0);
+    }
+
+    @Override
+    public AuditLog audit() {
+        return node.audit();
+    }
+
+    /** Lists the components' admin routes. Register new ones here. */
+    @Override
+    public List<AdminRoutes> adminRoutes() {
+        return List.of(
+                new OperatorRoutes(new OperatorRoutes.Ports(node::engine, node.tasks(), node.control()), settings),
+                new SnapshotRoutes(snapshots),
+                new DrainRoutes(node.shards.drain()),
+                new EventRoutes(node.events()),
+                new TokenRoutes(node.maps.tokens(), new SystemRandomness()),
+                new AuditRoutes(node.audit(), node.control(), node.clock()),
+                new PlanRoutes(node.moves().plans(), views()),
+                new UpgradeRoutes(node.moves().levels()),
+                new TransferRoutes(node.moves()),
+                new RepairRoutes(node.shards.repair(), views()),
+                new RequestRoutes(node.requests()));
+    }
+
+    @Override
+    public List<HintTarget> hints() {
+        return node.shards.hints().view();
+    }
+}

@@ -1,0 +1,16 @@
+package io.gramme.node.app;
+
+import io.gramme.node.transport.ClusterSecret;
+import io.gramme.node.transport.HandshakePolicy;
+import io.gramme.node.transport.Hello;
+import io.gramme.node.transport.NodeTransport;
+
+/** Creates the node's transport, which starts listening only after the node has registered its handlers. */
+@FunctionalInterface
+public interface NodeTransportFactory {
+    /**
+     * @param hello the node's initial handshake message
+     * @param policy decides which handshakes to accept; called on the control loop
+     */
+    NodeTransport make(ClusterSecret secret, Hello hello, HandshakePolicy policy);
+}

@@ -1,0 +1,40 @@
+package io.gramme.node.app;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Removes obsolete files that earlier releases left in a data directory. */
+final class ObsoleteFiles {
+    private static final Logger LOG = LoggerFactory.getLogger(ObsoleteFiles.class);
+
+    /** Release 0.1 ran a small cluster in this directory to warm up the JIT compiler. */
+    private static final String REHEARSAL = "rehearsal";
+
+    private ObsoleteFiles() {}
+
+    /** Removes the obsolete files. A failure only wastes disk space, so it is logged as a warning. */
+    static void clear(Path dataDirectory) {
+        Path folder = dataDirectory.resolve(REHEARSAL);
+        if (!Files.isDirectory(folder)) {
+            return;
+        }
+        try (Stream<Path> found = Files.walk(folder)) {
+            List<Path> all = found.sorted(Comparator.reverseOrder()).toList();
+            for (Path path : all) {
+                Files.deleteIfExists(path);
+            }
+            LOG.info("removed {}, which an earlier release left behind", folder);
+        } catch (IOException fault) {
+            LOG.warn(
+                    "cannot remove {}, which an earlier release left behind: {}; remove it manually",
+                    folder,
+                    fault.toString());
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package io.gramme.ring;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * The voters that agree on the next ring version. Epoch e names the voters for epoch e+1, so a group's membership is
+ * fixed while it decides.
+ *
+ * @param nodes 1 to 5 distinct node indices, in ascending order
+ */
+public record VoterGroup(List<Integer> nodes) {
+    public static final int MAX_SIZE = 5;
+
+    public VoterGroup {
+        nodes = List.copyOf(new TreeSet<>(nodes));
+        if (nodes.isEmpty() || nodes.size() > MAX_SIZE) {
+            throw new IllegalArgumentException("a voter group of " + nodes.size() + ", allowed 1.." + MAX_SIZE);
+        }
+    }
+
+    /**
+     * The number of voters for a number of active members: 1 for up to two, 3 for up to six, and 5 for seven or more. A
+     * group of two is never used: its majority is two, so it is less available than one voter and no safer.
+     */
+    public static int sizeFor(int activeInRing) {
+        if (activeInRing < 3) {
+            return 1;
+        }
+        return activeInRing < 7 ? 3 : 5;
+    }
+
+    public boolean contains(int node) {
+        return nodes.contains(node);
+    }
+
+    /** The number of voters that must agree. */
+    public int majority() {
+        return nodes.size() / 2 + 1;
+    }
+
+    /** Whether a majority of the group remains without the given nodes. */
+    public boolean outlives(Collection<Integer> gone) {
+        return nodes.stream().filter(node -> !gone.contains(node)).count() >= majority();
+    }
+
+    /**
+     * Chooses the voters for a ring version with the given members. Previous voters that are active and alive stay.
+     * Vacancies go to live active members, preferring zones that the group lacks and then the lowest index. A dead
+     * member is chosen only if there are too few live ones.
+     *
+     * @param previous the previous voters; empty at bootstrap
+     * @param dead the nodes that cannot be relied on: dead, or restored and not yet named by a later ring version
+     */
+    public static VoterGroup choose(Members members, List<Integer> previous, Set<Integer> dead) {
+        List<Member> activeInRing = members.activeInRing();
+        int size = sizeFor(activeInRing.size());
+        List<Member> chosen = new ArrayList<>();
+        Predicate<Member> wasIn = member -> previous.contains(member.index());
+        Predicate<Member> lives = member -> !dead.contains(member.index());
+        fill(chosen, activeInRing.stream().filter(wasIn.and(lives)).toList(), size);
+        fill(chosen, activeInRing.stream().filter(lives).toList(), size);
+        fill(chosen, activeInRing.stream().filter(wasIn).toList(), size);
+        fill(chosen, activeInRing, size);
+        return new VoterGroup(chosen.stream().map(Member::index).toList());
+    }
+
+    /** Adds candidates up to {@code size}, preferring new zones and then the lowest index. */
+    private static void fill(List<Member> chosen, List<Member> candidates, int size) {
+        List<Member> left = new ArrayList<>(candidates);
+        left.removeAll(chosen);
+        while (chosen.size() < size && !left.isEmpty()) {
+            Set<String> zones = new HashSet<>();
+            chosen.forEach(member -> zones.add(member.zone()));
+            Member next = left.stream()
+                    .filter(member -> !zones.contains(member.zone()))
+                    .findFirst()
+                    .orElse(left.get(0));
+            chosen.add(next);
+            left.remove(next);
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package io.gramme.ring.plan;
+
+import io.gramme.ring.Mix;
+import io.gramme.ring.plan.PlacementTask.Holding;
+import java.util.Arrays;
+
+/**
+ * Builds the cheapest valid replica sets, ignoring balance. Each keeps as many current owners as possible, then target
+ * owners, and is filled with the nodes that are furthest below their share. The greedy choice is optimal for a matroid,
+ * so {@link Placement} starts without a negative cycle.
+ */
+final class InitialPlacement {
+    private final PlacementTask task;
+    private final double[] shares;
+    private final int[][] rows;
+    private final int[] sizes;
+    private final int[] loads;
+
+    private InitialPlacement(PlacementTask task, double[] shares) {
+        this.task = task;
+        this.shares = shares;
+        this.rows = new int[task.partitions()][task.width()];
+        this.sizes = new int[task.partitions()];
+        this.loads = new int[task.nodes()];
+    }
+
+    /** Returns the owners as {@code [partition][slot]}, with the slots in no particular order. */
+    static int[][] of(PlacementTask task, double[] shares) {
+        InitialPlacement first = new InitialPlacement(task, shares);
+        first.keep(Holding.CURRENT);
+        first.keep(Holding.TARGET);
+        for (int p = 0; p < task.partitions(); p++) {
+            first.fill(p);
+        }
+        return first.rows;
+    }
+
+    private void keep(Holding holding) {
+        for (int p = 0; p < task.partitions(); p++) {
+            for (int node = 0; node < task.nodes(); node++) {
+                if (task.before()[p][node] == holding && fits(p, node)) {
+                    add(p, node);
+                }
+            }
+        }
+    }
+
+    private void fill(int partition) {
+        while (sizes[partition] < task.width()) {
+            int best = -1;
+            for (int node = 0; node < task.nodes(); node++) {
+                if (fits(partition, node) && (best < 0 || lacksMore(partition, node, best))) {
+                    best = node;
+                }
+            }
+            if (best < 0) {
+                throw new IllegalStateException("no node fits replica set " + Arrays.toString(rows[partition]));
+            }
+            add(partition, best);
+        }
+    }
+
+    private boolean lacksMore(int partition, int node, int than) {
+        double byLack = (shares[node] - loads[node]) / shares[node] - (shares[than] - loads[than]) / shares[than];
+        return byLack != 0 ? byLack > 0 : rank(partition, node) > rank(partition, than);
+    }
+
+    private long rank(int partition, int node) {
+        return Mix.of(task.seed(), partition, node);
+    }
+
+    /**
+     * Whether the replica set can still be completed with this node: enough slots must remain for the missing zones.
+     */
+    private boolean fits(int partition, int node) {
+        int size = sizes[partition];
+        int[] row = rows[partition];
+        if (size == task.width()) {
+            return false;
+        }
+        for (int i = 0; i < size; i++) {
+            if (row[i] == node) {
+                return false;
+            }
+        }
+        row[size] = node;
+        return size + 1 - task.zonesIn(row, size + 1) <= task.width() - task.zones();
+    }
+
+    private void add(int partition, int node) {
+        rows[partition][sizes[partition]++] = node;
+        loads[node]++;
+    }
+}
