@@ -28,7 +28,7 @@
       </filterchain>
     </copy>
     <!-- The same systemd unit that `gramme init` writes. It uses the system's Java. -->
-    <copy file="${gramme.root}/cli/src/main/resources/io/gramme/cli/gramme.service" todir="${gramme.deb}/usr/lib/systemd/system">
+    <copy file="${gramme.root}/cli/src/main/resources/io/gramme/cli/setup/gramme.service" todir="${gramme.deb}/usr/lib/systemd/system">
       <filterchain>
         <linecontains negate="true">
           <contains value="{java}"/>

@@ -1,9 +1,13 @@
 package io.gramme.cli;
 
+import io.gramme.cli.api.CliContext;
 import io.gramme.cli.certificates.CertificateAuthority;
 import io.gramme.cli.certificates.IssuedCertificate;
 import io.gramme.cli.certificates.Kind;
 import io.gramme.cli.certificates.Pem;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.PrivateFiles;
 import io.gramme.client.tls.ClientTls;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,5 +1,10 @@
 package io.gramme.cli;
 
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.SpellingSuggestions;
+import io.gramme.cli.command.UnexpectedErrors;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.gramme.cli;
 
+import io.gramme.cli.api.CliContext;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;

@@ -1,5 +1,15 @@
 package io.gramme.cli;
 
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.Credentials;
+import io.gramme.cli.api.TargetCluster;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.local.LocalCluster;
+import io.gramme.cli.local.LocalNode;
+import io.gramme.cli.local.LocalPorts;
+import io.gramme.cli.local.Tour;
+import io.gramme.cli.output.Console;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

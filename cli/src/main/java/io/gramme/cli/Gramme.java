@@ -1,5 +1,9 @@
 package io.gramme.cli;
 
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.command.ArgumentBytes;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.output.PipeAwareOutput;
 import java.util.Arrays;
 import picocli.CommandLine;
 
@@ -34,7 +38,7 @@ public final class Gramme {
     }
 
     /** Builds and configures the whole command tree. */
-    static CommandLine commandLine(CliContext tool) {
+    public static CommandLine commandLine(CliContext tool) {
         return ready(Commands.all(tool), tool);
     }
 

@@ -1,7 +1,14 @@
 package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gramme.cli.NodeHttp.CliRequest;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.KeyName;
+import io.gramme.cli.api.NodeHttp;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.QueryStringBuilder;
+import io.gramme.cli.api.TargetCluster;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.output.Json;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

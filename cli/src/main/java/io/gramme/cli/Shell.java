@@ -1,5 +1,9 @@
 package io.gramme.cli;
 
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.TargetCluster;
+import io.gramme.cli.command.CliDirectory;
+import io.gramme.cli.command.CommandFailure;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -26,7 +30,7 @@ import picocli.CommandLine.Model.CommandSpec;
  * An interactive shell that runs one CLI command per line in a single process. It supports history (stored in
  * {@link CliDirectory}), tab completion and quoting, and can also read from a pipe.
  */
-final class Shell {
+public final class Shell {
     private final CliContext tool;
     private final Function<List<String>, List<String>> complete;
     private final NameCompletions names;
@@ -92,7 +96,7 @@ final class Shell {
     }
 
     /** Prepends an option to a command, unless the command already has it or the value is empty. */
-    static List<String> with(List<String> words, @Nullable String value, String... names) {
+    public static List<String> with(List<String> words, @Nullable String value, String... names) {
         int end = words.indexOf("--");
         List<String> options = words.subList(0, end < 0 ? words.size() : end);
         for (String name : names) {

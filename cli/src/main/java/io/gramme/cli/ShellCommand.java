@@ -1,5 +1,7 @@
 package io.gramme.cli;
 
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.command.ExitCodes;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -1,5 +1,7 @@
 package io.gramme.cli;
 
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -9,7 +11,7 @@ import java.util.List;
  * section ends at the next matching quote. Any other quote is literal, as are {@code \}, {@code !}, {@code #} and
  * {@code $}. Inputs such as {@code it's}, {@code {"a":1}} and {@code 'it'"'"'s'} therefore work as expected.
  */
-final class ShellWords {
+public final class ShellWords {
     private final String line;
     private final List<String> words = new ArrayList<>();
     private final StringBuilder word = new StringBuilder();
@@ -21,7 +23,7 @@ final class ShellWords {
     }
 
     /** @throws CommandFailure if a quote is not closed */
-    static List<String> of(String line) {
+    public static List<String> of(String line) {
         return new ShellWords(line).cut();
     }
 

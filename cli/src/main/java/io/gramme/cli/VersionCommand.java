@@ -1,5 +1,8 @@
 package io.gramme.cli;
 
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.command.CliVersion;
+import io.gramme.cli.output.Json;
 import picocli.CommandLine.Command;
 
 /** Prints version information. */

@@ -2,6 +2,8 @@ package io.gramme.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.command.ExitCodes;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

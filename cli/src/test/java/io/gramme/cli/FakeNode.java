@@ -15,9 +15,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A node that says what the test wrote down, and keeps what it was asked. */
-final class FakeNode implements AutoCloseable {
+public final class FakeNode implements AutoCloseable {
     /** @param node the id of the node that an admin request names, or nothing; not part of the line */
-    record Request(String line, Map<String, String> headers, String body, String node) {}
+    public record Request(String line, Map<String, String> headers, String body, String node) {}
 
     private static final Pattern NODE = Pattern.compile("(?:^|&)node=([^&]*)");
 
@@ -28,30 +28,30 @@ final class FakeNode implements AutoCloseable {
     private volatile String cutFrom = "nobody";
     private final Map<String, Reply> replies = new TreeMap<>();
     private final Map<String, Reply> later = new TreeMap<>();
-    final List<Request> requests = new ArrayList<>();
+    public final List<Request> requests = new ArrayList<>();
 
-    FakeNode() throws IOException {
+    public FakeNode() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", this::answer);
         server.start();
     }
 
     /** From now on it is one of before requests were passed on: it does by itself what is meant for another. */
-    FakeNode older() {
+    public FakeNode older() {
         older = true;
         return this;
     }
 
     /** From now on what is meant for that node, by its id, gets no answer. */
-    void cutFrom(String node) {
+    public void cutFrom(String node) {
         cutFrom = node;
     }
 
-    String address() {
+    public String address() {
         return "127.0.0.1:" + server.getAddress().getPort();
     }
 
-    FakeNode on(String line, int status, Map<String, String> headers, String body) {
+    public FakeNode on(String line, int status, Map<String, String> headers, String body) {
         synchronized (requests) {
             replies.put(line, new Reply(status, headers, body));
             later.remove(line);
@@ -60,7 +60,7 @@ final class FakeNode implements AutoCloseable {
     }
 
     /** What it says from the second time on, until {@link #on} says otherwise. */
-    FakeNode afterwards(String line, int status, Map<String, String> headers, String body) {
+    public FakeNode afterwards(String line, int status, Map<String, String> headers, String body) {
         synchronized (requests) {
             later.put(line, new Reply(status, headers, body));
         }

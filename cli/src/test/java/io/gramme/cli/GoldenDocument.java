@@ -1,6 +1,8 @@
 package io.gramme.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.output.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

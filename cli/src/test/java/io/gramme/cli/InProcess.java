@@ -1,5 +1,6 @@
 package io.gramme.cli;
 
+import io.gramme.cli.api.CliContext;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -8,14 +9,14 @@ import java.util.List;
 import picocli.CommandLine;
 
 /** Runs the tool in this process, as {@link Gramme#main} does, and keeps what it wrote. */
-final class InProcess {
+public final class InProcess {
     private InProcess() {}
 
     /** What came out, and the exit code. */
-    record Ran(int code, String out, String err) {}
+    public record Ran(int code, String out, String err) {}
 
     /** @param words without the word gramme */
-    static Ran run(List<String> words) {
+    public static Ran run(List<String> words) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         String[] all = Gramme.meant(words.toArray(String[]::new));

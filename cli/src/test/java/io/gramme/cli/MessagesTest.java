@@ -2,6 +2,8 @@ package io.gramme.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.cli.api.TargetCluster;
+import io.gramme.cli.command.ExitCodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,6 +2,22 @@ package io.gramme.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.Credentials;
+import io.gramme.cli.api.TargetCluster;
+import io.gramme.cli.bench.BenchMeter;
+import io.gramme.cli.bench.BenchSchedule;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.SpellingSuggestions;
+import io.gramme.cli.data.CompletedPrefix;
+import io.gramme.cli.data.LineInput;
+import io.gramme.cli.data.UnionMerge;
+import io.gramme.cli.diagnostics.ClusterChecks;
+import io.gramme.cli.diagnostics.Finding;
+import io.gramme.cli.diagnostics.MachineChecks;
+import io.gramme.cli.output.Json;
+import io.gramme.cli.output.ProgressBar;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,9 @@
 package io.gramme.cli;
 
+import io.gramme.cli.command.CliDirectory;
+import io.gramme.cli.command.CliVersion;
+import io.gramme.cli.local.LocalCluster;
+import io.gramme.cli.local.LocalPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

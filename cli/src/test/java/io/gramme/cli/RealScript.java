@@ -1,5 +1,6 @@
 package io.gramme.cli;
 
+import io.gramme.cli.output.Json;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

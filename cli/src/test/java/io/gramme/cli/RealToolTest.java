@@ -3,6 +3,7 @@ package io.gramme.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.gramme.cli.output.Json;
 import io.gramme.client.GrammeClient;
 import java.io.IOException;
 import java.net.URI;

@@ -3,6 +3,10 @@ package io.gramme.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.cli.api.KeyName;
+import io.gramme.cli.data.ExportCommand;
+import io.gramme.cli.data.GetCommand;
+import io.gramme.cli.output.Json;
 import io.gramme.client.GrammeClient;
 import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.RawRequest;

@@ -1,5 +1,6 @@
 package io.gramme.cli;
 
+import io.gramme.cli.api.CliContext;
 import io.gramme.node.config.ConfigLoader;
 import io.gramme.node.config.ConfigResult.Loaded;
 import io.gramme.node.config.ConfigSources;

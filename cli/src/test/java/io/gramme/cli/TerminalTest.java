@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.cli.command.ExitCodes;
 import io.gramme.client.GrammeClient;
 import java.io.File;
 import java.io.IOException;

@@ -20,7 +20,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 
 /** A server of the JDK's that speaks TLS and answers as a node would, at 127.0.0.1. */
-final class TlsNode implements AutoCloseable {
+public final class TlsNode implements AutoCloseable {
     private final HttpsServer server;
     private final Map<String, String> replies = new TreeMap<>();
 
@@ -30,7 +30,7 @@ final class TlsNode implements AutoCloseable {
      * @param folder for its files
      * @param ca whose clients it takes, or {@code null} for everybody
      */
-    TlsNode(Path folder, IssuedCertificate own, Path ca) throws IOException, GeneralSecurityException {
+    public TlsNode(Path folder, IssuedCertificate own, Path ca) throws IOException, GeneralSecurityException {
         Path certificate = Files.writeString(folder.resolve("server.crt"), Pem.text(own.certificate()));
         Path key = Files.writeString(folder.resolve("server.key"), Pem.text(own.key()));
         ClientTls tls = ca == null ? ClientTls.USUAL : ClientTls.USUAL.trusting(ca);
@@ -60,16 +60,16 @@ final class TlsNode implements AutoCloseable {
         });
     }
 
-    TlsNode on(String path, String body) {
+    public TlsNode on(String path, String body) {
         replies.put(path, body);
         return this;
     }
 
-    int port() {
+    public int port() {
         return server.getAddress().getPort();
     }
 
-    String url() {
+    public String url() {
         return "https://127.0.0.1:" + port();
     }
 

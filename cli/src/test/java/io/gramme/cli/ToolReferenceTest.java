@@ -2,6 +2,7 @@ package io.gramme.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.cli.api.CliContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

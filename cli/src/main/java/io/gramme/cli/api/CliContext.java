@@ -1,0 +1,194 @@
+package io.gramme.cli.api;
+
+import io.gramme.cli.command.AmountConverters;
+import io.gramme.cli.command.CliVersion;
+import io.gramme.cli.output.Console;
+import io.gramme.ring.text.Units;
+import java.io.PrintStream;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
+
+/** The root command: the global options, and the console, target cluster and HTTP client derived from them. */
+@Command(
+        name = "gramme",
+        mixinStandardHelpOptions = true,
+        scope = ScopeType.INHERIT,
+        versionProvider = CliVersion.class,
+        synopsisSubcommandLabel = "COMMAND",
+        sortOptions = false,
+        description = "The CLI of Gramme, a leaderless key-value store. Manages data, clusters and local nodes.")
+public final class CliContext {
+    @Option(
+            names = {"-e", "--endpoints"},
+            split = ",",
+            scope = ScopeType.INHERIT,
+            paramLabel = "URL",
+            description = "Data addresses of nodes (default: GRAMME_ENDPOINTS, the profile, the local cluster, else "
+                    + TargetCluster.DEFAULT_ENDPOINT + ").")
+    public List<String> endpoints = new ArrayList<>();
+
+    @Option(
+            names = "--admin",
+            scope = ScopeType.INHERIT,
+            paramLabel = "URL",
+            description = "Admin address of a node (default: discovered through the data address).")
+    public @Nullable String admin;
+
+    @Option(
+            names = {"-o", "--output"},
+            scope = ScopeType.INHERIT,
+            paramLabel = "FORMAT",
+            description = "Output format: table, json, yaml or ndjson (default: table).")
+    public Console.Format format = Console.Format.table;
+
+    @Option(
+            names = "--no-color",
+            scope = ScopeType.INHERIT,
+            description = "Disables coloured output, as NO_COLOR does.")
+    boolean noColor;
+
+    @Option(
+            names = {"-q", "--quiet"},
+            scope = ScopeType.INHERIT,
+            description = "Prints only data and errors.")
+    public boolean quiet;
+
+    @Option(
+            names = {"-v", "--verbose"},
+            scope = ScopeType.INHERIT,
+            description = "Prints more detail.")
+    public boolean verbose;
+
+    @Option(
+            names = "--timeout",
+            scope = ScopeType.INHERIT,
+            paramLabel = "TIME",
+            converter = AmountConverters.Time.class,
+            description = "Timeout, such as 500ms, 2s or 1m.")
+    public @Nullable String timeout;
+
+    @Option(
+            names = {"-y", "--yes"},
+            scope = ScopeType.INHERIT,
+            description = "Skips confirmation prompts.")
+    public boolean yes;
+
+    @Option(
+            names = {"-p", "--profile"},
+            scope = ScopeType.INHERIT,
+            paramLabel = "NAME",
+            description = "Connection profile to use (default: GRAMME_PROFILE, else the active profile).")
+    public @Nullable String profile;
+
+    @Option(
+            names = "--token",
+            scope = ScopeType.INHERIT,
+            paramLabel = "TOKEN",
+            description = "Access token (default: GRAMME_TOKEN, else the profile's token file).")
+    public @Nullable String token;
+
+    @Option(
+            names = "--ca",
+            scope = ScopeType.INHERIT,
+            paramLabel = "FILE",
+            description = "CA certificate for verifying nodes, PEM (default: GRAMME_CA, the profile, else Java's"
+                    + " trust store).")
+    @Nullable
+    String ca;
+
+    @Option(
+            names = "--cert",
+            scope = ScopeType.INHERIT,
+            paramLabel = "FILE",
+            description = "Client certificate for mutual TLS, PEM (default: GRAMME_CERT, else the profile).")
+    @Nullable
+    String cert;
+
+    @Option(
+            names = "--key",
+            scope = ScopeType.INHERIT,
+            paramLabel = "FILE",
+            description = "Private key of the client certificate, PEM (default: GRAMME_KEY, the profile, else the"
+                    + " --cert file).")
+    @Nullable
+    String key;
+
+    private final Console console;
+    private @Nullable TargetCluster target;
+
+    /**
+     * Creates the root command.
+     *
+     * @param out the stream for data
+     * @param err the stream for all other output
+     */
+    public CliContext(PrintStream out, PrintStream err) {
+        this.console = new Console(out, err, this);
+    }
+
+    public Console console() {
+        return console;
+    }
+
+    /** A new instance with the same streams and default options. */
+    public CliContext again() {
+        return new CliContext(console.out(), console.err());
+    }
+
+    /** Whether stdout is a terminal, as detected by the start script. */
+    public static boolean isTerminal() {
+        return Boolean.getBoolean("gramme.terminal");
+    }
+
+    public boolean isColoured() {
+        return mayColour() && isTerminal();
+    }
+
+    /** False if {@code --no-color} or {@code NO_COLOR} is set. */
+    public boolean mayColour() {
+        String refused = System.getenv("NO_COLOR");
+        return !noColor && (refused == null || refused.isEmpty());
+    }
+
+    /** The value of {@code --timeout}, or the given default. */
+    public Duration timeoutOr(Duration usual) {
+        return timeout == null ? usual : Duration.ofMillis(Units.millis(timeout));
+    }
+
+    /** Formats a duration in the syntax of {@code --timeout}. */
+    public static String text(Duration time) {
+        long millis = time.toMillis();
+        return millis % 1000 == 0 ? millis / 1000 + "s" : millis + "ms";
+    }
+
+    /** The target cluster. Resolved lazily, so that commands that need no cluster read no files. */
+    public TargetCluster target() {
+        TargetCluster known = target;
+        if (known == null) {
+            known = TargetCluster.of(this);
+            target = known;
+        }
+        return known;
+    }
+
+    /** The data addresses to try, in this order. */
+    public List<URI> bases() {
+        return target().bases();
+    }
+
+    /** An HTTP client with the deadline of {@code --timeout}, 5 s by default. */
+    public NodeHttp http() {
+        return http(Duration.ofSeconds(5));
+    }
+
+    /** An HTTP client with the deadline of {@code --timeout}, or the given default. */
+    public NodeHttp http(Duration usual) {
+        return new NodeHttp(timeoutOr(usual), target().credentials());
+    }
+}

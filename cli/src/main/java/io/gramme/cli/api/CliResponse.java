@@ -1,0 +1,138 @@
+package io.gramme.cli.api;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.Json;
+import java.io.IOException;
+import java.net.URI;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's HTTP response.
+ *
+ * @param from the base address of the node
+ * @param headers the headers, by case-insensitive name
+ * @param body never {@code null}; empty if the response had no body
+ */
+public record CliResponse(URI from, int status, Map<String, String> headers, byte[] body) {
+    private static final int UNAUTHORIZED = 401;
+    private static final int FORBIDDEN = 403;
+    /** The setting that a node names in its error if it requires a client certificate and received none. */
+    private static final String CERTIFICATES = "tls.clientCa";
+    /** Identifies a quorum timeout of a ring change. Errors of reads and writes never contain this word. */
+    private static final String VOTERS_MARKER = "deciders";
+
+    @Nullable
+    public String header(String name) {
+        return headers.get(name);
+    }
+
+    public boolean isGood() {
+        return status < 400;
+    }
+
+    /**
+     * Parses the body as JSON.
+     *
+     * @throws CommandFailure if the body is not JSON, which suggests that another service listens at the address
+     */
+    public JsonNode json() {
+        try {
+            return Json.read(body);
+        } catch (IOException notJson) {
+            throw new CommandFailure(
+                    ExitCodes.ERROR, from + " returned status " + status + " with a body that is not JSON");
+        }
+    }
+
+    /** The problem type of an error response, or an empty string. */
+    public String problem() {
+        if (isGood()) {
+            return "";
+        }
+        try {
+            String address = Json.read(body).path("type").asText();
+            return address.substring(address.lastIndexOf('/') + 1);
+        } catch (IOException | IllegalArgumentException notProblem) {
+            return "";
+        }
+    }
+
+    /** Returns this response if it is successful; otherwise throws its failure. */
+    public CliResponse orFail() {
+        if (!isGood()) {
+            throw failure();
+        }
+        return this;
+    }
+
+    /** Converts the problem document into a command failure. */
+    public CommandFailure failure() {
+        String type = "";
+        StringBuilder message = new StringBuilder();
+        try {
+            JsonNode problem = Json.read(body);
+            String address = problem.path("type").asText();
+            type = address.substring(address.lastIndexOf('/') + 1);
+            message.append(problem.path("detail").asText(problem.path("title").asText()));
+            if (message.isEmpty()) {
+                message.append(usual(status));
+            }
+            for (JsonNode node : problem.path("failed")) {
+                message.append("\n  ")
+                        .append(node.path("node").asText())
+                        .append(": ")
+                        .append(node.path("reason").asText());
+            }
+            String outcome = problem.path("outcome").asText();
+            if (outcome.equals("unknown") || outcome.equals("partial")) {
+                message.append("\nthe write may have been applied: outcome ").append(outcome);
+            }
+        } catch (IOException | IllegalArgumentException notProblem) {
+            message.append(usual(status));
+        }
+        String name = type.isEmpty() ? "" : type + ": ";
+        return new CommandFailure(
+                ExitCodes.ofStatus(status),
+                name + message + " (" + status + ")",
+                next(status == UNAUTHORIZED ? "unauthorized" : type, message.toString()));
+    }
+
+    /** The default message for an error response that has no detail. */
+    private static String usual(int status) {
+        return switch (status) {
+            case UNAUTHORIZED ->
+                "authentication failed: the access token is missing or unknown, or a client certificate is required";
+            case FORBIDDEN -> "the access token does not permit this operation";
+            default -> "the node returned status " + status + " without a reason";
+        };
+    }
+
+    private static @Nullable String next(String type, String message) {
+        if (message.contains(CERTIFICATES)) {
+            return TlsFailures.CERTIFICATE;
+        } else if (type.equals("quorum-timeout") && message.contains(VOTERS_MARKER)) {
+            return "gramme cluster status, then start the nodes that are down;"
+                    + " if they are permanently lost: gramme cluster recover --help";
+        }
+        return switch (type) {
+            case "context-required" ->
+                "read the key first and pass --context, or use --force to delete all versions that a read returns";
+            case "not-enough-replicas", "quorum-failed", "quorum-timeout", "primaries-unavailable" ->
+                "gramme cluster status; a smaller --r or --w requires fewer replicas";
+            case "no-plan" ->
+                "gramme plan join NODE, leave NODE, replace OLD NEW, weight NODE WEIGHT or zone NODE ZONE";
+            case "unauthorized" ->
+                "pass --token TOKEN, set GRAMME_TOKEN, or save it: gramme profile set NAME endpoints=URL"
+                        + " token-file=FILE";
+            case "https-required" ->
+                "pass -e https://HOST:PORT, or save it: gramme profile set NAME endpoints=https://HOST:PORT";
+            case "starting" -> "gramme cluster wait --for ready";
+            case "no-such-route" ->
+                "check that -e is a data port (such as 7070) and --admin an admin port (such as 7071)";
+            default -> null;
+        };
+    }
+}

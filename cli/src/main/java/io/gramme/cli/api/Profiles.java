@@ -1,0 +1,117 @@
+package io.gramme.cli.api;
+
+import io.gramme.cli.command.CliDirectory;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connection profiles, stored in {@code profiles.properties}: {@code current} and, for each profile,
+ * {@code NAME.endpoints}, {@code NAME.admin}, {@code NAME.token-file}, {@code NAME.ca}, {@code NAME.cert} and
+ * {@code NAME.key}. The file holds the paths of secrets, never the secrets themselves.
+ */
+public final class Profiles {
+    public static final Set<String> SETTINGS =
+            new TreeSet<>(Set.of("endpoints", "admin", "token-file", "ca", "cert", "key"));
+    private static final String CURRENT = "current";
+    /** Settings that name a file. */
+    private static final Set<String> FILES = Set.of("token-file", "ca", "cert", "key");
+
+    private static final String USERS_HOME = "~/";
+
+    private final Path file;
+    private final Properties kept;
+
+    private Profiles(Path file, Properties kept) {
+        this.file = file;
+        this.kept = kept;
+    }
+
+    public static Profiles open() {
+        Path file = CliDirectory.directory().resolve("profiles.properties");
+        return new Profiles(file, CliDirectory.read(file).orElseGet(Properties::new));
+    }
+
+    public Set<String> names() {
+        Set<String> names = new TreeSet<>();
+        kept.stringPropertyNames().forEach(key -> {
+            int dot = key.lastIndexOf('.');
+            if (dot > 0) {
+                names.add(key.substring(0, dot));
+            }
+        });
+        return names;
+    }
+
+    public @Nullable String current() {
+        return kept.getProperty(CURRENT);
+    }
+
+    /** @param name the profile, or {@code null} for no profile, in which case the result is {@code null} */
+    public @Nullable String setting(@Nullable String name, String setting) {
+        String value = name == null ? null : kept.getProperty(name + "." + setting);
+        return value != null && FILES.contains(setting) ? found(value).toString() : value;
+    }
+
+    /** Resolves a stored path. A relative path is tried against the CLI directory first. */
+    private static Path found(String value) {
+        if (value.startsWith(USERS_HOME)) {
+            return Path.of(System.getProperty("user.home"), value.substring(USERS_HOME.length()));
+        }
+        Path beside = CliDirectory.directory().toAbsolutePath().normalize().resolve(value);
+        return Files.exists(beside) ? beside : Path.of(value);
+    }
+
+    /** Converts a path for storage. A path inside the CLI directory becomes relative, so the directory can move. */
+    private static String lasting(String value) {
+        if (value.startsWith(USERS_HOME)) {
+            return value;
+        }
+        Path whole = Path.of(value).toAbsolutePath().normalize();
+        Path home = CliDirectory.directory().toAbsolutePath().normalize();
+        return whole.startsWith(home) ? home.relativize(whole).toString() : whole.toString();
+    }
+
+    /** The requested profile, or else the active one. */
+    public Optional<String> chosen(@Nullable String asked) {
+        String name = asked == null ? current() : asked;
+        if (name != null && !names().contains(name)) {
+            throw new CommandFailure(
+                    ExitCodes.USAGE, "there is no profile " + name, "gramme profile set " + name + " endpoints=URL");
+        }
+        return Optional.ofNullable(name);
+    }
+
+    public void set(String name, String setting, String value) {
+        if (value.isEmpty()) {
+            kept.remove(name + "." + setting);
+        } else {
+            kept.setProperty(name + "." + setting, FILES.contains(setting) ? lasting(value) : value);
+        }
+    }
+
+    public void use(@Nullable String name) {
+        if (name == null) {
+            kept.remove(CURRENT);
+        } else {
+            kept.setProperty(CURRENT, name);
+        }
+    }
+
+    public void delete(String name) {
+        SETTINGS.forEach(setting -> kept.remove(name + "." + setting));
+        if (name.equals(current())) {
+            use(null);
+        }
+    }
+
+    public void save() {
+        CliDirectory.write(file, kept, "Gramme's profiles: gramme profile list|use|set|delete");
+    }
+}

@@ -1,0 +1,111 @@
+package io.gramme.cli.api;
+
+import io.gramme.cli.command.CliDirectory;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.local.LocalCluster;
+import io.gramme.cli.local.LocalNode;
+import io.gramme.client.transport.NodeAddress;
+import io.gramme.ring.text.FileErrors;
+import io.gramme.ring.text.TextDecoding;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cluster to connect to. In order of precedence, it comes from the options, the environment, the requested or
+ * active profile, the user's local cluster, or the default port on this machine.
+ *
+ * @param bases the data addresses, in the order to try them; at least one
+ * @param admin the admin address, or {@code null} to discover it from the ring
+ */
+public record TargetCluster(List<URI> bases, @Nullable URI admin, Credentials credentials) {
+    static final String DEFAULT_ENDPOINT = "http://127.0.0.1:7070";
+
+    private static final String HTTP = "http";
+    private static final String HTTPS = "https";
+    private static final int DATA_PORT = 7070;
+    private static final int ADMIN_PORT = 7071;
+
+    static TargetCluster of(CliContext tool) {
+        Profiles profiles = Profiles.open();
+        Optional<String> profile = profiles.chosen(CliDirectory.first(tool.profile, System.getenv("GRAMME_PROFILE")));
+        Credentials credentials = credentials(tool, profiles, profile.orElse(null));
+        // A CA or client certificate implies TLS.
+        String scheme = credentials.areForTls() ? HTTPS : HTTP;
+        String endpoints = CliDirectory.first(
+                String.join(",", tool.endpoints),
+                tool.profile == null ? System.getenv("GRAMME_ENDPOINTS") : null,
+                profile.map(name -> profiles.setting(name, "endpoints")).orElse(null));
+        String admin = CliDirectory.first(
+                tool.admin, profile.map(name -> profiles.setting(name, "admin")).orElse(null));
+        List<URI> bases = new ArrayList<>();
+        if (endpoints == null) {
+            bases.addAll(local());
+        } else {
+            for (String each : endpoints.split(",", -1)) {
+                bases.add(base(each, scheme, DATA_PORT));
+            }
+        }
+        return new TargetCluster(
+                List.copyOf(bases), admin == null ? null : base(admin, scheme, ADMIN_PORT), credentials);
+    }
+
+    private static Credentials credentials(CliContext tool, Profiles profiles, @Nullable String profile) {
+        String tokenFile = profiles.setting(profile, "token-file");
+        return new Credentials(
+                CliDirectory.first(
+                        tool.token, System.getenv("GRAMME_TOKEN"), tokenFile == null ? null : read(tokenFile)),
+                file(tool.ca, "GRAMME_CA", profiles.setting(profile, "ca")),
+                file(tool.cert, "GRAMME_CERT", profiles.setting(profile, "cert")),
+                file(tool.key, "GRAMME_KEY", profiles.setting(profile, "key")));
+    }
+
+    private static @Nullable Path file(@Nullable String option, String variable, @Nullable String kept) {
+        String name = CliDirectory.first(option, System.getenv(variable), kept);
+        return name == null ? null : Path.of(name);
+    }
+
+    /** The access token, or {@code null}. */
+    public @Nullable String token() {
+        return credentials.token();
+    }
+
+    private static List<URI> local() {
+        return LocalCluster.open(CliDirectory.local())
+                .map(cluster -> cluster.nodes().stream().map(LocalNode::data).toList())
+                .orElseGet(() -> List.of(base(DEFAULT_ENDPOINT)));
+    }
+
+    /** Reads an access token from a file. */
+    public static String read(String file) {
+        try {
+            return TextDecoding.of(Files.readAllBytes(Path.of(file))).strip();
+        } catch (IOException unreadable) {
+            throw new CommandFailure(ExitCodes.ERROR, "cannot read the token: " + FileErrors.words(file, unreadable));
+        }
+    }
+
+    /** Parses an address that a node advertised, using the scheme with which that node was reached. */
+    public static URI learnt(String address, URI by) {
+        return base(address, by.getScheme(), DATA_PORT);
+    }
+
+    /** Parses a user-supplied address. */
+    public static URI base(String text) {
+        return base(text, HTTP, DATA_PORT);
+    }
+
+    private static URI base(String text, String scheme, int port) {
+        try {
+            return NodeAddress.of(text, scheme, port);
+        } catch (IllegalArgumentException none) {
+            throw new CommandFailure(ExitCodes.USAGE, String.valueOf(none.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,197 @@
+package io.gramme.cli.bench;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.KeyName;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.Sdk;
+import io.gramme.cli.command.AmountConverters;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.Json;
+import io.gramme.cli.output.ProgressBar;
+import io.gramme.cli.output.TextTable;
+import io.gramme.client.Codec;
+import io.gramme.client.GrammeClient;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** A benchmark that reads and writes at a fixed rate and reports latencies. */
+@Command(
+        name = "bench",
+        description = {
+            "Reads and writes at a fixed rate through the Java SDK and reports latencies.",
+            "Latency is measured from each operation's scheduled start, so it includes delays caused by stalls.",
+            "Uses its own bucket with siblings=lww; the keys expire after an hour."
+        })
+public final class BenchCommand implements Callable<Integer> {
+    private static final int MOST_VALUE = 1 << 20;
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+    private final CliContext tool;
+
+    @Option(names = "--rate", paramLabel = "N", description = "Operations per second (default: 500).")
+    double rate = 500;
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            converter = AmountConverters.Seconds.class,
+            description = "Duration of the benchmark (default: 10).")
+    double seconds = 10;
+
+    @Option(
+            names = "--reads",
+            paramLabel = "PERCENT",
+            converter = AmountConverters.Percent.class,
+            description = "Percentage of reads (default: 50).")
+    int reads = 50;
+
+    @Option(
+            names = "--keys",
+            paramLabel = "N",
+            description = "Number of distinct keys, chosen uniformly (default: 1000).")
+    int keys = 1000;
+
+    @Option(
+            names = "--size",
+            paramLabel = "BYTES",
+            converter = AmountConverters.Bytes.class,
+            description = "Size of a value (default: 1000).")
+    int size = 1000;
+
+    @Option(
+            names = "--outstanding",
+            paramLabel = "N",
+            description = "Maximum number of operations in flight (default: 512).")
+    int outstanding = 512;
+
+    @Option(names = "--bucket", paramLabel = "BUCKET", description = "Bucket to use (default: gramme-bench).")
+    String bucket = "gramme-bench";
+
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            description = "Random seed for the sequence of operations (default: 1).")
+    long seed = 1;
+
+    @Option(names = "--hdr", paramLabel = "FILE", description = "Writes both histograms to this file in .hgrm format.")
+    @Nullable
+    Path hdr;
+
+    public BenchCommand(CliContext tool) {
+        this.tool = tool;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        boolean sane = rate > 0 && rate <= 1e6 && seconds > 0 && reads >= 0 && reads <= 100;
+        if (!sane || keys < 1 || size < 0 || size > MOST_VALUE || outstanding < 1) {
+            throw new CommandFailure(
+                    ExitCodes.USAGE,
+                    "--rate must be above 0 and at most 1000000, --seconds, --keys and --outstanding above 0,"
+                            + " --reads 0 to 100, and --size at most 1MiB");
+        }
+        prepare();
+        GrammeClient.Builder builder = Sdk.builder(tool)
+                .requestTimeout(tool.timeoutOr(PATIENCE))
+                .maxPending(outstanding + 1)
+                .maxInFlightPerNode(outstanding);
+        try (GrammeClient client = builder.build()) {
+            byte[] value = "x".repeat(size).getBytes(StandardCharsets.UTF_8);
+            BenchRun run = new BenchRun(
+                    client.bucket(bucket, Codec.utf8(), Codec.bytes()).async(),
+                    new BenchSchedule(rate, reads, keys, seed),
+                    value,
+                    outstanding);
+            double took = measured(run);
+            show(run, took);
+            write(run);
+            boolean failed =
+                    !run.reads.failures().isEmpty() || !run.writes.failures().isEmpty();
+            return failed ? ExitCodes.UNAVAILABLE : ExitCodes.OK;
+        }
+    }
+
+    /** Sets last writer wins, because blind writes would otherwise accumulate siblings. */
+    private void prepare() {
+        ObjectNode settings = Json.object().put("siblings", "lww").put("ttl", "1h");
+        tool.http()
+                .send(tool.bases(), CliRequest.json("PUT", "/v1/buckets/" + KeyName.escaped(bucket), settings))
+                .orFail();
+    }
+
+    private double measured(BenchRun run) {
+        try (ProgressBar loading = new ProgressBar(tool.console(), "loading", "keys");
+                ProgressBar running = new ProgressBar(tool.console(), "running", "s")) {
+            run.load(keys, loading);
+            return run.run(seconds, running);
+        } catch (InterruptedException stop) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailure(ExitCodes.ERROR, "interrupted");
+        }
+    }
+
+    private void show(BenchRun run, double took) {
+        ObjectNode document = Json.object();
+        document.put("rate", rate).put("seconds", Math.round(took * 1000) / 1000.0);
+        document.put("keys", keys).put("valueBytes", size);
+        ArrayNode operations = document.putArray("operations");
+        operations.add(run.reads.document("get", took));
+        operations.add(run.writes.document("put", took));
+        tool.console().document(document, () -> table(Map.of("get", run.reads, "put", run.writes), took));
+        if ((run.reads.count() + run.writes.count()) / took < 0.95 * rate) {
+            tool.console()
+                    .warn("the cluster or this machine could not sustain the rate; latencies include queueing time");
+        }
+    }
+
+    private static String table(Map<String, BenchMeter> meters, double took) {
+        TextTable table =
+                new TextTable("OP", "COUNT", "PER S", "P50 MS", "P90 MS", "P99 MS", "P99.9 MS", "MAX MS", "FAILED");
+        for (String operation : List.of("get", "put")) {
+            BenchMeter meter = meters.get(operation);
+            if (meter != null) {
+                Object[] cells = new Object[9];
+                cells[0] = operation;
+                cells[1] = meter.count();
+                cells[2] = Math.round(meter.count() / took);
+                for (int i = 0; i < BenchMeter.PERCENTILES.length; i++) {
+                    cells[3 + i] = millis(meter.millis(BenchMeter.PERCENTILES[i]));
+                }
+                cells[7] = millis(meter.maxMillis());
+                cells[8] = meter.failures().isEmpty() ? "0" : meter.failures().toString();
+                table.row(cells);
+            }
+        }
+        return table.text();
+    }
+
+    private static String millis(double value) {
+        return String.format(Locale.ROOT, "%.2f", value);
+    }
+
+    private void write(BenchRun run) throws IOException {
+        if (hdr != null) {
+            try (PrintStream out = new PrintStream(Files.newOutputStream(hdr), false, StandardCharsets.UTF_8)) {
+                out.println("# get, milliseconds");
+                run.reads.histogram().outputPercentileDistribution(out, 1000.0);
+                out.println("# put, milliseconds");
+                run.writes.histogram().outputPercentileDistribution(out, 1000.0);
+            }
+            tool.console().note("histograms written to " + hdr);
+        }
+    }
+}

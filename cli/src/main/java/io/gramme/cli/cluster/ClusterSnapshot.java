@@ -1,0 +1,196 @@
+package io.gramme.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.AdminClient;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.NodeTask;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.Json;
+import io.gramme.cli.output.TextTable;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes a cluster-wide snapshot. All members take their parts concurrently under one name, and each part then receives
+ * a manifest with the outcome of all parts. The snapshot is complete only if every member has a part and all parts were
+ * taken under the same ring version.
+ */
+final class ClusterSnapshot {
+    static final String ROUTE = "/v1/admin/snapshot";
+
+    private final CliContext tool;
+    private final String name;
+    private final List<Part> parts = new ArrayList<>();
+
+    /** The progress of one member's part. */
+    private static final class Part {
+        final String node;
+
+        @Nullable
+        URI admin;
+
+        @Nullable
+        CliResponse accepted;
+
+        ObjectNode task = Json.object();
+        String epoch = "";
+        String problem = "";
+
+        Part(String node) {
+            this.node = node;
+        }
+    }
+
+    private ClusterSnapshot(CliContext tool, String name) {
+        this.tool = tool;
+        this.name = name;
+    }
+
+    /**
+     * Takes the snapshot.
+     *
+     * @throws CommandFailure if no member took a part
+     */
+    static ClusterSnapshot take(CliContext tool, String name) {
+        ClusterSnapshot snapshot = new ClusterSnapshot(tool, name);
+        AdminClient peek = AdminClient.of(tool);
+        for (JsonNode member : ClusterCommand.byName(peek.cluster().path("members"))) {
+            snapshot.begin(peek, member);
+        }
+        snapshot.parts.forEach(snapshot::follow);
+        snapshot.compare();
+        snapshot.describe();
+        return snapshot;
+    }
+
+    private void begin(AdminClient peek, JsonNode member) {
+        Part part = new Part(member.path("name").asText());
+        parts.add(part);
+        String state = member.path("state").asText();
+        if (!state.equals("alive")) {
+            part.problem = "the node is " + state;
+            return;
+        }
+        attempt(part, () -> {
+            URI admin = peek.to(member).admin();
+            part.admin = admin;
+            part.accepted = tool.http()
+                    .send(admin, CliRequest.json("POST", ROUTE, Json.object().put("name", name)))
+                    .orFail();
+        });
+    }
+
+    private static void attempt(Part part, Runnable step) {
+        try {
+            step.run();
+        } catch (CommandFailure failure) {
+            part.problem = String.valueOf(failure.getMessage());
+        }
+    }
+
+    private void follow(Part part) {
+        URI admin = part.admin;
+        CliResponse accepted = part.accepted;
+        if (admin == null || accepted == null) {
+            return;
+        }
+        attempt(part, () -> {
+            part.task = (ObjectNode) NodeTask.follow(tool, tool.http(), admin, accepted);
+            for (JsonNode one : tool.http()
+                    .send(admin, CliRequest.get(ROUTE))
+                    .orFail()
+                    .json()
+                    .path("snapshots")) {
+                if (one.path("name").asText().equals(name)) {
+                    part.epoch = one.path("epoch").asText();
+                }
+            }
+            if (part.epoch.isEmpty()) {
+                part.problem = "the part contains no ring because the node runs an older release";
+            }
+        });
+    }
+
+    /** Rejects parts taken under different ring versions: a partition that moved may be in none of them. */
+    private void compare() {
+        List<Part> taken = parts.stream().filter(part -> part.problem.isEmpty()).toList();
+        if (taken.stream().map(part -> part.epoch).distinct().count() > 1) {
+            taken.forEach(part -> part.problem = "the part was taken at ring epoch " + part.epoch
+                    + ", but the parts' epochs differ; take a snapshot while no partitions are moving");
+        }
+    }
+
+    private void describe() {
+        List<Part> there = parts.stream().filter(part -> !part.task.isEmpty()).toList();
+        if (there.isEmpty()) {
+            throw new CommandFailure(ExitCodes.ERROR, parts.get(0).problem);
+        }
+        // A task id identifies one task of one process.
+        JsonNode first = there.get(0).task;
+        ObjectNode manifest = Json.object()
+                .put(
+                        "id",
+                        name + "/" + first.path("startedAt").asText() + "/"
+                                + first.path("id").asText());
+        ArrayNode all = manifest.putArray("parts");
+        parts.forEach(part -> all.addObject().put("node", part.node).put("problem", part.problem));
+        for (Part part : there) {
+            URI admin = part.admin;
+            if (admin != null && !part.epoch.isEmpty()) {
+                attempt(
+                        part,
+                        () -> tool.http()
+                                .send(admin, CliRequest.json("PUT", ROUTE + "/" + name, manifest))
+                                .orFail());
+            }
+        }
+    }
+
+    boolean isComplete() {
+        return parts.stream().allMatch(part -> part.problem.isEmpty());
+    }
+
+    /** Lists the members whose parts are missing, with the reasons. */
+    String missing() {
+        return parts.stream()
+                .filter(part -> !part.problem.isEmpty())
+                .map(part -> part.node + ": " + part.problem)
+                .collect(Collectors.joining("; "));
+    }
+
+    ObjectNode document() {
+        ObjectNode document = Json.object().put("name", name).put("complete", isComplete());
+        ArrayNode all = document.putArray("snapshots");
+        for (Part part : parts) {
+            ObjectNode one = all.addObject().put("node", part.node).put("complete", part.problem.isEmpty());
+            one.setAll(part.task);
+            if (!part.problem.isEmpty()) {
+                one.put("problem", part.problem);
+            }
+        }
+        return document;
+    }
+
+    String table() {
+        TextTable table = new TextTable("NODE", "STATE", "SNAPSHOT");
+        for (Part part : parts) {
+            boolean good = part.problem.isEmpty();
+            table.row(part.node, good ? "done" : "missing", good ? place(part.task) : part.problem);
+        }
+        return table.text();
+    }
+
+    /** The location of the part that a task wrote. */
+    static String place(JsonNode task) {
+        String detail = task.path("detail").asText();
+        return detail.isEmpty() ? task.path("subject").asText("-") : detail;
+    }
+}

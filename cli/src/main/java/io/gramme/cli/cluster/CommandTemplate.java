@@ -1,0 +1,102 @@
+package io.gramme.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.nio.charset.Charset;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A user-supplied shell command that is run for each node, with placeholders for the node's details. */
+record CommandTemplate(String text) {
+    static final String PLACES = "{host}, {node}, {id}, {data}, {admin}";
+
+    /** Matches a placeholder, but not a shell variable ({@code ${x}}) or a brace expansion ({@code {a,b}}). */
+    private static final Pattern PLACE = Pattern.compile("(?<!\\$)\\{([A-Za-z]+)}");
+
+    private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_.:@%+,/\\[\\]~-]+");
+
+    /** @throws CommandFailure if the command is empty or has an unknown placeholder */
+    CommandTemplate {
+        if (text.isBlank()) {
+            throw new CommandFailure(ExitCodes.USAGE, "--command is empty; pass a command that restarts a node");
+        }
+        Matcher places = PLACE.matcher(text);
+        while (places.find()) {
+            if (!PLACES.contains(places.group())) {
+                throw new CommandFailure(
+                        ExitCodes.USAGE,
+                        "--command: unknown placeholder " + places.group() + "; available placeholders: " + PLACES);
+            }
+        }
+    }
+
+    /** Fills in the placeholders from the member's entry in the cluster document. */
+    String of(JsonNode member) {
+        String data = member.path("data").asText();
+        Map<String, String> values = new LinkedHashMap<>();
+        values.put("host", data.substring(0, Math.max(0, data.lastIndexOf(':'))).replaceAll("[\\[\\]]", ""));
+        values.put("node", member.path("name").asText());
+        values.put("id", member.path("id").asText());
+        values.put("data", data);
+        values.put("admin", member.path("admin").asText());
+        return PLACE.matcher(text)
+                .replaceAll(place -> Matcher.quoteReplacement(quoted(values.getOrDefault(place.group(1), ""))));
+    }
+
+    private static String quoted(String value) {
+        return PLAIN.matcher(value).matches() ? value : "'" + value.replace("'", "'\"'\"'") + "'";
+    }
+
+    /**
+     * Runs a command to completion, with an empty stdin.
+     *
+     * @param hears receives each line of output
+     * @return the exit code, or -1 if the command was terminated for exceeding {@code patience}
+     */
+    static int run(String command, Duration patience, Consumer<String> hears) {
+        try {
+            Process process = new ProcessBuilder("sh", "-c", command)
+                    .redirectErrorStream(true)
+                    .start();
+            process.getOutputStream().close();
+            Thread reader = new Thread(() -> read(process, hears), "command");
+            reader.setDaemon(true);
+            reader.start();
+            if (!process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+                // Killing only the shell could leave a hung ssh that restarts the node unexpectedly later.
+                process.descendants().forEach(ProcessHandle::destroy);
+                process.destroy();
+                return -1;
+            }
+            // A background process of the command may keep the output open indefinitely.
+            reader.join(TimeUnit.SECONDS.toMillis(1));
+            return process.exitValue();
+        } catch (IOException fault) {
+            throw new UncheckedIOException(fault);
+        } catch (InterruptedException stop) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailure(ExitCodes.ERROR, "interrupted");
+        }
+    }
+
+    private static void read(Process process, Consumer<String> hears) {
+        try (BufferedReader lines =
+                new BufferedReader(new InputStreamReader(process.getInputStream(), Charset.defaultCharset()))) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                hears.accept(line);
+            }
+        } catch (IOException gone) {
+            // The process was terminated.
+        }
+    }
+}

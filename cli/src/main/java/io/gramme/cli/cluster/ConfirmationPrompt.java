@@ -1,0 +1,45 @@
+package io.gramme.cli.cluster;
+
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.nio.charset.Charset;
+import java.util.Locale;
+
+/** Prompts the operator for confirmation before a disruptive action. */
+final class ConfirmationPrompt {
+    private ConfirmationPrompt() {}
+
+    /**
+     * Returns normally if the action is confirmed.
+     *
+     * @param what the warning that describes the action
+     * @param question the prompt, such as {@code raise it now?}
+     * @param wish the action as an infinitive, for the error message
+     * @throws CommandFailure if the operator declines, or if there is no terminal and {@code --yes} was not given
+     */
+    static void get(CliContext tool, String what, String question, String wish) {
+        if (tool.yes) {
+            return;
+        }
+        tool.console().warn(what);
+        if (!Boolean.getBoolean("gramme.inTerminal") || !isYes(tool, question)) {
+            throw new CommandFailure(ExitCodes.USAGE, "nothing was changed; " + wish + ", confirm with --yes", null);
+        }
+    }
+
+    private static boolean isYes(CliContext tool, String question) {
+        tool.console().err().print(question + " [y/N] ");
+        tool.console().err().flush();
+        try {
+            String line = new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset())).readLine();
+            return line != null && line.strip().toLowerCase(Locale.ROOT).startsWith("y");
+        } catch (IOException fault) {
+            throw new UncheckedIOException(fault);
+        }
+    }
+}

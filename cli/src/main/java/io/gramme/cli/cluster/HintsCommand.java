@@ -1,0 +1,118 @@
+package io.gramme.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.AdminClient;
+import io.gramme.cli.api.Await;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.Json;
+import io.gramme.cli.output.TextTable;
+import java.util.HashMap;
+import java.util.Map;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/** Shows the hints that nodes store for unreachable owners. */
+@Command(name = "hints", description = "Inspects hints: writes that nodes store for unreachable owners.")
+public final class HintsCommand {
+    private final CliContext tool;
+
+    public HintsCommand(CliContext tool) {
+        this.tool = tool;
+    }
+
+    public CommandLine commandLine() {
+        return new CommandLine(this);
+    }
+
+    @Command(
+            name = "list",
+            description = "Lists the hints on every live node: target, count, age and estimated delivery time,"
+                    + " based on a short sample.")
+    int list() {
+        AdminClient peek = AdminClient.of(tool);
+        JsonNode members = peek.cluster().path("members");
+        ArrayNode hints = gather(peek, members);
+        if (!hints.isEmpty()) {
+            Map<String, Long> before = new HashMap<>();
+            hints.forEach(hint -> before.put(lane(hint), hint.path("bytes").asLong()));
+            long began = System.nanoTime();
+            Await.pause();
+            hints = gather(peek, members);
+            putEta(hints, before, (System.nanoTime() - began) / 1e9);
+        }
+        ObjectNode document = Json.object();
+        document.set("hints", hints);
+        ArrayNode rows = hints;
+        tool.console().document(document, () -> table(rows));
+        return ExitCodes.OK;
+    }
+
+    private ArrayNode gather(AdminClient peek, JsonNode members) {
+        ArrayNode all = Json.object().putArray("hints");
+        for (JsonNode member : members) {
+            if (!member.path("state").asText().equals("alive")) {
+                continue;
+            }
+            JsonNode kept = kept(peek, member);
+            for (JsonNode target : kept) {
+                ObjectNode row = Json.object().put("keeper", member.path("name").asText());
+                row.put("for", target.path("node").asText());
+                row.put("pending", target.path("pending").asLong());
+                row.put("bytes", target.path("bytes").asLong());
+                row.put("oldestSeconds", target.path("oldestSeconds").asLong());
+                all.add(row);
+            }
+        }
+        return all;
+    }
+
+    /** Fetches a node's hints. Warns on failure, so that it is not mistaken for an empty list. */
+    private JsonNode kept(AdminClient peek, JsonNode member) {
+        try {
+            return peek.http()
+                    .send(peek.to(member).admin(), CliRequest.get("/v1/admin/hints"))
+                    .orFail()
+                    .json()
+                    .path("targets");
+        } catch (CommandFailure silent) {
+            tool.console().warn(member.path("name").asText() + " did not report its hints: " + silent.getMessage());
+            return Json.object();
+        }
+    }
+
+    private static String lane(JsonNode hint) {
+        return hint.path("keeper").asText() + ' ' + hint.path("for").asText();
+    }
+
+    private static void putEta(ArrayNode hints, Map<String, Long> before, double seconds) {
+        for (JsonNode hint : hints) {
+            long bytes = hint.path("bytes").asLong();
+            long delivered = before.getOrDefault(lane(hint), bytes) - bytes;
+            if (delivered > 0) {
+                ((ObjectNode) hint).put("etaSeconds", (long) Math.ceil(bytes * seconds / delivered));
+            }
+        }
+    }
+
+    private static String table(ArrayNode hints) {
+        if (hints.isEmpty()) {
+            return "no live node has pending hints\n";
+        }
+        TextTable table = new TextTable("KEEPER", "FOR", "PENDING", "BYTES", "OLDEST", "ETA");
+        for (JsonNode hint : hints) {
+            table.row(
+                    hint.path("keeper").asText(),
+                    hint.path("for").asText(),
+                    hint.path("pending").asText(),
+                    hint.path("bytes").asText(),
+                    hint.path("oldestSeconds").asText() + "s",
+                    hint.has("etaSeconds") ? hint.path("etaSeconds").asText() + "s" : "-");
+        }
+        return table.text();
+    }
+}

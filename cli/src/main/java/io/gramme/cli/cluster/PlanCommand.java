@@ -1,0 +1,175 @@
+package io.gramme.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.AdminClient;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.Json;
+import io.gramme.cli.output.TextTable;
+import java.time.Duration;
+import java.util.Map;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Stages, reviews and commits ring changes. The plan is stored only on the node that responds. */
+@Command(
+        name = "plan",
+        description = "Stages ring changes (joins, leaves, replacements, weights, zones), shows their cost"
+                + " and commits them.")
+public final class PlanCommand {
+    private static final String PLAN = "/v1/admin/plan";
+    /** A commit may conflict with concurrent ring changes and be retried. */
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    private final CliContext tool;
+
+    public PlanCommand(CliContext tool) {
+        this.tool = tool;
+    }
+
+    public CommandLine commandLine() {
+        return new CommandLine(this);
+    }
+
+    @Command(name = "join", description = "Plans to add a node to the ring.")
+    int join(@Parameters(paramLabel = "NODE", description = "The node's name or id.") String node) {
+        return stage("join", Json.object().put("node", node));
+    }
+
+    @Command(
+            name = "leave",
+            description = "Plans to remove a node from the ring and move its partitions to other nodes.")
+    int leave(@Parameters(paramLabel = "NODE", description = "The node's name or id.") String node) {
+        return stage("leave", Json.object().put("node", node));
+    }
+
+    @Command(
+            name = "replace",
+            description = "Plans to replace a ring member, dead or alive, with a node that has not joined yet.")
+    int replace(
+            @Parameters(index = "0", paramLabel = "OLD", description = "The member to replace.") String old,
+            @Parameters(index = "1", paramLabel = "NEW", description = "The replacement node.") String by) {
+        return stage("replace", Json.object().put("node", old).put("by", by));
+    }
+
+    @Command(
+            name = "weight",
+            description = "Plans to change a node's weight, which determines its share of the partitions.")
+    int weight(
+            @Parameters(index = "0", paramLabel = "NODE", description = "The node's name or id.") String node,
+            @Parameters(
+                            index = "1",
+                            paramLabel = "WEIGHT",
+                            description = "Weight relative to the other nodes; the default weight is 1.")
+                    double weight) {
+        if (!(weight > 0)) {
+            throw new CommandFailure(ExitCodes.USAGE, "WEIGHT must be above 0; the default weight is 1");
+        }
+        return stage("weight", Json.object().put("node", node).put("weight", weight));
+    }
+
+    @Command(name = "zone", description = "Plans to change a node's zone (failure domain).")
+    int zone(
+            @Parameters(index = "0", paramLabel = "NODE", description = "The node's name or id.") String node,
+            @Parameters(index = "1", paramLabel = "ZONE", description = "The new zone.") String zone) {
+        return stage("zone", Json.object().put("node", node).put("zone", zone));
+    }
+
+    private int stage(String kind, ObjectNode body) {
+        AdminClient peek = peek();
+        CliResponse answer = peek.http()
+                .send(peek.admin(), CliRequest.json("POST", PLAN + "/" + kind, body))
+                .orFail();
+        JsonNode plan = answer.json();
+        show(plan);
+        boolean fewer = plan.path("needsAllowFewer").asBoolean();
+        tool.console()
+                .next((fewer ? "gramme plan clear, or gramme plan commit --allow-fewer" : "gramme plan commit")
+                        + "; the plan is stored only on " + AdminClient.answerer(answer));
+        return ExitCodes.OK;
+    }
+
+    private AdminClient peek() {
+        return AdminClient.of(tool).with(tool.http(PATIENCE));
+    }
+
+    @Command(name = "show", description = "Shows the staged plan: moves, bytes, estimated duration and warnings.")
+    int show() {
+        show(staged(peek()).json());
+        return ExitCodes.OK;
+    }
+
+    /** Plans are not replicated, so the error for a missing plan names the node that was queried. */
+    private static CliResponse staged(AdminClient peek) {
+        CliResponse answer = peek.http().send(peek.admin(), CliRequest.get(PLAN));
+        if (answer.problem().equals("no-plan")) {
+            throw new CommandFailure(
+                    answer.failure().exitCode(),
+                    "no plan is staged on " + AdminClient.answerer(answer),
+                    "stage one with gramme plan join, leave, replace, weight or zone, or use --admin URL for"
+                            + " the node that has the plan");
+        }
+        return answer.orFail();
+    }
+
+    private void show(JsonNode plan) {
+        tool.console().document(plan, () -> text(plan));
+        plan.path("warnings").forEach(warning -> tool.console().warn(warning.asText()));
+    }
+
+    private static String text(JsonNode plan) {
+        StringBuilder text = new StringBuilder();
+        plan.path("edits").forEach(edit -> text.append(edit.asText()).append('\n'));
+        text.append(plan.path("moves").asText())
+                .append(" partition replicas move, about ")
+                .append(plan.path("bytes").asText())
+                .append(" bytes, ")
+                .append(plan.path("seconds").asText())
+                .append(" s at the full background rate\n");
+        TextTable table = new TextTable("NODE", "BEFORE", "AFTER", "FAIR SHARE");
+        for (JsonNode node : ClusterCommand.byName(plan.path("nodes"), "node")) {
+            table.row(
+                    node.path("node").asText(),
+                    node.path("before").asText(),
+                    node.path("after").asText(),
+                    node.path("fairShare").asText());
+        }
+        return text.append(table.text()).toString();
+    }
+
+    @Command(name = "commit", description = "Commits the staged plan and starts moving partitions.")
+    int commit(
+            @Option(names = "--allow-fewer", description = "Commits even if partitions will have fewer than N owners.")
+                    boolean allowFewer) {
+        AdminClient peek = peek();
+        CliResponse staged = staged(peek);
+        String etag = staged.header("ETag");
+        String path = PLAN + "/commit" + (allowFewer ? "?allowFewer=true" : "");
+        CliRequest ask = new CliRequest("POST", path, Map.of("If-Match", etag == null ? "" : etag), new byte[0]);
+        JsonNode answer = peek.http().send(peek.admin(), ask).orFail().json();
+        tool.console()
+                .document(
+                        answer, () -> "committed: epoch " + answer.path("epoch").asText() + "\n");
+        tool.console().next("gramme cluster wait --for no-transfers");
+        return ExitCodes.OK;
+    }
+
+    @Command(name = "clear", description = "Discards the staged plan; with --cancel, cancels the moves in progress.")
+    int clear(
+            @Option(
+                            names = "--cancel",
+                            description = "Cancels the moves in progress; those partitions keep their current owners.")
+                    boolean cancel) {
+        AdminClient peek = peek();
+        CliRequest ask = new CliRequest("DELETE", PLAN + (cancel ? "?cancel=true" : ""), Map.of(), null);
+        peek.http().send(peek.admin(), ask).orFail();
+        tool.console().done(cancel ? "cancelled the moves" : "discarded the staged changes");
+        return ExitCodes.OK;
+    }
+}

@@ -1,0 +1,129 @@
+package io.gramme.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.NodeTask;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.Json;
+import io.gramme.cli.output.TextTable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Shows the progress of anti-entropy and triggers an immediate round. Anti-entropy also runs automatically. */
+@Command(name = "repair", description = "Monitors anti-entropy repair or runs it now. Nodes also run it automatically.")
+public final class RepairCommand {
+    private static final String TASKS = "/v1/admin/tasks";
+
+    private final CliContext tool;
+
+    public RepairCommand(CliContext tool) {
+        this.tool = tool;
+    }
+
+    public CommandLine commandLine() {
+        return new CommandLine(this);
+    }
+
+    @Command(name = "start", description = "Repairs all partitions of every live node, or of one node, now.")
+    int start(
+            @Parameters(arity = "0..1", paramLabel = "NODE", description = "Only this node.") @Nullable String node,
+            @Option(
+                            names = "--partition",
+                            paramLabel = "N",
+                            description = "Repairs only this partition; also pass one of its owners as NODE.")
+                    @Nullable
+                    Integer partition) {
+        ObjectNode document = Json.object();
+        ArrayNode all = document.putArray("repairs");
+        TextTable table = new TextTable("NODE", "STATE", "WHAT");
+        String route = "/v1/admin/repair" + (partition == null ? "" : "?partition=" + partition);
+        for (LiveMember member : LiveMember.all(tool, node)) {
+            CliResponse accepted = tool.http()
+                    .send(member.admin(), CliRequest.json("POST", route, Json.object()))
+                    .orFail();
+            JsonNode task = NodeTask.follow(tool, tool.http(), member.admin(), accepted);
+            ObjectNode one = all.addObject().put("node", member.name());
+            one.setAll((ObjectNode) task);
+            table.row(
+                    member.name(),
+                    task.path("state").asText(),
+                    task.path("detail").asText("-"));
+        }
+        tool.console().document(document, table::text);
+        return ExitCodes.OK;
+    }
+
+    @Command(
+            name = "status",
+            description = "Shows pending and completed repairs and the background budget of each node.")
+    int status(
+            @Parameters(arity = "0..1", paramLabel = "NODE", description = "Only this node.") @Nullable String node) {
+        ObjectNode document = Json.object();
+        ArrayNode all = document.putArray("nodes");
+        TextTable table =
+                new TextTable("NODE", "DUE", "UNTRUSTED", "DAMAGED", "ROUNDS", "FAILED", "REPAIRED", "BUDGET");
+        for (LiveMember member : LiveMember.all(tool, node)) {
+            ObjectNode one = all.addObject().put("node", member.name());
+            one.setAll((ObjectNode) tool.http()
+                    .send(member.admin(), CliRequest.get("/v1/admin/repairs"))
+                    .orFail()
+                    .json());
+            JsonNode totals = one.path("totals");
+            table.row(
+                    member.name(),
+                    one.path("due").asText(),
+                    String.valueOf(one.path("untrusted").size()),
+                    one.path("damagedRecords").asText(),
+                    totals.path("rounds").asText(),
+                    totals.path("failed").asText(),
+                    totals.path("keysRepaired").asText(),
+                    budget(one.path("budget")));
+        }
+        tool.console().document(document, table::text);
+        return ExitCodes.OK;
+    }
+
+    private static String budget(JsonNode budget) {
+        long kibibytes = budget.path("bytesPerSecond").asLong() >> 10;
+        long full = budget.path("fullBytesPerSecond").asLong() >> 10;
+        return kibibytes + " of " + full + " KiB/s";
+    }
+
+    @Command(name = "stop", description = "Stops manually started repairs; automatic anti-entropy continues.")
+    int stop(@Parameters(arity = "0..1", paramLabel = "NODE", description = "Only this node.") @Nullable String node) {
+        ObjectNode document = Json.object();
+        ArrayNode all = document.putArray("stopped");
+        TextTable table = new TextTable("NODE", "TASK", "DONE", "OF");
+        for (LiveMember member : LiveMember.all(tool, node)) {
+            JsonNode tasks = tool.http()
+                    .send(member.admin(), CliRequest.get(TASKS))
+                    .orFail()
+                    .json()
+                    .path("tasks");
+            for (JsonNode task : tasks) {
+                boolean runs = task.path("state").asText().equals("running");
+                if (runs && task.path("kind").asText().equals("repair")) {
+                    String id = task.path("id").asText();
+                    tool.http()
+                            .send(member.admin(), CliRequest.json("DELETE", TASKS + "/" + id, Json.object()))
+                            .orFail();
+                    all.addObject().put("node", member.name()).put("task", id);
+                    table.row(
+                            member.name(),
+                            id,
+                            task.path("done").asText("0"),
+                            task.path("total").asText("-"));
+                }
+            }
+        }
+        tool.console().document(document, table::text);
+        return ExitCodes.OK;
+    }
+}

@@ -1,0 +1,143 @@
+package io.gramme.cli.cluster;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.command.AmountConverters;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.Json;
+import io.gramme.cli.output.TextTable;
+import io.gramme.ring.text.Units;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Performs a rolling restart with a user-supplied command, to apply new settings or another release. */
+@Command(
+        name = "restart",
+        description = {
+            "Restarts all nodes, one at a time, to apply changed settings or a new release.",
+            "Drains a node, runs your command for it, and waits until all nodes are ready. Stops at"
+                    + " the first failure and shows how to resume."
+        })
+final class RestartCommand implements Callable<Integer> {
+    private final CliContext tool;
+
+    @Option(names = "--rolling", description = "Restarts one node at a time; this is the only mode.")
+    boolean rolling;
+
+    @Option(
+            names = "--command",
+            paramLabel = "COMMAND",
+            required = true,
+            description = "Command that restarts a node, run locally by sh: 'ssh {host} sudo systemctl restart gramme'."
+                    + " Placeholders: " + CommandTemplate.PLACES + ".")
+    String command = "";
+
+    @Option(names = "--only", paramLabel = "NODE", split = ",", description = "Restarts only these nodes.")
+    List<String> only = List.of();
+
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            converter = AmountConverters.Time.class,
+            description = "Skips nodes that were started within this period, such as 2h.")
+    @Nullable
+    String since;
+
+    @Option(names = "--dry-run", description = "Shows the planned restarts without performing them.")
+    boolean dryRun;
+
+    RestartCommand(CliContext tool) {
+        this.tool = tool;
+    }
+
+    @Override
+    public Integer call() {
+        CommandTemplate given = new CommandTemplate(command);
+        RestartStatusPoller sights = new RestartStatusPoller(tool);
+        List<RestartStatus> all = sights.all();
+        RestartPlan plan = RestartPlan.of(all, only, since == null ? 0 : seconds(since));
+        if (dryRun || plan.due().isEmpty()) {
+            tool.console().document(document(plan, given), () -> table(plan, given));
+            return ExitCodes.OK;
+        }
+        ConfirmationPrompt.get(
+                tool,
+                "these nodes will be restarted one at a time: " + names(plan.due()),
+                "restart " + (plan.due().size() == 1 ? "it" : "them") + " now?",
+                "to restart");
+        RestartStep step = new RestartStep(tool, sights, given);
+        ObjectNode done = Json.object();
+        ArrayNode restarted = done.putArray("restarted");
+        TextTable table = new TextTable("NODE", "WAS", "IS", "SECONDS");
+        for (int i = 0; i < plan.due().size(); i++) {
+            String name = plan.due().get(i).name();
+            try {
+                RestartStep.Done one = step.restart(name);
+                restarted
+                        .addObject()
+                        .put("node", name)
+                        .put("was", one.was())
+                        .put("is", one.is())
+                        .put("seconds", one.seconds());
+                table.row(name, one.was().isEmpty() ? "-" : one.was(), one.is(), one.seconds());
+            } catch (CommandFailure fault) {
+                throw stopped(fault, plan.due().subList(i, plan.due().size()));
+            }
+        }
+        tool.console().document(done, table::text);
+        return ExitCodes.OK;
+    }
+
+    private static double seconds(String time) {
+        return Units.millis(time) / 1e3;
+    }
+
+    private static String names(List<RestartStatus> nodes) {
+        return nodes.stream().map(RestartStatus::name).collect(Collectors.joining(", "));
+    }
+
+    private static CommandFailure stopped(CommandFailure fault, List<RestartStatus> left) {
+        String rest = names(left).replace(" ", "");
+        return new CommandFailure(
+                fault.exitCode(),
+                "stopped at " + left.get(0).name() + ": " + fault.getMessage(),
+                (fault.next() == null ? "after fixing the problem: " : fault.next() + "; then: ")
+                        + "the same command with --only " + rest);
+    }
+
+    private static ObjectNode document(RestartPlan plan, CommandTemplate given) {
+        ObjectNode document = Json.object();
+        ArrayNode nodes = document.putArray("nodes");
+        plan.due().forEach(node -> about(nodes, node).put("command", given.of(node.member())));
+        plan.spared().forEach(node -> about(nodes, node));
+        return document;
+    }
+
+    private static ObjectNode about(ArrayNode nodes, RestartStatus node) {
+        ObjectNode one = nodes.addObject().put("node", node.name()).put("version", node.version());
+        one.put("uptimeSeconds", Math.round(node.uptimeSeconds()));
+        return one;
+    }
+
+    private static String table(RestartPlan plan, CommandTemplate given) {
+        TextTable table = new TextTable("NODE", "RELEASE", "RUNS FOR", "COMMAND");
+        plan.due().forEach(node -> row(table, node, given.of(node.member())));
+        plan.spared().forEach(node -> row(table, node, "none (skipped)"));
+        return table.text();
+    }
+
+    private static void row(TextTable table, RestartStatus node, String what) {
+        boolean answers = node.uptimeSeconds() >= 0;
+        table.row(
+                node.name(),
+                answers ? node.version() : "-",
+                answers ? Math.round(node.uptimeSeconds()) + " s" : node.trouble(),
+                what);
+    }
+}

@@ -1,0 +1,69 @@
+package io.gramme.cli.cluster;
+
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Decides which nodes a rolling restart stops, in which order, and when the next one may stop. Performs no I/O.
+ *
+ * @param due the nodes to restart, in order; nodes that are not serving come first, because they block all others
+ * @param spared the nodes that are skipped
+ */
+record RestartPlan(List<RestartStatus> due, List<RestartStatus> spared) {
+    /**
+     * Creates the plan.
+     *
+     * @param only the names of the nodes to restart; empty for all nodes
+     * @param sinceSeconds a node with a shorter uptime counts as already restarted; 0 skips none
+     * @throws CommandFailure if a name is unknown
+     */
+    static RestartPlan of(List<RestartStatus> all, List<String> only, double sinceSeconds) {
+        Set<String> names = new TreeSet<>();
+        all.forEach(node -> names.add(node.name()));
+        for (String name : only) {
+            if (!names.contains(name)) {
+                throw new CommandFailure(
+                        ExitCodes.USAGE, "there is no node " + name + "; known nodes: " + String.join(", ", names));
+            }
+        }
+        List<RestartStatus> due = new ArrayList<>();
+        List<RestartStatus> spared = new ArrayList<>();
+        for (RestartStatus node : all) {
+            boolean isYoung = node.serves() && node.uptimeSeconds() >= 0 && node.uptimeSeconds() < sinceSeconds;
+            boolean isMeant = only.isEmpty() || only.contains(node.name());
+            (isMeant && !isYoung ? due : spared).add(node);
+        }
+        Comparator<RestartStatus> byName = Comparator.comparing(RestartStatus::name);
+        due.sort(Comparator.comparing(RestartStatus::serves).thenComparing(byName));
+        spared.sort(byName);
+        return new RestartPlan(List.copyOf(due), List.copyOf(spared));
+    }
+
+    /** Describes another node that is not serving and therefore blocks this restart; empty if there is none. */
+    static String hindrance(List<RestartStatus> all, String next) {
+        Optional<RestartStatus> away = all.stream()
+                .filter(node -> !node.name().equals(next) && !node.serves())
+                .findFirst();
+        return away.map(node -> node.name() + " " + node.trouble()).orElse("");
+    }
+
+    /** Whether the node still runs the same process as the given number of seconds ago. */
+    static boolean isTheSame(RestartStatus node, double secondsAgo) {
+        return node.uptimeSeconds() >= secondsAgo;
+    }
+
+    /** Describes a node that is not serving yet, checking the restarted node first; empty if all are serving. */
+    static String missing(List<RestartStatus> all, String restarted) {
+        return all.stream()
+                .filter(node -> node.name().equals(restarted) && !node.serves())
+                .map(node -> restarted + " " + node.trouble())
+                .findFirst()
+                .orElseGet(() -> hindrance(all, restarted));
+    }
+}

@@ -1,0 +1,141 @@
+package io.gramme.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.NodeTask;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.Json;
+import io.gramme.cli.output.TextTable;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Creates and lists cluster snapshots, which consist of hard links to immutable files on each node's disk. */
+@Command(
+        name = "snapshot",
+        description = {
+            "Creates and lists cluster snapshots, which have one part on each node's disk.",
+            "gramme snapshot restore PART DIR turns a part into a data directory for starting a node.",
+            "gramme snapshot export PART... > FILE exports the data of all parts for gramme import."
+        })
+public final class SnapshotCommand {
+    private static final DateTimeFormatter NAME =
+            DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
+
+    private final CliContext tool;
+
+    public SnapshotCommand(CliContext tool) {
+        this.tool = tool;
+    }
+
+    public CommandLine commandLine() {
+        return new CommandLine(this);
+    }
+
+    @Command(
+            name = "create",
+            description = "Takes a snapshot of all members. Exits with 1 if any member's part is missing.")
+    int create(
+            @Parameters(
+                            arity = "0..1",
+                            paramLabel = "NAME",
+                            description = "Letters, digits, dots and dashes (default: the current time).")
+                    @Nullable
+                    String name,
+            @Option(
+                            names = "--node",
+                            paramLabel = "NODE",
+                            description = "Takes a snapshot of only this node; it cannot restore the cluster.")
+                    @Nullable
+                    String node) {
+        if (node != null) {
+            return createAt(name, node);
+        }
+        ClusterSnapshot snapshot = ClusterSnapshot.take(tool, name == null ? "s-" + NAME.format(Instant.now()) : name);
+        tool.console().document(snapshot.document(), snapshot::table);
+        if (!snapshot.isComplete()) {
+            tool.console().warn("the snapshot is not complete; " + snapshot.missing());
+            return ExitCodes.ERROR;
+        }
+        tool.console().next("copy the directories off the nodes; gramme snapshot list");
+        return ExitCodes.OK;
+    }
+
+    private int createAt(@Nullable String name, String node) {
+        ObjectNode document = Json.object();
+        ArrayNode all = document.putArray("snapshots");
+        ObjectNode body = Json.object();
+        if (name != null) {
+            body.put("name", name);
+        }
+        TextTable table = new TextTable("NODE", "STATE", "SNAPSHOT");
+        for (LiveMember member : LiveMember.all(tool, node)) {
+            CliResponse accepted = tool.http()
+                    .send(member.admin(), CliRequest.json("POST", ClusterSnapshot.ROUTE, body))
+                    .orFail();
+            JsonNode task = NodeTask.follow(tool, tool.http(), member.admin(), accepted);
+            ObjectNode one = all.addObject().put("node", member.name());
+            one.setAll((ObjectNode) task);
+            table.row(member.name(), task.path("state").asText("done"), ClusterSnapshot.place(task));
+        }
+        tool.console().document(document, table::text);
+        tool.console().next("copy the directory off the node; gramme snapshot list");
+        return ExitCodes.OK;
+    }
+
+    @Command(name = "list", description = "Lists the snapshots on the nodes' disks.")
+    int list(@Option(names = "--node", paramLabel = "NODE", description = "Only this node.") @Nullable String node) {
+        ObjectNode document = Json.object();
+        ArrayNode all = document.putArray("snapshots");
+        Set<String> lacking = new TreeSet<>();
+        TextTable table = new TextTable("NODE", "SNAPSHOT", "COMPLETE", "FILES", "BYTES", "PATH");
+        for (LiveMember member : LiveMember.all(tool, node)) {
+            JsonNode found = tool.http()
+                    .send(member.admin(), CliRequest.get(ClusterSnapshot.ROUTE))
+                    .orFail()
+                    .json()
+                    .path("snapshots");
+            for (JsonNode snapshot : found) {
+                ObjectNode one = all.addObject().put("node", member.name());
+                one.setAll((ObjectNode) snapshot);
+                table.row(
+                        member.name(),
+                        snapshot.path("name").asText(),
+                        complete(snapshot, lacking),
+                        snapshot.path("files").asText("-"),
+                        snapshot.path("bytes").asText("-"),
+                        snapshot.path("path").asText("-"));
+            }
+        }
+        tool.console().document(document, table::text);
+        lacking.forEach(tool.console()::warn);
+        return ExitCodes.OK;
+    }
+
+    /** Whether the cluster snapshot is complete; "alone" for a complete part that belongs to no cluster snapshot. */
+    private static String complete(JsonNode part, Set<String> lacking) {
+        JsonNode cluster = part.path("cluster");
+        if (!part.path("complete").asBoolean()) {
+            return "no";
+        }
+        for (JsonNode other : cluster.path("parts")) {
+            if (!other.path("complete").asBoolean()) {
+                lacking.add(part.path("name").asText() + " is not complete; "
+                        + other.path("node").asText() + ": "
+                        + other.path("problem").asText());
+            }
+        }
+        return cluster.isMissingNode() ? "alone" : cluster.path("complete").asBoolean() ? "yes" : "no";
+    }
+}

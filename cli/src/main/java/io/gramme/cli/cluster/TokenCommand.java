@@ -1,0 +1,159 @@
+package io.gramme.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.AdminClient;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.KeyName;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.Json;
+import io.gramme.cli.output.TextTable;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Manages access tokens at runtime. */
+@Command(name = "token", description = "Creates, lists and revokes access tokens while the cluster is running.")
+public final class TokenCommand {
+    static final String ALL = "/v1/admin/tokens";
+
+    private final CliContext tool;
+
+    public TokenCommand(CliContext tool) {
+        this.tool = tool;
+    }
+
+    public CommandLine commandLine() {
+        return new CommandLine(this).addSubcommand(new TokenCreateCommand(tool));
+    }
+
+    static JsonNode send(CliContext tool, CliRequest ask) {
+        AdminClient peek = AdminClient.of(tool);
+        return peek.http().send(peek.admin(), ask).orFail().json();
+    }
+
+    /** Prints the warnings that follow a token change, including the nodes that have not applied it. */
+    static void warn(CliContext tool, JsonNode answer) {
+        answer.path("notes").forEach(note -> tool.console().warn(note.asText()));
+        String pending = names(answer.path("pendingNodes"));
+        if (!pending.isEmpty()) {
+            tool.console()
+                    .warn("not yet applied on " + pending
+                            + " (unreachable); a node applies the change when it returns");
+        }
+        String older = names(answer.path("olderNodes"));
+        if (!older.isEmpty()) {
+            tool.console()
+                    .warn("not applied on " + older
+                            + " until an upgrade: the older release accepts only the tokens in its" + " configuration");
+        }
+    }
+
+    private static String names(JsonNode names) {
+        StringJoiner all = new StringJoiner(", ");
+        names.forEach(name -> all.add(name.asText()));
+        return all.toString();
+    }
+
+    @Command(
+            name = "list",
+            description = "Lists the tokens that are not revoked, with their permissions, limits and last use.")
+    int list() {
+        ObjectNode document = Json.object();
+        List<ObjectNode> tokens = gather();
+        tokens.forEach(document.putArray("tokens")::add);
+        tool.console().document(document, () -> table(tokens));
+        if (tokens.isEmpty()) {
+            tool.console().note("there are no access tokens: any client that can reach a port has full access");
+        }
+        return ExitCodes.OK;
+    }
+
+    /** Merges the lists of all live nodes, because last use and configured tokens are local to each node. */
+    private List<ObjectNode> gather() {
+        Map<String, ObjectNode> all = new TreeMap<>();
+        for (LiveMember member : LiveMember.all(tool, null)) {
+            CliResponse answer = tool.http().send(member.admin(), CliRequest.get(ALL));
+            if (answer.problem().equals("no-such-route")) {
+                tool.console()
+                        .warn(member.name()
+                                + " runs an older release that accepts only the tokens in its configuration");
+                continue;
+            }
+            for (JsonNode token : answer.orFail().json().path("tokens")) {
+                String key = token.path("name").asText() + " "
+                        + token.path("created").asText();
+                ObjectNode known = all.computeIfAbsent(key, first -> (ObjectNode) token);
+                String used = token.path("lastUsed").asText();
+                if (used.compareTo(known.path("lastUsed").asText()) > 0) {
+                    known.put("lastUsed", used);
+                }
+            }
+        }
+        List<ObjectNode> sorted = new ArrayList<>(all.values());
+        sorted.sort(Comparator.comparing(token -> token.path("name").asText()));
+        return sorted;
+    }
+
+    private static String table(List<ObjectNode> tokens) {
+        TextTable table =
+                new TextTable("NAME", "ALLOW", "BUCKETS", "LIMITS", "CREATED", "BY", "EXPIRES", "LAST USED", "STATE");
+        for (JsonNode token : tokens) {
+            boolean configured = token.path("from").asText().equals("configuration");
+            table.row(
+                    token.path("name").asText(),
+                    names(token.path("allow")).replace(" ", ""),
+                    token.path("buckets").isEmpty()
+                            ? "all"
+                            : names(token.path("buckets")).replace(" ", ""),
+                    limits(token),
+                    configured ? "configuration" : day(token, "created"),
+                    token.path("createdBy").asText("-"),
+                    day(token, "expires"),
+                    day(token, "lastUsed"),
+                    token.path("state").asText());
+        }
+        return table.text();
+    }
+
+    private static String limits(JsonNode token) {
+        String requests = token.path("requests").asText();
+        String bytes = token.path("bytes").asText();
+        return requests.isEmpty() && bytes.isEmpty() ? "-" : (requests + " " + bytes).strip();
+    }
+
+    /** Formats a timestamp to the minute. */
+    private static String day(JsonNode token, String field) {
+        String time = token.path(field).asText();
+        return time.length() < 16 ? "-" : time.substring(0, 16).replace('T', ' ');
+    }
+
+    @Command(name = "revoke", description = "Revokes all tokens with the given name on all nodes.")
+    int revoke(
+            @Parameters(paramLabel = "NAME", description = "The token's name, as shown by gramme token list.")
+                    String name,
+            @Option(
+                            names = "--force",
+                            description =
+                                    "Revokes even the last admin token. Afterwards, only a token in the nodes' configuration"
+                                            + " can administer the cluster.")
+                    boolean force) {
+        String path = ALL + "/" + KeyName.escaped(name) + (force ? "?force=true" : "");
+        JsonNode answer = send(tool, new CliRequest("DELETE", path, Map.of(), null));
+        tool.console().document(answer, () -> "");
+        if (tool.console().isTable()) {
+            tool.console().note("revoked " + name);
+        }
+        warn(tool, answer);
+        return ExitCodes.OK;
+    }
+}

@@ -1,0 +1,92 @@
+package io.gramme.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.Json;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Creates an access token. */
+@Command(
+        name = "create",
+        description = "Creates an access token and prints it once; nodes store only its hash. Once the first"
+                + " token exists,"
+                + " the cluster rejects clients without a token.")
+final class TokenCreateCommand implements Callable<Integer> {
+    private final CliContext tool;
+
+    @Parameters(paramLabel = "NAME", description = "The token's name, which appears in logs and audit events.")
+    String name = "";
+
+    @Option(
+            names = "--allow",
+            required = true,
+            split = ",",
+            paramLabel = "WHAT",
+            description = "Permissions: one or more of read, write and admin.")
+    List<String> allow = List.of();
+
+    @Option(
+            names = "--buckets",
+            split = ",",
+            paramLabel = "BUCKET",
+            description = "Restricts the token to these buckets (default: all).")
+    List<String> buckets = List.of();
+
+    @Option(
+            names = "--expires",
+            paramLabel = "TIME",
+            description = "Period after which the token expires, such as 90d (default: never).")
+    @Nullable
+    String expires;
+
+    @Option(
+            names = "--requests",
+            paramLabel = "RATE",
+            description = "Request rate limit per node, such as 100/s (default: unlimited).")
+    @Nullable
+    String requests;
+
+    @Option(
+            names = "--bytes",
+            paramLabel = "RATE",
+            description = "Bandwidth limit per node, such as 10MB/s (default: unlimited).")
+    @Nullable
+    String bytes;
+
+    TokenCreateCommand(CliContext tool) {
+        this.tool = tool;
+    }
+
+    @Override
+    public Integer call() {
+        ObjectNode wish = Json.object().put("name", name);
+        allow.forEach(wish.putArray("allow")::add);
+        if (!buckets.isEmpty()) {
+            buckets.forEach(wish.putArray("buckets")::add);
+        }
+        put(wish, "expires", expires);
+        put(wish, "requests", requests);
+        put(wish, "bytes", bytes);
+        JsonNode made = TokenCommand.send(tool, CliRequest.json("POST", TokenCommand.ALL, wish));
+        tool.console().document(made, () -> made.path("token").asText() + "\n");
+        if (tool.console().isTable()) {
+            tool.console().note("store this token now; it cannot be shown again");
+        }
+        TokenCommand.warn(tool, made);
+        return ExitCodes.OK;
+    }
+
+    private static void put(ObjectNode wish, String field, @Nullable String value) {
+        if (value != null) {
+            wish.put(field, value);
+        }
+    }
+}

@@ -1,0 +1,139 @@
+package io.gramme.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.cli.api.AdminClient;
+import io.gramme.cli.api.Await;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.NodeHttp;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.TargetCluster;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import java.time.Duration;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Waits until the cluster reaches a given state. */
+@Command(name = "wait", description = "Waits until the cluster reaches a given state. Exits with 10 on timeout.")
+final class WaitCommand implements Runnable {
+    /** The states that can be awaited. */
+    enum Goal {
+        ready,
+        balanced,
+        noTransfers;
+
+        @Override
+        public String toString() {
+            return this == noTransfers ? "no-transfers" : name();
+        }
+
+        String state() {
+            return this == noTransfers ? "without transfers" : name();
+        }
+    }
+
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private final CliContext tool;
+
+    @Option(
+            names = "--for",
+            paramLabel = "GOAL",
+            converter = GoalName.class,
+            description = "ready, balanced or no-transfers (default: ready).")
+    Goal goal = Goal.ready;
+
+    WaitCommand(CliContext tool) {
+        this.tool = tool;
+    }
+
+    @Override
+    public void run() {
+        NodeHttp http = new NodeHttp(Duration.ofSeconds(2), tool.target().credentials());
+        Await.until(
+                "the cluster is not " + goal.state(),
+                ExitCodes.UNHEALTHY,
+                tool.timeoutOr(PATIENCE),
+                () -> missing(http));
+        tool.console().done("the cluster is " + goal.state());
+    }
+
+    private String missing(NodeHttp http) {
+        try {
+            JsonNode ring =
+                    http.send(tool.bases(), CliRequest.get("/v1/ring")).orFail().json();
+            return goal == Goal.ready ? notReady(http, ring.path("members")) : moving(ring);
+        } catch (CommandFailure notYet) {
+            return String.valueOf(notYet.getMessage());
+        }
+    }
+
+    private String notReady(NodeHttp http, JsonNode members) {
+        for (JsonNode member : members) {
+            if (!member.path("state").asText().equals("alive")) {
+                return member.path("name").asText() + " is "
+                        + member.path("state").asText();
+            }
+        }
+        if (members.isEmpty()) {
+            return "";
+        }
+        AdminClient peek;
+        try {
+            peek = AdminClient.of(tool, http, null);
+        } catch (AdminClient.AdminUnreachable elsewhere) {
+            return notServing(http, members);
+        }
+        for (JsonNode member : members) {
+            String name = member.path("name").asText();
+            CliResponse answer = peek.http().send(peek.to(member).admin(), CliRequest.get("/health/ready"));
+            if (!answer.isGood()) {
+                return name + " is waiting for: " + AdminClient.waitingFor(answer);
+            }
+        }
+        return "";
+    }
+
+    /** Checks readiness through the data ports if no admin port is reachable: a serving node returns the ring. */
+    private String notServing(NodeHttp http, JsonNode members) {
+        for (JsonNode member : members) {
+            String name = member.path("name").asText();
+            for (JsonNode condition : member.path("conditions")) {
+                if (condition.asText().equals("draining")) {
+                    return name + " is waiting for: gramme node undrain";
+                }
+            }
+            CliResponse answer = http.send(
+                    TargetCluster.learnt(
+                            member.path("data").asText(), tool.bases().get(0)),
+                    CliRequest.get("/v1/ring"));
+            if (!answer.isGood()) {
+                return name + " is not serving yet: " + answer.failure().getMessage();
+            }
+        }
+        return "";
+    }
+
+    private static String moving(JsonNode ring) {
+        int rows = 0;
+        for (JsonNode target : ring.path("targets")) {
+            rows += target.isEmpty() ? 0 : 1;
+        }
+        return rows == 0 ? "" : rows + " partitions are moving";
+    }
+
+    /** Parses a goal from its command-line name. */
+    static final class GoalName implements CommandLine.ITypeConverter<Goal> {
+        @Override
+        public Goal convert(String text) {
+            for (Goal goal : Goal.values()) {
+                if (goal.toString().equals(text)) {
+                    return goal;
+                }
+            }
+            throw new CommandLine.TypeConversionException(
+                    "'" + text + "' is not one of ready, balanced and no-transfers");
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.gramme.cli.command;
+
+import io.gramme.ring.text.Units;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** Converters for options that take a duration, size or percentage, parsed by {@link Units}. */
+public final class AmountConverters {
+    private AmountConverters() {}
+
+    private static TypeConversionException wrong(String text, String what, IllegalArgumentException why) {
+        return new TypeConversionException("'" + text + "' is not a valid " + what + ": " + why.getMessage());
+    }
+
+    /** A duration, normalized so that older nodes can parse it too: {@code 2 H} becomes {@code 2h}. */
+    public static final class Time implements ITypeConverter<String> {
+        @Override
+        public String convert(String text) {
+            try {
+                return Units.time(Units.millis(text));
+            } catch (IllegalArgumentException why) {
+                throw wrong(text, "duration, such as 500ms, 2s or 1m", why);
+            }
+        }
+    }
+
+    /** A duration in seconds, given as a bare number or with a unit. */
+    public static final class Seconds implements ITypeConverter<Double> {
+        @Override
+        public Double convert(String text) {
+            try {
+                return Units.millis(text.matches("[0-9.]+") ? text + "s" : text) / 1000.0;
+            } catch (IllegalArgumentException why) {
+                throw wrong(text, "duration, such as 30 or 5m", why);
+            }
+        }
+    }
+
+    /** A size in bytes, given as a bare number or with a unit. */
+    public static final class Bytes implements ITypeConverter<Integer> {
+        @Override
+        public Integer convert(String text) {
+            try {
+                return (int) Math.min(Integer.MAX_VALUE, Units.bytes(text));
+            } catch (IllegalArgumentException why) {
+                throw wrong(text, "size, such as 1000 or 64KiB", why);
+            }
+        }
+    }
+
+    /** A whole percentage, with or without the percent sign. */
+    public static final class Percent implements ITypeConverter<Integer> {
+        @Override
+        public Integer convert(String text) {
+            return Integer.valueOf(text.replaceFirst("\\s*%$", ""));
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.gramme.cli.command;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CoderResult;
+import java.nio.charset.CodingErrorAction;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Preserves the exact bytes of command-line arguments, regardless of locale. Text is decoded as UTF-8. Each invalid
+ * byte is represented as a lone surrogate, U+DC80 to U+DCFF, which {@link #bytes} converts back (like Python's PEP
+ * 383).
+ */
+public final class ArgumentBytes {
+    private static final char UNREADABLE = '\uFFFD';
+    private static final char FIRST = '\uDC80';
+    private static final char LAST = '\uDCFF';
+    private static final int TO_BYTE = 0xDC00;
+
+    private ArgumentBytes() {}
+
+    /**
+     * Returns the arguments as typed. Java decodes them by locale and replaces undecodable bytes with U+FFFD; in that
+     * case, this method reads the original bytes from the kernel.
+     *
+     * @throws CommandFailure if the operating system does not expose them
+     */
+    public static String[] words(String... arguments) {
+        for (String argument : arguments) {
+            if (argument.indexOf(UNREADABLE) >= 0) {
+                return fromSystem(arguments, Path.of("/proc/self/cmdline"));
+            }
+        }
+        return arguments;
+    }
+
+    static String[] fromSystem(String[] arguments, Path commandLine) {
+        try {
+            List<String> all = terminated(Files.readAllBytes(commandLine));
+            if (all.size() >= arguments.length) {
+                return all.subList(all.size() - arguments.length, all.size()).toArray(String[]::new);
+            }
+        } catch (IOException otherSystem) {
+            // Not available on this system; fail below with a remedy.
+        }
+        throw new CommandFailure(
+                ExitCodes.USAGE,
+                "an argument is not valid UTF-8, or the locale supports only ASCII",
+                "run LC_ALL=C.UTF-8 gramme ..., or read the value from a file (-f FILE)");
+    }
+
+    /** Splits the bytes into NUL-terminated strings. */
+    private static List<String> terminated(byte[] bytes) {
+        List<String> texts = new ArrayList<>();
+        int from = 0;
+        for (int i = 0; i < bytes.length; i++) {
+            if (bytes[i] == 0) {
+                texts.add(text(ByteBuffer.wrap(bytes, from, i - from)));
+                from = i + 1;
+            }
+        }
+        return texts;
+    }
+
+    static String text(ByteBuffer bytes) {
+        CharsetDecoder decoder = StandardCharsets.UTF_8
+                .newDecoder()
+                .onMalformedInput(CodingErrorAction.REPORT)
+                .onUnmappableCharacter(CodingErrorAction.REPORT);
+        // Each byte yields at most one character.
+        CharBuffer out = CharBuffer.allocate(bytes.remaining());
+        while (bytes.hasRemaining()) {
+            CoderResult end = decoder.decode(bytes, out, true);
+            for (int i = 0; end.isError() && i < end.length(); i++) {
+                out.put((char) (TO_BYTE + (bytes.get() & 0xFF)));
+            }
+            decoder.reset();
+        }
+        return out.flip().toString();
+    }
+
+    /** Encodes text as UTF-8, restoring escaped bytes. */
+    public static byte[] bytes(String text) {
+        if (text.chars().noneMatch(one -> one >= FIRST && one <= LAST)) {
+            return text.getBytes(StandardCharsets.UTF_8);
+        }
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        int from = 0;
+        for (int i = 0; i < text.length(); i++) {
+            char one = text.charAt(i);
+            boolean isByte = one >= FIRST && one <= LAST && (i == 0 || !Character.isHighSurrogate(text.charAt(i - 1)));
+            if (isByte) {
+                out.writeBytes(text.substring(from, i).getBytes(StandardCharsets.UTF_8));
+                out.write(one - TO_BYTE);
+                from = i + 1;
+            }
+        }
+        out.writeBytes(text.substring(from).getBytes(StandardCharsets.UTF_8));
+        return out.toByteArray();
+    }
+}

@@ -1,0 +1,82 @@
+package io.gramme.cli.command;
+
+import io.gramme.ring.text.FileErrors;
+import io.gramme.ring.text.TextDecoding;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Optional;
+import java.util.Properties;
+import org.jspecify.annotations.Nullable;
+
+/** The user's CLI directory: {@code GRAMME_DIR}, or {@code ~/.gramme} by default. */
+public final class CliDirectory {
+    private CliDirectory() {}
+
+    public static Path directory() {
+        String given = System.getProperty("gramme.dir", System.getenv("GRAMME_DIR"));
+        return given == null || given.isBlank() ? Path.of(System.getProperty("user.home"), ".gramme") : Path.of(given);
+    }
+
+    /** The default directory of the local cluster; {@code --dir} overrides it. */
+    public static Path local() {
+        return directory().resolve("local");
+    }
+
+    /** Reads a properties file; empty if the file does not exist. */
+    public static Optional<Properties> read(Path file) {
+        try {
+            Properties kept = new Properties();
+            kept.load(new StringReader(text(file)));
+            return Optional.of(kept);
+        } catch (NoSuchFileException none) {
+            return Optional.empty();
+        } catch (IOException broken) {
+            throw new CommandFailure(ExitCodes.ERROR, FileErrors.words(file.toString(), broken));
+        } catch (IllegalArgumentException broken) {
+            throw new CommandFailure(ExitCodes.ERROR, file + " is not a valid properties file: " + broken.getMessage());
+        }
+    }
+
+    /** Decodes as UTF-8, falling back to Latin-1, the traditional encoding of properties files. */
+    private static String text(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        try {
+            return TextDecoding.of(bytes);
+        } catch (IOException older) {
+            return new String(bytes, StandardCharsets.ISO_8859_1);
+        }
+    }
+
+    /** Writes a properties file atomically, in case the process is killed. Creates its directory if needed. */
+    public static void write(Path file, Properties kept, String comment) {
+        try {
+            Path folder = file.getParent();
+            if (folder != null) {
+                Files.createDirectories(folder);
+            }
+            Path whole = file.resolveSibling(file.getFileName() + ".new");
+            try (OutputStream out = Files.newOutputStream(whole)) {
+                kept.store(out, comment);
+            }
+            Files.move(whole, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException failed) {
+            throw new CommandFailure(ExitCodes.ERROR, FileErrors.words(file.toString(), failed));
+        }
+    }
+
+    /** The first argument that is neither {@code null} nor blank. */
+    public static @Nullable String first(@Nullable String... texts) {
+        for (String text : texts) {
+            if (text != null && !text.isBlank()) {
+                return text;
+            }
+        }
+        return null;
+    }
+}

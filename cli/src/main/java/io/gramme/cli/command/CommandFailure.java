@@ -1,0 +1,32 @@
+package io.gramme.cli.command;
+
+import java.io.Serial;
+import org.jspecify.annotations.Nullable;
+
+/** Ends a command with a message for the user and an exit code for scripts. */
+public class CommandFailure extends RuntimeException {
+    @Serial
+    private static final long serialVersionUID = 1;
+
+    private final int exitCode;
+    private final @Nullable String next;
+
+    public CommandFailure(int exitCode, String message) {
+        this(exitCode, message, null);
+    }
+
+    /** @param next the suggested remedy, preferably a command */
+    public CommandFailure(int exitCode, String message, @Nullable String next) {
+        super(message);
+        this.exitCode = exitCode;
+        this.next = next;
+    }
+
+    public int exitCode() {
+        return exitCode;
+    }
+
+    public @Nullable String next() {
+        return next;
+    }
+}

@@ -1,0 +1,37 @@
+package io.gramme.cli.command;
+
+/** The CLI's exit codes. */
+public final class ExitCodes {
+    public static final int OK = 0;
+    public static final int ERROR = 1;
+    public static final int USAGE = 2;
+    public static final int NOT_FOUND = 3;
+    /** The key has several siblings, or there was a conflict or a failed precondition. */
+    public static final int CONFLICT = 4;
+    /** No node responded, or too few replicas did. */
+    public static final int UNAVAILABLE = 5;
+    /** The request timed out; a write may or may not have been applied. */
+    public static final int TIMEOUT = 6;
+
+    public static final int AUTH = 7;
+    public static final int UNHEALTHY = 10;
+    /** The reader closed stdout. This is the code that a shell reports for SIGPIPE. */
+    public static final int NO_READER = 141;
+
+    /** The HTTP status Not Found; not an exit code. */
+    public static final int HTTP_NOT_FOUND = 404;
+
+    private ExitCodes() {}
+
+    /** Maps an HTTP status to an exit code. */
+    public static int ofStatus(int status) {
+        return switch (status) {
+            case 401, 403 -> AUTH;
+            case 404 -> NOT_FOUND;
+            case 409, 412, 428, 300 -> CONFLICT;
+            case 503, 507 -> UNAVAILABLE;
+            case 504 -> TIMEOUT;
+            default -> status < 400 ? OK : ERROR;
+        };
+    }
+}

@@ -1,0 +1,53 @@
+package io.gramme.cli.command;
+
+import java.io.IOException;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/** Creates files and directories that only their owner can access. */
+public final class PrivateFiles {
+    private PrivateFiles() {}
+
+    /** Creates a directory and any missing parents. An existing directory keeps its permissions. */
+    public static void makeFolder(Path folder) throws IOException {
+        if (!Files.isDirectory(folder)) {
+            Files.createDirectories(folder, only("rwx------"));
+        }
+    }
+
+    /** Atomically creates or replaces a file that holds a secret. */
+    public static void write(Path file, String text) throws IOException {
+        write(file, text, only("rw-------"));
+    }
+
+    /** Creates an empty file. */
+    public static void create(Path file) throws IOException {
+        Files.createFile(file, only("rw-------"));
+    }
+
+    /** Atomically creates or replaces a file with default permissions, for content that is not secret. */
+    public static void publish(Path file, String text) throws IOException {
+        write(file, text, new FileAttribute<?>[0]);
+    }
+
+    private static void write(Path file, String text, FileAttribute<?>... permissions) throws IOException {
+        Path whole = file.resolveSibling(file.getFileName() + ".new");
+        Files.deleteIfExists(whole);
+        Files.createFile(whole, permissions);
+        Files.writeString(whole, text);
+        Files.move(whole, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private static FileAttribute<?>[] only(String permissions) {
+        boolean known = FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
+        return known
+                ? new FileAttribute<?>[] {
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
+                }
+                : new FileAttribute<?>[0];
+    }
+}

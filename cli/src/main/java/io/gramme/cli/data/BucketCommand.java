@@ -1,0 +1,216 @@
+package io.gramme.cli.data;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.KeyName;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.Json;
+import io.gramme.cli.output.TextTable;
+import io.gramme.ring.text.Units;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** Manages bucket settings. Buckets do not have to be created. */
+@Command(name = "bucket", description = "Manages bucket settings. Buckets do not have to be created.")
+public final class BucketCommand {
+    private static final String ALL = "/v1/buckets";
+    private static final String PENDING_NODES = "Gramme-Pending-Nodes";
+    private static final int CREATED = 201;
+
+    /** The placeholder shown for an unset setting. */
+    private static final String DEFAULT = "-";
+
+    private static final String SETTINGS =
+            "NAME=VALUE: r, w, pr, pw, sloppy, siblings (keep or lww), ttl, requireContext, maxValueBytes,"
+                    + " availability (percentage of requests, such as 99.95), latency (99th percentile, such as 50ms)."
+                    + " An empty VALUE resets a setting.";
+
+    private final CliContext tool;
+
+    public BucketCommand(CliContext tool) {
+        this.tool = tool;
+    }
+
+    public CommandLine commandLine() {
+        return new CommandLine(this);
+    }
+
+    @Command(name = "list", description = "Lists the buckets that have settings.")
+    int list() {
+        JsonNode document = answer(CliRequest.get(ALL)).json();
+        tool.console().document(document, () -> {
+            TextTable table = new TextTable(
+                    "BUCKET",
+                    "R",
+                    "W",
+                    "PR",
+                    "PW",
+                    "SLOPPY",
+                    "SIBLINGS",
+                    "TTL",
+                    "CONTEXT",
+                    "MAX BYTES",
+                    "AVAILABILITY",
+                    "LATENCY");
+            document.path("buckets")
+                    .forEach(bucket -> table.row(
+                            name(bucket),
+                            shown(bucket, "r"),
+                            shown(bucket, "w"),
+                            shown(bucket, "pr"),
+                            shown(bucket, "pw"),
+                            shown(bucket, "sloppy"),
+                            shown(bucket, "siblings"),
+                            shown(bucket, "ttl"),
+                            shown(bucket, "requireContext"),
+                            shown(bucket, "maxValueBytes"),
+                            shown(bucket, "availability"),
+                            shown(bucket, "latency")));
+            return table.text();
+        });
+        if (document.path("buckets").isEmpty()) {
+            tool.console().note("no bucket has settings; all use the cluster's defaults");
+        }
+        return ExitCodes.OK;
+    }
+
+    @Command(name = "show", description = "Shows the settings of a bucket.")
+    int show(@Parameters(paramLabel = "BUCKET", description = "The bucket.") String bucket) {
+        show(answer(CliRequest.get(path(bucket))).json());
+        return ExitCodes.OK;
+    }
+
+    @Command(name = "create", description = "Creates settings for a bucket. Exits with 4 if it already has settings.")
+    int create(
+            @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
+            @Parameters(index = "1..*", paramLabel = "NAME=VALUE", description = SETTINGS) @Nullable
+                    List<String> settings) {
+        ObjectNode document = document(settings);
+        for (JsonNode known : answer(CliRequest.get(ALL)).json().path("buckets")) {
+            if (name(known).equals(bucket)) {
+                throw new CommandFailure(
+                        ExitCodes.CONFLICT,
+                        "bucket " + bucket + " already has settings",
+                        "gramme bucket set " + bucket + " NAME=VALUE changes them");
+            }
+        }
+        CliResponse answer = answer(CliRequest.json("PUT", path(bucket), document));
+        tool.console().note((answer.status() == CREATED ? "created " : "changed ") + bucket);
+        show(answer.json());
+        warnOfPending(answer);
+        return ExitCodes.OK;
+    }
+
+    @Command(name = "set", description = "Changes the given settings of a bucket and keeps the others.")
+    int set(
+            @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
+            @Parameters(index = "1..*", arity = "1..*", paramLabel = "NAME=VALUE", description = SETTINGS)
+                    List<String> settings) {
+        CliResponse answer = answer(CliRequest.json("PATCH", path(bucket), document(settings)));
+        show(answer.json());
+        warnOfPending(answer);
+        return ExitCodes.OK;
+    }
+
+    @Command(
+            name = "delete",
+            description = "Resets all settings of a bucket except siblings. Does not delete any keys.")
+    int delete(@Parameters(paramLabel = "BUCKET", description = "The bucket.") String bucket) {
+        CliResponse answer = answer(new CliRequest("DELETE", path(bucket), Map.of(), null));
+        tool.console().done("reset the settings of " + bucket + "; its keys are unchanged");
+        warnOfPending(answer);
+        return ExitCodes.OK;
+    }
+
+    private CliResponse answer(CliRequest ask) {
+        return tool.http().send(tool.bases(), ask).orFail();
+    }
+
+    /** Warns about the nodes that still use the old settings. */
+    private void warnOfPending(CliResponse answer) {
+        String pending = answer.header(PENDING_NODES);
+        if (pending != null) {
+            tool.console()
+                    .warn("not yet applied on " + pending + " (unreachable); a stopped node applies the change when it"
+                            + " starts, and a disconnected node uses the old settings until it reconnects");
+        }
+    }
+
+    private static String path(String bucket) {
+        return ALL + "/" + KeyName.escaped(bucket);
+    }
+
+    private void show(JsonNode bucket) {
+        tool.console().document(bucket, () -> {
+            TextTable table = new TextTable("SETTING", "VALUE");
+            bucket.properties().stream()
+                    .filter(setting -> !setting.getKey().equals("pendingNodes"))
+                    .forEach(setting -> table.row(setting.getKey(), shown(bucket, setting.getKey())));
+            return table.text();
+        });
+        if (tool.console().isTable()) {
+            tool.console().note("- means the cluster's default");
+        }
+    }
+
+    private static String name(JsonNode bucket) {
+        return bucket.path("bucket").asText(bucket.path("bucketBase64").asText());
+    }
+
+    private static String shown(JsonNode bucket, String setting) {
+        JsonNode value = bucket.path(setting);
+        if (value.isNull() || value.isMissingNode()) {
+            return DEFAULT;
+        }
+        boolean isTime = setting.equals("ttl") || setting.equals("latency");
+        return isTime ? Units.time(Units.millis(value.asText())) : value.asText();
+    }
+
+    /**
+     * Converts settings such as {@code r=1 siblings=lww} to JSON. Numbers and booleans are unquoted. An empty value, or
+     * the placeholder that {@link #show} prints for a default, becomes {@code null}.
+     */
+    public static ObjectNode document(@Nullable List<String> settings) {
+        ObjectNode document = Json.object();
+        for (String setting : settings == null ? List.<String>of() : settings) {
+            int sign = setting.indexOf('=');
+            if (sign <= 0) {
+                throw new CommandFailure(
+                        ExitCodes.USAGE, "'" + setting + "' is not a setting; use NAME=VALUE, such as r=1");
+            }
+            String name = setting.substring(0, sign);
+            String value = setting.substring(sign + 1);
+            document.set(name, value.isEmpty() || value.equals(DEFAULT) ? null : typed(name, value));
+        }
+        return document;
+    }
+
+    /**
+     * Normalizes a value so that older nodes accept it too. An unparsable value is sent unchanged, and the node reports
+     * the allowed values.
+     */
+    private static JsonNode typed(String name, String value) {
+        JsonNodeFactory json = JsonNodeFactory.instance;
+        try {
+            return switch (name) {
+                case "sloppy", "requireContext" -> json.booleanNode(Units.truth(value));
+                case "siblings" -> json.textNode(value.toLowerCase(Locale.ROOT));
+                case "ttl" -> json.textNode(Units.time(Units.millis(value)));
+                case "maxValueBytes" -> json.numberNode(Units.bytes(value));
+                default -> json.numberNode(Long.parseLong(value.strip()));
+            };
+        } catch (IllegalArgumentException other) {
+            return json.textNode(value);
+        }
+    }
+}

@@ -1,0 +1,208 @@
+package io.gramme.cli.data;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.KeyName;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.Json;
+import io.gramme.cli.output.ProgressBar;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Exports a bucket as NDJSON, with one line per key that holds all its siblings. */
+@Command(
+        name = "export",
+        description = {
+            "Exports a bucket as NDJSON, with one line per key that holds all its siblings.",
+            "To resume an export to a FILE, run the same command again. Concurrent writes may or may"
+                    + " not be included."
+        })
+public final class ExportCommand implements Callable<Integer> {
+    private final CliContext tool;
+
+    @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.")
+    String bucket = "";
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "FILE",
+            description = "Output file; - means stdout (default: stdout).")
+    @Nullable
+    Path file;
+
+    @Option(names = "--prefix", paramLabel = "TEXT", description = "Exports only keys with this prefix.")
+    @Nullable
+    String prefix;
+
+    public ExportCommand(CliContext tool) {
+        this.tool = tool;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        Listing listing = new Listing(tool, bucket, prefix, true);
+        if (file == null || file.toString().equals("-")) {
+            return finished(pages(listing, tool.console().out(), null, null));
+        }
+        Path folder = file.toAbsolutePath().getParent();
+        if (folder != null && !Files.isDirectory(folder)) {
+            throw new NoSuchFileException(file.toString());
+        }
+        ResumeCheckpoint progress = progress(file);
+        Properties kept = kept(progress, file);
+        if (kept == null && Files.exists(file) && !tool.yes) {
+            throw new CommandFailure(ExitCodes.ERROR, file + " already exists", "use -y to overwrite it");
+        }
+        Begun begun = new Begun(progress, kept);
+        begun.cut(file);
+        try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+            Done done = pages(listing, out, begun, kept == null ? null : kept.getProperty("cursor"));
+            progress.end();
+            return finished(done);
+        }
+    }
+
+    /** The checkpoint of an earlier run, or {@code null} if there is none or the file no longer matches it. */
+    private static @Nullable Properties kept(ResumeCheckpoint progress, Path file) throws IOException {
+        Properties kept = Files.exists(file) ? progress.kept() : null;
+        if (kept == null) {
+            return null;
+        }
+        long length = Long.parseLong(kept.getProperty("bytes", "0"));
+        return ResumeCheckpoint.end(file, length).equals(kept.getProperty("end")) ? kept : null;
+    }
+
+    /** An export resumes only for the same file, cluster, bucket and prefix. */
+    private ResumeCheckpoint progress(Path to) {
+        JsonNode ring = tool.http()
+                .send(tool.bases(), CliRequest.get("/v1/ring"))
+                .orFail()
+                .json();
+        return new ResumeCheckpoint(
+                tool.console(),
+                "export",
+                to.toAbsolutePath().normalize().toString(),
+                ring.path("cluster").asText(),
+                bucket,
+                String.valueOf(prefix));
+    }
+
+    private record Done(long keys, boolean full) {}
+
+    /** The resume state of an export: the valid length of the file and the cursor to continue from. */
+    private record Begun(
+            ResumeCheckpoint progress, @Nullable Properties kept) {
+        long keys() {
+            return kept == null ? 0 : Long.parseLong(kept.getProperty("keys", "0"));
+        }
+
+        boolean full() {
+            return kept == null || Boolean.parseBoolean(kept.getProperty("full"));
+        }
+
+        void cut(Path file) throws IOException {
+            long length = kept == null ? 0 : Long.parseLong(kept.getProperty("bytes", "0"));
+            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+                channel.truncate(length);
+            }
+        }
+
+        void keep(Path file, Done done, String cursor) throws IOException {
+            long length = Files.size(file);
+            Properties now = new Properties();
+            now.setProperty("cursor", cursor);
+            now.setProperty("keys", Long.toString(done.keys()));
+            now.setProperty("full", Boolean.toString(done.full()));
+            now.setProperty("bytes", Long.toString(length));
+            now.setProperty("end", ResumeCheckpoint.end(file, length));
+            progress.keep(now);
+        }
+    }
+
+    private Done pages(Listing listing, OutputStream out, @Nullable Begun begun, @Nullable String from)
+            throws IOException {
+        long keys = begun == null ? 0 : begun.keys();
+        if (keys > 0) {
+            tool.console().note("resuming after " + keys + " keys");
+        }
+        boolean full = begun == null || begun.full();
+        String cursor = from;
+        try (ProgressBar bar = new ProgressBar(tool.console(), "export " + bucket, "keys")) {
+            do {
+                Listing.Page page = listing.page(Listing.PAGE, cursor);
+                for (JsonNode key : page.keys()) {
+                    ObjectNode line = line(key);
+                    if (line != null) {
+                        out.write((Json.compact(line) + "\n").getBytes(StandardCharsets.UTF_8));
+                        keys++;
+                    }
+                }
+                out.flush();
+                full &= page.complete();
+                cursor = page.cursor();
+                bar.show(keys, 0);
+                if (begun != null && cursor != null && file != null) {
+                    begun.keep(file, new Done(keys, full), cursor);
+                }
+            } while (cursor != null);
+        }
+        return new Done(keys, full);
+    }
+
+    private int finished(Done done) {
+        tool.console().note(done.keys() + " keys of " + bucket + " written");
+        if (!done.full()) {
+            tool.console().warn("some partitions did not respond; keys may be missing");
+        }
+        return done.full() ? ExitCodes.OK : ExitCodes.UNAVAILABLE;
+    }
+
+    /** The key's siblings document without cluster-specific fields, or {@code null} if the key no longer exists. */
+    private @Nullable ObjectNode line(JsonNode listed) {
+        ObjectNode document = listed.has("siblings") ? ((ObjectNode) listed).deepCopy() : fetched(listed);
+        if (document == null || document.path("siblings").isEmpty()) {
+            return null;
+        }
+        document.remove(List.of("context", "etag"));
+        document.put("bucket", bucket);
+        document.path("siblings").forEach(sibling -> ((ObjectNode) sibling).remove("tag"));
+        return document;
+    }
+
+    private @Nullable ObjectNode fetched(JsonNode listed) {
+        String path = "/v1/kv/" + KeyName.escaped(bucket) + "/" + KeyName.escaped(bytes(listed));
+        CliResponse answer = tool.http()
+                .send(tool.bases(), new CliRequest("GET", path, Map.of("Accept", GetCommand.SIBLINGS), null));
+        return answer.status() == ExitCodes.HTTP_NOT_FOUND ? null : (ObjectNode) Json.stored(answer.orFail());
+    }
+
+    /** Extracts the key's bytes from an export line or a list entry. */
+    public static byte[] bytes(JsonNode key) {
+        if (key.isTextual()) {
+            return key.asText().getBytes(StandardCharsets.UTF_8);
+        }
+        return key.has("keyBase64")
+                ? Base64.getDecoder().decode(key.path("keyBase64").asText())
+                : key.path("key").asText().getBytes(StandardCharsets.UTF_8);
+    }
+}

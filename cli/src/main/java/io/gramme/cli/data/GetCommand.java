@@ -1,0 +1,106 @@
+package io.gramme.cli.data;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.KeyName;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.QueryStringBuilder;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.Json;
+import io.gramme.cli.output.TextTable;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Reads a key and prints its raw value, or all its siblings with exit code 4. */
+@Command(
+        name = "get",
+        description = {
+            "Reads a key and writes the value to stdout.",
+            "If the key has siblings (concurrent writes), shows all of them and exits with 4."
+        })
+public final class GetCommand implements Callable<Integer> {
+    public static final String SIBLINGS = "application/vnd.gramme.siblings+json";
+    private static final int SEVERAL = 300;
+
+    private final CliContext tool;
+
+    @Parameters(paramLabel = "B/K", description = "Bucket and key.")
+    String key = "";
+
+    @Option(names = "--r", paramLabel = "N", description = "Number of replica responses to wait for.")
+    @Nullable
+    Integer r;
+
+    @Option(names = "--pr", paramLabel = "N", description = "Number of those responses that must come from owners.")
+    @Nullable
+    Integer pr;
+
+    public GetCommand(CliContext tool) {
+        this.tool = tool;
+    }
+
+    @Override
+    public Integer call() {
+        KeyName name = KeyName.of(key);
+        QueryStringBuilder query =
+                new QueryStringBuilder().add("r", r).add("pr", pr).add("timeout", tool.timeout);
+        Map<String, String> headers = new LinkedHashMap<>();
+        if (!tool.console().isTable()) {
+            headers.put("Accept", SIBLINGS);
+        }
+        if (tool.verbose) {
+            headers.put(Timing.ASKS, "1");
+        }
+        CliRequest ask = new CliRequest("GET", "/v1/kv/" + name.path() + query, headers, null);
+        CliResponse answer = tool.http().send(tool.bases(), ask);
+        tool.console().detail("context " + answer.header("Gramme-Context"));
+        tool.console().detail("replies " + answer.header("Gramme-Replies"));
+        Timing.tell(tool.console(), answer);
+        return show(name, answer.orFail());
+    }
+
+    private int show(KeyName name, CliResponse answer) {
+        if (tool.console().isTable() && answer.status() != SEVERAL) {
+            tool.console().raw(answer.body());
+            return ExitCodes.OK;
+        }
+        JsonNode document = Json.stored(answer);
+        tool.console().document(document, () -> table(document));
+        if (document.path("siblings").size() < 2) {
+            return ExitCodes.OK;
+        }
+        tool.console()
+                .warn(document.path("siblings").size() + " siblings: these writes were concurrent, and all were kept");
+        tool.console().next("gramme resolve " + name + " --pick TAG, or --union, --newest, --editor");
+        return ExitCodes.CONFLICT;
+    }
+
+    static String table(JsonNode document) {
+        TextTable table = new TextTable("SIBLING", "TYPE", "SIZE", "WRITTEN", "VALUE");
+        for (JsonNode sibling : document.path("siblings")) {
+            table.row(
+                    sibling.path("tag").asText(),
+                    sibling.path("contentType").asText("-"),
+                    sibling.path("size").asText(),
+                    sibling.path("lastModified").asText(),
+                    value(sibling));
+        }
+        return table.text();
+    }
+
+    /** Formats a sibling's value as one line. */
+    public static String value(JsonNode sibling) {
+        if (sibling.has("value")) {
+            return Json.compact(sibling.get("value"));
+        }
+        return sibling.has("text")
+                ? sibling.get("text").asText().replace("\n", "\\n")
+                : "base64 " + sibling.path("base64").asText();
+    }
+}

@@ -1,0 +1,162 @@
+package io.gramme.cli.data;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.cli.api.KeyName;
+import io.gramme.cli.command.SpellingSuggestions;
+import io.gramme.client.transport.StoredJson;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One line of an import, exported or handwritten: a key with its siblings or with a single value. Invalid lines are
+ * rejected, because an empty or altered value would look like a correct one once stored.
+ *
+ * @param path the bucket and key, URL-escaped
+ */
+record ImportLine(String path, List<ImportValue> values) {
+    private static final Set<String> OF_KEY =
+            new TreeSet<>(Set.of("bucket", "bucketBase64", "key", "keyBase64", "siblings", "context", "etag"));
+
+    private static final Set<String> OF_VALUE = new TreeSet<>(Set.of(
+            "value",
+            "valueBase64",
+            "text",
+            "base64",
+            "contentType",
+            "metadata",
+            "expires",
+            "ttl",
+            "tag",
+            "lastModified",
+            "size"));
+
+    /**
+     * Parses a line.
+     *
+     * @param bucket overrides the line's bucket, unless {@code null}
+     * @param unknown receives the names of ignored fields
+     * @throws IllegalArgumentException if the line is invalid; the message gives the reason
+     */
+    static ImportLine read(String line, @Nullable String bucket, Consumer<String> unknown) {
+        JsonNode document = document(line);
+        if (!document.isObject()) {
+            throw new IllegalArgumentException("not a JSON object; expected {\"bucket\":…,\"key\":…,\"text\":…}");
+        }
+        List<ImportValue> values = new ArrayList<>();
+        if (document.has("siblings")) {
+            known(document, OF_KEY, unknown);
+            JsonNode siblings = document.path("siblings");
+            if (!siblings.isArray() || siblings.isEmpty()) {
+                throw new IllegalArgumentException("siblings must be a non-empty array of values");
+            }
+            for (JsonNode sibling : siblings) {
+                known(sibling, OF_VALUE, unknown);
+                values.add(ImportValue.of(sibling));
+            }
+        } else {
+            Set<String> all = new TreeSet<>(OF_KEY);
+            all.addAll(OF_VALUE);
+            known(document, all, unknown);
+            values.add(ImportValue.of(document));
+        }
+        byte[] into = bucket == null ? name(document, "bucket") : bucket.getBytes(StandardCharsets.UTF_8);
+        return new ImportLine(KeyName.escaped(into) + "/" + KeyName.escaped(name(document, "key")), values);
+    }
+
+    private static JsonNode document(String line) {
+        try {
+            return StoredJson.read(line);
+        } catch (JsonProcessingException notJson) {
+            throw new IllegalArgumentException("invalid JSON: " + notJson.getOriginalMessage(), notJson);
+        } catch (IOException notOne) {
+            throw new IllegalArgumentException(notOne.getMessage(), notOne);
+        }
+    }
+
+    /** Rejects a field that resembles a known one as a typo; reports any other unknown field as ignored. */
+    private static void known(JsonNode object, Set<String> names, Consumer<String> unknown) {
+        Map<String, String> lower = new TreeMap<>();
+        names.forEach(name -> lower.put(name.toLowerCase(Locale.ROOT), name));
+        object.fieldNames().forEachRemaining(field -> {
+            if (names.contains(field)) {
+                return;
+            }
+            String typed = field.toLowerCase(Locale.ROOT).replaceAll("[-_ ]", "");
+            List<String> near = typed.endsWith("type") || typed.equals("mime")
+                    ? List.of("contenttype")
+                    : SpellingSuggestions.by(typed, lower.keySet());
+            if (!near.isEmpty() && !ImportValue.OTHER_NAMES.contains(typed)) {
+                throw new IllegalArgumentException(
+                        field + " is not a known field; did you mean: " + lower.get(near.get(0)));
+            }
+            unknown.accept(field);
+        });
+    }
+
+    private static byte[] name(JsonNode document, String field) {
+        byte[] bytes;
+        JsonNode plain = document.path(field);
+        if (document.has(field + "Base64")) {
+            bytes = base64(document, field + "Base64");
+        } else if (plain.isMissingNode()) {
+            throw new IllegalArgumentException("missing field " + field
+                    + (field.equals("bucket") ? "; use --bucket to set it for all lines" : ""));
+        } else {
+            // Table exporters often write a numeric key as a JSON number; use its digits.
+            String text = plain.isIntegralNumber() ? plain.asText() : string(document, field);
+            bytes = text.getBytes(StandardCharsets.UTF_8);
+        }
+        if (bytes.length == 0) {
+            throw new IllegalArgumentException(field + " is empty");
+        }
+        return bytes;
+    }
+
+    static String string(JsonNode object, String field) {
+        JsonNode value = object.path(field);
+        if (!value.isTextual()) {
+            throw new IllegalArgumentException(field + (value.isNull() ? " is null" : " is not a string"));
+        }
+        return value.asText();
+    }
+
+    static byte[] base64(JsonNode object, String field) {
+        try {
+            return Base64.getDecoder().decode(string(object, field));
+        } catch (IllegalArgumentException fault) {
+            throw new IllegalArgumentException(field + " is not valid base64: " + fault.getMessage(), fault);
+        }
+    }
+
+    /** Parses metadata and checks that HTTP headers can carry it. Names are lower-cased, as on the nodes. */
+    static Map<String, String> metadata(JsonNode metadata) {
+        if (!metadata.isObject()) {
+            throw new IllegalArgumentException("metadata must be an object with string values");
+        }
+        Map<String, String> all = new LinkedHashMap<>();
+        for (Map.Entry<String, JsonNode> one : metadata.properties()) {
+            String name = one.getKey();
+            String value = one.getValue().isIntegralNumber() ? one.getValue().asText() : string(metadata, name);
+            boolean carried = name.matches("[!#$%&'*+.^_`|~0-9A-Za-z-]+")
+                    && value.chars().allMatch(c -> c == '\t' || (c >= ' ' && c != 0x7f && c <= 0xff));
+            if (!carried) {
+                throw new IllegalArgumentException(
+                        "metadata " + name + " has characters that are not allowed in an HTTP header");
+            }
+            all.put(name.toLowerCase(Locale.ROOT), value);
+        }
+        return all;
+    }
+}

@@ -1,0 +1,136 @@
+package io.gramme.cli.data;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.cli.output.Json;
+import io.gramme.client.transport.StoredJson;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A value to import.
+ *
+ * @param contentType {@code null} if the value has none
+ * @param metadata with names in lower case
+ * @param expires the expiry time; {@code null} if the value never expires or {@code ttl} is given
+ * @param ttl the TTL as text, for handwritten lines
+ */
+record ImportValue(
+        byte[] bytes,
+        @Nullable String contentType,
+        Map<String, String> metadata,
+        @Nullable Instant expires,
+        @Nullable String ttl) {
+    /** Field names that are commonly mistaken for the value field. */
+    static final Set<String> OTHER_NAMES = Set.of("data", "body", "content", "payload", "val");
+
+    /** The default content type of text, as in {@code gramme put}. */
+    private static final String TEXT = "text/plain; charset=utf-8";
+
+    private static final DateTimeFormatter TIME = new DateTimeFormatterBuilder()
+            .append(DateTimeFormatter.ISO_LOCAL_DATE_TIME)
+            .optionalStart()
+            .appendOffset("+HH:MM", "Z")
+            .optionalEnd()
+            .optionalStart()
+            .appendOffset("+HHMM", "Z")
+            .optionalEnd()
+            .toFormatter(Locale.ROOT);
+
+    /** @throws IllegalArgumentException if the JSON does not describe a valid value */
+    static ImportValue of(JsonNode sibling) {
+        long given = Stream.of("value", "text", "base64").filter(sibling::has).count();
+        if (given != 1) {
+            String called = OTHER_NAMES.stream()
+                    .filter(sibling::has)
+                    .findFirst()
+                    .map(name -> ", not " + name)
+                    .orElse("");
+            throw new IllegalArgumentException(
+                    given == 0
+                            ? "missing value: a line needs value, text or base64" + called
+                            : "only one of value, text and base64 is allowed");
+        }
+        boolean typed = sibling.has("contentType");
+        String usual = sibling.has("value") ? "application/json" : sibling.has("text") ? TEXT : null;
+        String type = typed ? ImportLine.string(sibling, "contentType") : usual;
+        if (sibling.has("ttl") && sibling.has("expires")) {
+            throw new IllegalArgumentException("only one of ttl and expires is allowed");
+        }
+        return new ImportValue(
+                bytes(sibling, typed),
+                type,
+                sibling.has("metadata") ? ImportLine.metadata(sibling.path("metadata")) : Map.of(),
+                sibling.has("expires") ? time(ImportLine.string(sibling, "expires")) : null,
+                sibling.has("ttl") ? ImportLine.string(sibling, "ttl") : null);
+    }
+
+    private static byte[] bytes(JsonNode sibling, boolean typed) {
+        if (sibling.has("text")) {
+            return ImportLine.string(sibling, "text").getBytes(StandardCharsets.UTF_8);
+        }
+        if (sibling.has("base64")) {
+            return ImportLine.base64(sibling, "base64");
+        }
+        String inline = String.valueOf(StoredJson.inline(sibling));
+        if (inline.equals("null") && !typed) {
+            throw new IllegalArgumentException("value is null; to store a JSON null, also set contentType");
+        }
+        if (!sibling.has("valueBase64")) {
+            return inline.getBytes(StandardCharsets.UTF_8);
+        }
+        byte[] exact = ImportLine.base64(sibling, "valueBase64");
+        if (!same(inline, new String(exact, StandardCharsets.UTF_8))) {
+            throw new IllegalArgumentException("value and valueBase64 differ; remove the incorrect one");
+        }
+        return exact;
+    }
+
+    private static boolean same(String one, String other) {
+        try {
+            return Json.read(one).equals(Json.read(other));
+        } catch (IOException notJson) {
+            return false;
+        }
+    }
+
+    private static Instant time(String text) {
+        try {
+            return OffsetDateTime.parse(text.strip().replace(' ', 'T'), TIME).toInstant();
+        } catch (DateTimeException noTime) {
+            throw new IllegalArgumentException("expires is not a timestamp such as 2026-01-31T12:00:00Z", noTime);
+        }
+    }
+
+    /**
+     * Whether a stored sibling has the same bytes, content type and metadata as this value.
+     *
+     * @param spaced whether equivalent JSON with different formatting also matches
+     */
+    boolean isHeldBy(JsonNode sibling, boolean spaced) {
+        String type = sibling.path("contentType").asText("");
+        Map<String, String> stored = new LinkedHashMap<>();
+        sibling.path("metadata")
+                .properties()
+                .forEach(one -> stored.put(one.getKey(), one.getValue().asText()));
+        String inline = spaced ? StoredJson.inline(sibling) : null;
+        boolean same = inline == null
+                ? Arrays.equals(bytes, StoredJson.bytes(sibling))
+                : same(inline, new String(bytes, StandardCharsets.UTF_8));
+        // Release 0.1 imported text without a content type.
+        boolean sameType =
+                type.equals(contentType == null ? "" : contentType) || (type.isEmpty() && TEXT.equals(contentType));
+        return same && sameType && metadata.equals(stored);
+    }
+}

@@ -1,0 +1,122 @@
+package io.gramme.cli.data;
+
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.ring.text.TextDecoding;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads lines in any encoding that {@link TextDecoding} supports, with any line ending. Unlike a {@code Reader}, it tracks
+ * the byte offset after each line.
+ */
+public final class LineInput implements Closeable {
+    private static final int BUFFER = 1 << 16;
+    private static final int END = -1;
+
+    private final InputStream in;
+    private final Charset charset;
+    private long offset;
+    private long number;
+
+    /**
+     * Opens the input at a resume position.
+     *
+     * @param in positioned at the start of the text
+     * @param from the offset of the first line to return
+     * @param before the number of lines before that offset
+     */
+    public LineInput(InputStream in, long from, long before) throws IOException {
+        this.in = new BufferedInputStream(in, BUFFER);
+        this.in.mark(2);
+        this.charset = TextDecoding.charset(this.in.readNBytes(2));
+        this.in.reset();
+        this.in.skipNBytes(from);
+        this.offset = from;
+        this.number = before;
+    }
+
+    /**
+     * Returns the next line without its terminator, or {@code null} at the end of the input.
+     *
+     * @throws CommandFailure if the line is not valid in the detected encoding
+     */
+    public @Nullable String next() throws IOException {
+        ByteArrayOutputStream line = new ByteArrayOutputStream();
+        int unit = unit();
+        if (unit == END) {
+            return null;
+        }
+        number++;
+        for (; unit != END && unit != '\n'; unit = unit()) {
+            if (unit == '\r') {
+                skipNewline();
+                break;
+            }
+            keep(line, unit);
+        }
+        try {
+            return TextDecoding.of(line.toByteArray(), charset, number);
+        } catch (IOException noText) {
+            throw new CommandFailure(
+                    ExitCodes.ERROR,
+                    String.valueOf(noText.getMessage()),
+                    "for many Windows files, this converts them: iconv -f WINDOWS-1252 -t UTF-8 FILE");
+        }
+    }
+
+    /** Reads one code unit: one byte in UTF-8, two in UTF-16. */
+    private int unit() throws IOException {
+        int first = in.read();
+        if (first < 0 || charset.equals(StandardCharsets.UTF_8)) {
+            offset += first < 0 ? 0 : 1;
+            return first;
+        }
+        int second = in.read();
+        offset += second < 0 ? 1 : 2;
+        if (second < 0) {
+            throw new CommandFailure(ExitCodes.ERROR, "the file ends in the middle of a character, at line " + number);
+        }
+        return charset.equals(StandardCharsets.UTF_16LE) ? second << 8 | first : first << 8 | second;
+    }
+
+    private void keep(ByteArrayOutputStream line, int unit) {
+        if (charset.equals(StandardCharsets.UTF_8)) {
+            line.write(unit);
+        } else {
+            boolean little = charset.equals(StandardCharsets.UTF_16LE);
+            line.write(little ? unit : unit >> 8);
+            line.write(little ? unit >> 8 : unit);
+        }
+    }
+
+    private void skipNewline() throws IOException {
+        in.mark(2);
+        long before = offset;
+        if (unit() != '\n') {
+            in.reset();
+            offset = before;
+        }
+    }
+
+    /** The byte offset after the line that {@link #next} returned last. */
+    public long offset() {
+        return offset;
+    }
+
+    /** The one-based number of the line that {@link #next} returned last. */
+    public long number() {
+        return number;
+    }
+
+    @Override
+    public void close() throws IOException {
+        in.close();
+    }
+}

@@ -1,0 +1,46 @@
+package io.gramme.cli.data;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.KeyName;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.output.TextTable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** Shows the partition and preference list of a key. */
+@Command(name = "locate", description = "Shows a key's partition, owners and fallbacks.")
+public final class LocateCommand implements Runnable {
+    private final CliContext tool;
+
+    @Parameters(paramLabel = "B/K", description = "Bucket and key.")
+    String key = "";
+
+    public LocateCommand(CliContext tool) {
+        this.tool = tool;
+    }
+
+    @Override
+    public void run() {
+        KeyName name = KeyName.of(key);
+        CliRequest ask = CliRequest.get("/v1/locate/" + name.path());
+        JsonNode where = tool.http().send(tool.bases(), ask).orFail().json();
+        tool.console()
+                .document(
+                        where,
+                        () -> new TextTable("PARTITION", "HASH", "OWNERS", "FALLBACKS", "EPOCH")
+                                .row(
+                                        where.path("partition").asText(),
+                                        where.path("hash").asText(),
+                                        names(where.path("owners")),
+                                        names(where.path("fallbacks")),
+                                        where.path("epoch").asText())
+                                .text());
+    }
+
+    private static String names(JsonNode nodes) {
+        StringBuilder text = new StringBuilder();
+        nodes.forEach(node -> text.append(text.isEmpty() ? "" : " ").append(node.asText()));
+        return text.isEmpty() ? "-" : text.toString();
+    }
+}

@@ -1,0 +1,110 @@
+package io.gramme.cli.data;
+
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.KeyName;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.QueryStringBuilder;
+import io.gramme.cli.command.AmountConverters;
+import io.gramme.cli.command.ArgumentBytes;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.ring.text.FileErrors;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Writes one key. */
+@Command(
+        name = "put",
+        description = {
+            "Writes a key.",
+            "Without --context or --replace, the value becomes a sibling of any existing value."
+        })
+public final class PutCommand implements Runnable {
+    private final CliContext tool;
+
+    @Parameters(index = "0", paramLabel = "B/K", description = "Bucket and key.")
+    String key = "";
+
+    @Parameters(index = "1", arity = "0..1", paramLabel = "VALUE", description = "The value; - reads stdin.")
+    @Nullable
+    String value;
+
+    @Option(
+            names = {"-f", "--file"},
+            paramLabel = "FILE",
+            description = "Reads the value from a file.")
+    @Nullable
+    Path file;
+
+    @Option(names = "--type", paramLabel = "TYPE", description = "Content type (default: text/plain for a VALUE).")
+    @Nullable
+    String type;
+
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            converter = AmountConverters.Time.class,
+            description = "Time to live, such as 30s or 10m.")
+    @Nullable
+    String ttl;
+
+    @Option(names = "--if-absent", description = "Writes only if the key has no value.")
+    boolean ifAbsent;
+
+    @Option(names = "--replace", description = "Reads the key first and replaces all versions that the read returns.")
+    boolean replace;
+
+    @Mixin
+    WriteOptions write = new WriteOptions();
+
+    public PutCommand(CliContext tool) {
+        this.tool = tool;
+    }
+
+    @Override
+    public void run() {
+        KeyName name = KeyName.of(key);
+        byte[] body = body();
+        if (replace) {
+            write.context = WriteOptions.seen(tool, name);
+        }
+        Map<String, String> headers = write.headers(tool);
+        String kind = type == null && file == null && !"-".equals(value) ? "text/plain; charset=utf-8" : type;
+        if (kind != null) {
+            headers.put("Content-Type", kind);
+        }
+        if (ifAbsent) {
+            headers.put("If-None-Match", "*");
+        }
+        QueryStringBuilder query = new QueryStringBuilder()
+                .add("w", write.w)
+                .add("pw", write.pw)
+                .add("ttl", ttl)
+                .add("timeout", tool.timeout);
+        CliRequest ask = new CliRequest("PUT", "/v1/kv/" + name.path() + query, headers, body);
+        WriteOptions.report(
+                tool, "stored " + name, tool.http().send(tool.bases(), ask).orFail());
+    }
+
+    private byte[] body() {
+        if ((value == null) == (file == null)) {
+            throw new CommandFailure(ExitCodes.USAGE, "give exactly one of VALUE, - for stdin, and --file FILE");
+        }
+        try {
+            if (file != null) {
+                return Files.readAllBytes(file);
+            }
+            return "-".equals(value) ? System.in.readAllBytes() : ArgumentBytes.bytes(String.valueOf(value));
+        } catch (IOException unreadable) {
+            String from = file == null ? "stdin" : file.toString();
+            throw new CommandFailure(ExitCodes.ERROR, "cannot read the value: " + FileErrors.words(from, unreadable));
+        }
+    }
+}

@@ -1,0 +1,258 @@
+package io.gramme.cli.data;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.KeyName;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.QueryStringBuilder;
+import io.gramme.cli.command.CliDirectory;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.Json;
+import io.gramme.client.transport.StoredJson;
+import io.gramme.ring.text.TextDecoding;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * Resolves a key's siblings into one value. The write carries the context of the read, so a concurrent write survives
+ * as a sibling.
+ */
+@Command(
+        name = "resolve",
+        description = {
+            "Resolves a key's siblings into one value.",
+            "A value written in the meantime remains as a sibling; if so, run the command again."
+        })
+public final class ResolveCommand implements Callable<Integer> {
+    private static final String MARK = "<<<<<<< sibling ";
+
+    private final CliContext tool;
+
+    @Parameters(paramLabel = "B/K", description = "Bucket and key.")
+    String key = "";
+
+    @ArgGroup(exclusive = true, multiplicity = "0..1")
+    How how = new How();
+
+    @Option(names = "--w", paramLabel = "N", description = "Number of durable replicas to wait for.")
+    @Nullable
+    Integer w;
+
+    /** The mutually exclusive resolution strategies. */
+    static final class How {
+        @Option(
+                names = "--pick",
+                paramLabel = "TAG",
+                description = "Keeps the sibling with this tag or unique tag prefix.")
+        @Nullable
+        String pick;
+
+        @Option(
+                names = "--newest",
+                description = "Keeps the sibling written last, according to the coordinators' clocks.")
+        boolean newest;
+
+        @Option(
+                names = "--union",
+                description = "Merges all siblings: JSON arrays as sets, objects field by field, text line by line.")
+        boolean union;
+
+        @Option(names = "--editor", description = "Opens all siblings in $VISUAL or $EDITOR and writes the saved text.")
+        boolean editor;
+    }
+
+    public ResolveCommand(CliContext tool) {
+        this.tool = tool;
+    }
+
+    /** The resolved value to write. */
+    private record Chosen(byte[] value, @Nullable String contentType, Map<String, String> meta) {}
+
+    @Override
+    public Integer call() {
+        KeyName name = KeyName.of(key);
+        CliResponse answer = tool.http()
+                .send(
+                        tool.bases(),
+                        new CliRequest("GET", "/v1/kv/" + name.path(), Map.of("Accept", GetCommand.SIBLINGS), null))
+                .orFail();
+        List<JsonNode> siblings = StreamSupport.stream(
+                        Json.stored(answer).path("siblings").spliterator(), false)
+                .toList();
+        if (siblings.size() < 2) {
+            tool.console().done(name + " has only one value; nothing to resolve");
+            return ExitCodes.OK;
+        }
+        Chosen chosen = chosen(name, siblings);
+        if (chosen == null) {
+            JsonNode document = Json.stored(answer);
+            tool.console().document(document, () -> GetCommand.table(document));
+            throw new CommandFailure(
+                    ExitCodes.CONFLICT,
+                    "choose which of the " + siblings.size() + " siblings to keep",
+                    "gramme resolve " + name + " --pick TAG, or --union, --newest, --editor");
+        }
+        put(name, chosen, answer.header("Gramme-Context"), siblings.size());
+        return ExitCodes.OK;
+    }
+
+    private @Nullable Chosen chosen(KeyName name, List<JsonNode> siblings) {
+        if (how.pick != null) {
+            return exactly(name, picked(siblings, how.pick));
+        }
+        if (how.newest) {
+            return exactly(name, newest(siblings));
+        }
+        if (how.union) {
+            return union(siblings);
+        }
+        return how.editor ? edited(siblings) : null;
+    }
+
+    private static JsonNode picked(List<JsonNode> siblings, String tag) {
+        List<JsonNode> fitting = siblings.stream()
+                .filter(sibling -> sibling.path("tag").asText().startsWith(tag))
+                .toList();
+        if (fitting.size() != 1) {
+            throw new CommandFailure(
+                    ExitCodes.USAGE, fitting.size() + " siblings have a tag that begins with '" + tag + "'");
+        }
+        return fitting.get(0);
+    }
+
+    private JsonNode newest(List<JsonNode> siblings) {
+        Comparator<JsonNode> byTime =
+                Comparator.comparing(one -> one.path("lastModified").asText());
+        JsonNode newest = siblings.stream().max(byTime).orElseThrow();
+        long equals = siblings.stream()
+                .filter(one -> byTime.compare(one, newest) == 0)
+                .count();
+        if (equals > 1) {
+            throw new CommandFailure(
+                    ExitCodes.CONFLICT,
+                    equals + " siblings were written in the same second, so the newest cannot be determined",
+                    "gramme resolve " + key + " --pick TAG");
+        }
+        return newest;
+    }
+
+    /** Fetches a sibling's exact bytes, content type and metadata. */
+    private Chosen exactly(KeyName name, JsonNode sibling) {
+        QueryStringBuilder query =
+                new QueryStringBuilder().add("sibling", sibling.path("tag").asText());
+        CliResponse raw = tool.http()
+                .send(tool.bases(), CliRequest.get("/v1/kv/" + name.path() + query))
+                .orFail();
+        Map<String, String> meta = new LinkedHashMap<>();
+        raw.headers().forEach((header, value) -> {
+            if (header.regionMatches(true, 0, "Gramme-Meta-", 0, "Gramme-Meta-".length())) {
+                meta.put(header, value);
+            }
+        });
+        return new Chosen(raw.body(), raw.header("Content-Type"), meta);
+    }
+
+    private static Chosen union(List<JsonNode> siblings) {
+        if (siblings.stream().allMatch(one -> one.has("value"))) {
+            Optional<JsonNode> united = UnionMerge.json(
+                    siblings.stream().map(ResolveCommand::parsed).toList());
+            JsonNode value = united.orElseThrow(() -> new CommandFailure(
+                    ExitCodes.CONFLICT,
+                    "the siblings have conflicting values that a union cannot merge",
+                    "resolve with --editor"));
+            return new Chosen(Json.compact(value).getBytes(StandardCharsets.UTF_8), "application/json", Map.of());
+        }
+        if (siblings.stream().allMatch(one -> one.has("text"))) {
+            String lines = UnionMerge.lines(
+                    siblings.stream().map(one -> one.path("text").asText()).toList());
+            String type = siblings.get(0).path("contentType").asText("text/plain");
+            return new Chosen(lines.getBytes(StandardCharsets.UTF_8), type, Map.of());
+        }
+        throw new CommandFailure(ExitCodes.CONFLICT, "--union requires the siblings to be all JSON or all text");
+    }
+
+    private static JsonNode parsed(JsonNode sibling) {
+        try {
+            return Json.read(String.valueOf(StoredJson.inline(sibling)));
+        } catch (IOException impossible) {
+            throw new IllegalStateException("cannot parse an inline JSON value", impossible);
+        }
+    }
+
+    private Chosen edited(List<JsonNode> siblings) {
+        try {
+            Path file = Files.createTempFile("gramme-", ".txt");
+            try {
+                StringBuilder text = new StringBuilder();
+                for (JsonNode sibling : siblings) {
+                    text.append(MARK).append(sibling.path("tag").asText()).append('\n');
+                    text.append(sibling.has("value") ? Json.pretty(parsed(sibling)) : GetCommand.value(sibling));
+                    text.append('\n');
+                }
+                Files.writeString(file, text);
+                edit(file);
+                String saved = TextDecoding.of(Files.readAllBytes(file));
+                if (saved.contains(MARK) || saved.isBlank()) {
+                    throw new CommandFailure(
+                            ExitCodes.ERROR, "nothing was written: the text is empty or still has lines with " + MARK);
+                }
+                String type = siblings.get(0).path("contentType").asText("text/plain");
+                return new Chosen(saved.strip().getBytes(StandardCharsets.UTF_8), type, Map.of());
+            } finally {
+                Files.deleteIfExists(file);
+            }
+        } catch (IOException failed) {
+            throw new CommandFailure(ExitCodes.ERROR, "the editor failed: " + failed.getMessage());
+        }
+    }
+
+    private static void edit(Path file) throws IOException {
+        String editor = CliDirectory.first(
+                System.getProperty("gramme.editor"), System.getenv("VISUAL"), System.getenv("EDITOR"), "vi");
+        List<String> command =
+                new ArrayList<>(List.of(String.valueOf(editor).strip().split("\\s+", -1)));
+        command.add(file.toString());
+        try {
+            int code = new ProcessBuilder(command).inheritIO().start().waitFor();
+            if (code != 0) {
+                throw new CommandFailure(
+                        ExitCodes.ERROR, "nothing was written: " + editor + " exited with code " + code);
+            }
+        } catch (InterruptedException stop) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailure(ExitCodes.ERROR, "interrupted");
+        }
+    }
+
+    private void put(KeyName name, Chosen chosen, @Nullable String context, int siblings) {
+        WriteOptions write = new WriteOptions();
+        write.context = context;
+        Map<String, String> headers = write.headers(tool);
+        headers.putAll(chosen.meta());
+        if (chosen.contentType() != null) {
+            headers.put("Content-Type", chosen.contentType());
+        }
+        QueryStringBuilder query = new QueryStringBuilder().add("w", w).add("timeout", tool.timeout);
+        CliResponse answer = tool.http()
+                .send(tool.bases(), new CliRequest("PUT", "/v1/kv/" + name.path() + query, headers, chosen.value()))
+                .orFail();
+        WriteOptions.report(tool, "resolved " + name + ": " + siblings + " siblings became one", answer);
+    }
+}

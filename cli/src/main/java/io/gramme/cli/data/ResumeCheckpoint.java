@@ -1,0 +1,102 @@
+package io.gramme.cli.data;
+
+import io.gramme.cli.command.CliDirectory;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.output.Console;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.Properties;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The checkpoint from which an interrupted export or import resumes. It is keyed by the job's parameters, not only by a
+ * file name, and stored in the user's CLI directory because the data's directory may be read-only.
+ */
+final class ResumeCheckpoint {
+    private static final int NAME_DIGITS = 32;
+    private static final int END_BYTES = 1 << 12;
+
+    private final Console console;
+    private final Path file;
+    private boolean told;
+
+    /** @param work the parameters that identify the job; runs with equal parameters share a checkpoint */
+    ResumeCheckpoint(Console console, String command, String... work) {
+        this.console = console;
+        byte[] name = String.join("\n", work).getBytes(StandardCharsets.UTF_8);
+        String digits = HexFormat.of().formatHex(sha256().digest(name)).substring(0, NAME_DIGITS);
+        this.file = CliDirectory.directory().resolve("progress").resolve(command + "-" + digits + ".properties");
+    }
+
+    /** The checkpoint of an interrupted run, or {@code null} if there is none or it is unreadable. */
+    @Nullable
+    Properties kept() {
+        try {
+            return CliDirectory.read(file).orElse(null);
+        } catch (CommandFailure unreadable) {
+            return null;
+        }
+    }
+
+    /** Saves a checkpoint. If that fails, the job continues with a warning but cannot be resumed. */
+    void keep(Properties now) {
+        try {
+            CliDirectory.write(file, now, "Checkpoint of gramme export or import; the same command resumes from here.");
+        } catch (CommandFailure noPlace) {
+            if (!told) {
+                told = true;
+                console.warn(
+                        "cannot save a checkpoint, so an interrupted run will start over: " + noPlace.getMessage());
+            }
+        }
+    }
+
+    /** Deletes the checkpoint once the job is complete. */
+    void end() throws IOException {
+        if (Files.exists(file)) {
+            Files.delete(file);
+        }
+    }
+
+    /** The SHA-256 hash of a file's content. */
+    static String content(Path file) throws IOException {
+        MessageDigest digest = sha256();
+        try (InputStream in = new DigestInputStream(Files.newInputStream(file), digest)) {
+            byte[] piece = new byte[1 << 16];
+            while (in.read(piece) >= 0) {
+                // Reading updates the digest.
+            }
+        }
+        return HexFormat.of().formatHex(digest.digest());
+    }
+
+    /** A hash of the last bytes before offset {@code length}; empty if the file is shorter than that. */
+    static String end(Path file, long length) throws IOException {
+        try (FileChannel channel = FileChannel.open(file)) {
+            if (channel.size() < length) {
+                return "";
+            }
+            int end = (int) Math.min(length, END_BYTES);
+            channel.position(length - end);
+            byte[] bytes = Channels.newInputStream(channel).readNBytes(end);
+            return HexFormat.of().formatHex(sha256().digest(bytes));
+        }
+    }
+
+    private static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException("SHA-256 is not available", impossible);
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.gramme.cli.data;
+
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.output.Console;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Displays the timing breakdown that a response reports. */
+final class Timing {
+    /** The request header that enables the breakdown. */
+    static final String ASKS = "Gramme-Timing";
+
+    private static final String TRACE = "traceparent;";
+
+    private Timing() {}
+
+    /** Prints one line per phase in verbose mode. */
+    static void tell(Console console, CliResponse answer) {
+        String timing = answer.header("Server-Timing");
+        if (timing != null) {
+            lines(timing).forEach(console::detail);
+        }
+    }
+
+    /** @param timing the value of a {@code Server-Timing} header; for a traced request, it includes the trace id */
+    static List<String> lines(String timing) {
+        List<String> lines = new ArrayList<>();
+        for (String part : timing.split(", (?=[a-z-]+;)", -1)) {
+            lines.add(
+                    part.startsWith(TRACE)
+                            ? "trace " + part.split("-", -1)[1]
+                            : "time " + part.replaceAll(";(desc|dur)=", " ").replace("\"", "") + " ms");
+        }
+        return lines;
+    }
+}

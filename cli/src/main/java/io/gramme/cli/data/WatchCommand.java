@@ -1,0 +1,121 @@
+package io.gramme.cli.data;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.Await;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.KeyName;
+import io.gramme.cli.api.NodeHttp;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.Json;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * Prints a key each time it changes, using long polling. Rapid changes may be coalesced, but the latest state is never
+ * missed.
+ */
+@Command(
+        name = "watch",
+        description = {
+            "Shows a key now and each time it changes, until interrupted.",
+            "Changes in quick succession may be shown as one."
+        })
+public final class WatchCommand implements Callable<Integer> {
+    private static final int WAIT_SECONDS = 20;
+    private static final int UNCHANGED = 304;
+    private static final long QUICK_MILLIS = 500;
+    private static final Duration FOR_EVER = Duration.ofDays(36_500);
+    private static final Duration PATIENCE = Duration.ofSeconds(WAIT_SECONDS + 10);
+
+    private final CliContext tool;
+
+    @Parameters(paramLabel = "B/K", description = "Bucket and key.")
+    String key = "";
+
+    @Option(names = "--count", paramLabel = "N", description = "Exits after showing N states (default: never).")
+    int count = Integer.MAX_VALUE;
+
+    public WatchCommand(CliContext tool) {
+        this.tool = tool;
+    }
+
+    @Override
+    public Integer call() {
+        KeyName name = KeyName.of(key);
+        Duration given = tool.timeoutOr(FOR_EVER);
+        long begun = System.nanoTime();
+        String seen = null;
+        int shown = 0;
+        while (true) {
+            long asked = System.nanoTime();
+            Duration left = given.minusNanos(asked - begun);
+            if (left.isNegative() || left.isZero()) {
+                return ExitCodes.OK;
+            }
+            CliResponse answer = ask(name, seen, left);
+            if (answer.status() == UNCHANGED) {
+                // Avoid a busy loop if the node responds immediately instead of holding the request.
+                if (Duration.ofNanos(System.nanoTime() - asked).toMillis() < QUICK_MILLIS) {
+                    Await.pause();
+                }
+                continue;
+            }
+            String state = state(answer);
+            if (!state.equals(seen)) {
+                seen = state;
+                show(answer);
+                shown++;
+            } else {
+                Await.pause();
+            }
+            if (shown >= count) {
+                return ExitCodes.OK;
+            }
+        }
+    }
+
+    private CliResponse ask(KeyName name, @Nullable String seen, Duration left) {
+        Map<String, String> headers = new LinkedHashMap<>();
+        headers.put("Accept", GetCommand.SIBLINGS);
+        if (seen != null) {
+            headers.put("If-None-Match", seen);
+            headers.put("Prefer", "wait=" + Math.min(WAIT_SECONDS, left.toSeconds() + 1));
+        }
+        CliResponse answer = new NodeHttp(PATIENCE, tool.target().credentials())
+                .send(tool.bases(), new CliRequest("GET", "/v1/kv/" + name.path(), headers, null));
+        return answer.status() == ExitCodes.HTTP_NOT_FOUND ? answer : answer.orFail();
+    }
+
+    /** Identifies a state by its ETag or, for an absent key, by the context of the deletion. */
+    private static String state(CliResponse answer) {
+        String tag = answer.header("ETag");
+        return tag == null ? "\"gone-" + answer.header("Gramme-Context") + "\"" : tag;
+    }
+
+    private void show(CliResponse answer) {
+        boolean gone = answer.status() == ExitCodes.HTTP_NOT_FOUND;
+        ObjectNode document = gone ? Json.object() : (ObjectNode) Json.stored(answer);
+        document.put("found", !gone);
+        if (!tool.console().isTable()) {
+            tool.console().event(document);
+            return;
+        }
+        if (gone) {
+            tool.console().line("not found");
+        }
+        document.path("siblings")
+                .forEach(sibling ->
+                        tool.console().line(sibling.path("tag").asText() + "  " + GetCommand.value(sibling)));
+        if (document.path("siblings").size() > 1) {
+            tool.console().warn(document.path("siblings").size() + " siblings");
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.gramme.cli.data;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.KeyName;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.Json;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options and output that put and delete share. */
+final class WriteOptions {
+    @Option(names = "--w", paramLabel = "N", description = "Number of durable replicas to wait for.")
+    @Nullable
+    Integer w;
+
+    @Option(names = "--pw", paramLabel = "N", description = "Number of those replicas that must be owners.")
+    @Nullable
+    Integer pw;
+
+    @Option(
+            names = "--context",
+            paramLabel = "CONTEXT",
+            description =
+                    "Encoded context from an earlier read (see get -v). Replaces exactly the versions that it covers.")
+    @Nullable
+    String context;
+
+    /** The headers of a write. The idempotency key ensures that a duplicated request is applied only once. */
+    Map<String, String> headers(CliContext tool) {
+        Map<String, String> headers = new LinkedHashMap<>();
+        headers.put("Idempotency-Key", UUID.randomUUID().toString());
+        if (tool.verbose) {
+            headers.put(Timing.ASKS, "1");
+        }
+        if (context != null) {
+            headers.put("Gramme-Context", context);
+        }
+        return headers;
+    }
+
+    /** Reads the key and returns its current context, or {@code null} if there is nothing to replace. */
+    static @Nullable String seen(CliContext tool, KeyName name) {
+        CliResponse answer = tool.http().send(tool.bases(), CliRequest.get("/v1/kv/" + name.path()));
+        if (answer.status() != ExitCodes.HTTP_NOT_FOUND) {
+            answer.orFail();
+        }
+        return answer.header("Gramme-Context");
+    }
+
+    /** Reports the result of a write: as a note in table format, otherwise as a document. */
+    static void report(CliContext tool, String done, CliResponse answer) {
+        String durable = answer.header("Gramme-Durable");
+        if (tool.console().isTable()) {
+            tool.console().note(done + ": durable on " + (durable == null ? "?" : durable));
+            tool.console().detail("context " + answer.header("Gramme-Context"));
+            Timing.tell(tool.console(), answer);
+            return;
+        }
+        ObjectNode json = Json.object();
+        json.put("status", answer.status());
+        json.put("etag", answer.header("ETag"));
+        json.put("context", answer.header("Gramme-Context"));
+        json.put("durable", durable);
+        json.put("requestId", answer.header("Gramme-Request-Id"));
+        tool.console().document(json, () -> "");
+    }
+}

@@ -1,0 +1,218 @@
+package io.gramme.cli.diagnostics;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.AdminClient;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.ConcurrentQueries;
+import io.gramme.cli.api.NodeHttp;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.cluster.ClusterCommand;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.PrivateFiles;
+import io.gramme.cli.output.Json;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+
+/**
+ * Diagnostics collected concurrently from all nodes. The bundle contains only data that operators may see: none of the
+ * queried routes returns values, nodes redact secret settings, and this class replaces the keys of slow requests with
+ * numbers.
+ *
+ * @param parts one part per node, including nodes that did not respond
+ */
+record DebugBundle(List<Part> parts) {
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration ALL_PATIENCE = Duration.ofMinutes(2);
+    private static final String THREADS = "/v1/admin/threads";
+    private static final String LOG = "/v1/admin/log";
+    private static final String SLOW = "/v1/admin/slow?limit=1000";
+
+    /** Maps each admin path to its file name in the bundle. */
+    private static final Map<String, String> FILES = new LinkedHashMap<>();
+
+    static {
+        FILES.put("/version", "version.json");
+        FILES.put("/health/ready", "ready.json");
+        FILES.put("/v1/admin/cluster", "cluster.json");
+        FILES.put("/v1/admin/ring", "ring.json");
+        FILES.put("/v1/admin/config", "config.json");
+        FILES.put("/v1/admin/events", "events.json");
+        FILES.put("/v1/admin/audit?since=7d", "audit.json");
+        FILES.put("/v1/admin/hints", "hints.json");
+        FILES.put("/v1/admin/repairs", "repairs.json");
+        FILES.put("/v1/admin/transfers", "transfers.json");
+        FILES.put("/v1/admin/tasks", "tasks.json");
+        FILES.put(SLOW, "slow.json");
+        FILES.put("/v1/admin/top/buckets", "buckets.json");
+        FILES.put("/v1/admin/objectives", "objectives.json");
+        FILES.put("/metrics", "metrics.txt");
+        FILES.put(LOG, "log.txt");
+        FILES.put(THREADS, "threads.txt");
+    }
+
+    private static final String README = """
+            Diagnostics of a Gramme cluster, with one directory per node.
+
+            version.json    Gramme and Java versions
+            ready.json      readiness, and any unmet conditions
+            cluster.json    the node's view of members and health, with problems and remedies
+            ring.json       the owners of each partition
+            config.json     effective settings and their sources; secrets are redacted
+            events.json     cluster events that the node observed
+            audit.json      the audit log of the last 7 days
+            hints.json      pending hints
+            repairs.json    anti-entropy progress
+            transfers.json  partition transfers
+            tasks.json      admin tasks
+            slow.json       slowest requests and fsyncs of the last hour; each distinct key is replaced with a number
+            buckets.json    the most requested buckets
+            objectives.json compliance with the buckets' objectives
+            metrics.txt     metrics, in Prometheus format
+            log.txt         recent log lines of level info and above
+            threads.txt     a thread dump
+
+            """;
+
+    /**
+     * The files collected from one node.
+     *
+     * @param files the contents, by file name
+     * @param missing the missing files and the reasons; empty if the part is complete
+     */
+    record Part(String node, Map<String, byte[]> files, String missing) {}
+
+    /** @throws CommandFailure if no node responds, or the access token lacks admin permission */
+    static DebugBundle gather(CliContext tool) {
+        NodeHttp http = tool.http(PATIENCE);
+        AdminClient peek = AdminClient.of(tool, http, null);
+        CliResponse allowed = http.send(peek.admin(), CliRequest.get(THREADS));
+        if (allowed.status() == 401 || allowed.status() == 403) {
+            throw allowed.failure();
+        }
+        JsonNode cluster = peek.cluster();
+        List<JsonNode> members = new ArrayList<>(ClusterCommand.byName(cluster.path("members")));
+        members.addAll(ClusterCommand.byName(cluster.path("withoutSeat")));
+        Map<String, Integer> keys = new HashMap<>();
+        return new DebugBundle(ConcurrentQueries.ask(
+                members,
+                ALL_PATIENCE,
+                member -> part(peek, member, keys),
+                member -> new Part(member.path("name").asText(), Map.of(), "it took too long")));
+    }
+
+    private static Part part(AdminClient peek, JsonNode member, Map<String, Integer> keys) {
+        String name = member.path("name").asText();
+        Map<String, byte[]> files = new LinkedHashMap<>();
+        List<String> missing = new ArrayList<>();
+        try {
+            URI admin = peek.to(member).admin();
+            for (Map.Entry<String, String> file : FILES.entrySet()) {
+                CliResponse answer = peek.http().send(admin, CliRequest.get(file.getKey()));
+                // Health routes return an error status if the node is not ready or lacks a quorum; keep the body.
+                if (answer.isGood() || file.getKey().startsWith("/health/")) {
+                    files.put(file.getValue(), content(file.getKey(), answer, keys));
+                } else if (answer.status() >= 500 && files.isEmpty()) {
+                    throw answer.failure();
+                } else {
+                    missing.add(file.getValue() + " (" + answer.status() + ")");
+                }
+            }
+        } catch (CommandFailure silent) {
+            missing.add((files.isEmpty() ? "" : "remaining files: ") + silent.getMessage());
+        }
+        return new Part(name, files, String.join(", ", missing));
+    }
+
+    private static byte[] content(String path, CliResponse answer, Map<String, Integer> keys) {
+        String text = switch (path) {
+            case LOG -> lines(answer.json().path("lines"), "");
+            case THREADS -> threads(answer.json().path("threads"));
+            case SLOW -> Json.pretty(withoutKeys(answer.json(), keys)) + "\n";
+            case "/metrics" -> new String(answer.body(), StandardCharsets.UTF_8);
+            default -> Json.pretty(answer.json()) + "\n";
+        };
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /**
+     * Replaces keys with numbers. A key may be personal data, and a hash could be reversed by guessing. A number still
+     * shows that the same key is slow repeatedly, on one node or on several.
+     */
+    static JsonNode withoutKeys(JsonNode slow, Map<String, Integer> keys) {
+        for (JsonNode request : slow.path("requests")) {
+            ObjectNode one = (ObjectNode) request;
+            String name = PrintableName.of(one);
+            JsonNode text = one.remove("key");
+            JsonNode bytes = one.remove("keyBase64");
+            if (text != null || bytes != null) {
+                synchronized (keys) {
+                    int next = keys.size() + 1;
+                    one.put("keyNumber", keys.computeIfAbsent(name, unseen -> next));
+                }
+            }
+        }
+        return slow;
+    }
+
+    private static String lines(JsonNode all, String before) {
+        StringBuilder text = new StringBuilder();
+        all.forEach(line -> text.append(before).append(line.asText()).append('\n'));
+        return text.toString();
+    }
+
+    private static String threads(JsonNode all) {
+        StringBuilder text = new StringBuilder();
+        for (JsonNode thread : all) {
+            String lock = thread.path("waitsFor").asText();
+            text.append(thread.path("name").asText())
+                    .append("  ")
+                    .append(thread.path("state").asText())
+                    .append("  cpu ")
+                    .append(thread.path("cpuMillis").asText())
+                    .append(" ms")
+                    .append(lock.isEmpty() ? "" : "  waits for " + lock)
+                    .append('\n')
+                    .append(lines(thread.path("stack"), "    at "))
+                    .append('\n');
+        }
+        return text.toString();
+    }
+
+    /** Writes the bundle to a new file that only its owner can read. */
+    void write(Path file) throws IOException {
+        PrivateFiles.create(file);
+        StringBuilder readme = new StringBuilder(README);
+        try (OutputStream out = Files.newOutputStream(file);
+                ZipOutputStream zip = new ZipOutputStream(out)) {
+            for (Part part : parts) {
+                readme.append(part.node()).append(": ");
+                readme.append(part.missing().isEmpty() ? "all" : "missing: " + part.missing())
+                        .append('\n');
+                for (Map.Entry<String, byte[]> one : part.files().entrySet()) {
+                    add(zip, part.node() + "/" + one.getKey(), one.getValue());
+                }
+            }
+            add(zip, "README.txt", readme.toString().getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    private static void add(ZipOutputStream zip, String name, byte[] content) throws IOException {
+        zip.putNextEntry(new ZipEntry(name));
+        zip.write(content);
+        zip.closeEntry();
+    }
+}

@@ -1,0 +1,79 @@
+package io.gramme.cli.diagnostics;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.Json;
+import io.gramme.cli.output.TextTable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** Collects diagnostics for support requests. */
+@Command(name = "debug", description = "Collects diagnostics to attach to a support request.")
+public final class DebugCommand {
+    private static final DateTimeFormatter NAME =
+            DateTimeFormatter.ofPattern("'gramme-debug-'uuuuMMdd-HHmmss'.zip'", Locale.ROOT);
+
+    private final CliContext tool;
+
+    public DebugCommand(CliContext tool) {
+        this.tool = tool;
+    }
+
+    public CommandLine commandLine() {
+        return new CommandLine(this);
+    }
+
+    @Command(
+            name = "bundle",
+            description = {
+                "Writes the diagnostics of all nodes to one archive, without keys, values, tokens or secrets.",
+                "Includes settings, recent logs, metrics, ring, health, slow requests, events, audit log"
+                        + " and threads."
+            })
+    int bundle(
+            @Parameters(
+                            arity = "0..1",
+                            paramLabel = "FILE",
+                            description =
+                                    "The zip file to create (default: gramme-debug-TIME.zip in the current directory).")
+                    @Nullable
+                    Path given)
+            throws IOException {
+        Path file = given == null ? Path.of(NAME.format(LocalDateTime.now(ZoneOffset.UTC))) : given;
+        if (Files.exists(file)) {
+            throw new CommandFailure(ExitCodes.USAGE, file + " already exists", "choose a different file name");
+        }
+        DebugBundle bundle = DebugBundle.gather(tool);
+        bundle.write(file);
+        ObjectNode document = Json.object().put("file", file.toString()).put("bytes", Files.size(file));
+        TextTable table = new TextTable("NODE", "FILES", "MISSING");
+        for (DebugBundle.Part part : bundle.parts()) {
+            document.withArray("nodes")
+                    .addObject()
+                    .put("node", part.node())
+                    .put("files", part.files().size())
+                    .put("missing", part.missing());
+            table.row(
+                    part.node(),
+                    Integer.toString(part.files().size()),
+                    part.missing().isEmpty() ? "-" : part.missing());
+        }
+        tool.console().document(document, table::text);
+        tool.console()
+                .note(file + " written, " + (Files.size(file) + 1023) / 1024
+                        + " KiB; its README.txt describes the contents");
+        tool.console().next("review it before you send it: it names nodes, addresses, buckets and token owners");
+        return bundle.parts().stream().allMatch(part -> part.files().isEmpty()) ? ExitCodes.UNAVAILABLE : ExitCodes.OK;
+    }
+}

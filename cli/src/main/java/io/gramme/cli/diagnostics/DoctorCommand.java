@@ -1,0 +1,84 @@
+package io.gramme.cli.diagnostics;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.AdminClient;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.command.CliDirectory;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.local.LocalPorts;
+import io.gramme.cli.output.Json;
+import io.gramme.cli.output.TextTable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Checks this machine and, if it is reachable, the cluster. */
+@Command(
+        name = "doctor",
+        description = {
+            "Checks this machine (open files, disk, fsync, ports) and the cluster, if it is reachable.",
+            "The cluster checks cover quorum, versions, clocks and hints. Exits with 10 if a check fails."
+        })
+public final class DoctorCommand implements Callable<Integer> {
+    private final CliContext tool;
+
+    @Option(names = "--dir", paramLabel = "DIR", description = "Directory whose disk is checked (default: ~/.gramme).")
+    Path directory = CliDirectory.directory();
+
+    @Option(names = "--machine-only", description = "Skips the cluster checks.")
+    boolean machineOnly;
+
+    public DoctorCommand(CliContext tool) {
+        this.tool = tool;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        List<Finding> findings = new ArrayList<>(new MachineChecks(directory).all());
+        if (!machineOnly) {
+            findings.addAll(cluster());
+        }
+        ObjectNode document = Json.object();
+        ArrayNode all = document.putArray("findings");
+        TextTable table = new TextTable("CHECK", "VERDICT", "DETAIL");
+        boolean broken = false;
+        for (Finding finding : findings) {
+            all.add(finding.document());
+            table.row(finding.check(), finding.verdict().text(), finding.detail());
+            broken |= finding.verdict() == Finding.Verdict.FAIL;
+        }
+        tool.console().document(document, table::text);
+        for (Finding finding : findings) {
+            if (!finding.advice().isEmpty()) {
+                tool.console().next(finding.check() + ": " + finding.advice());
+            }
+        }
+        return broken ? ExitCodes.UNHEALTHY : ExitCodes.OK;
+    }
+
+    private List<Finding> cluster() {
+        try {
+            return new ClusterChecks(AdminClient.of(tool)).all();
+        } catch (CommandFailure silent) {
+            boolean asked = !tool.endpoints.isEmpty() || tool.profile != null;
+            if (asked) {
+                return List.of(Finding.fail("cluster", String.valueOf(silent.getMessage()), "check -e and --admin"));
+            }
+            int taken = LocalPorts.taken(LocalPorts.DEFAULT_BASE, 1);
+            return List.of(
+                    Finding.ok("cluster", "no node responded"),
+                    taken == 0
+                            ? Finding.ok("ports", "7070 to 7072 are free")
+                            : Finding.warn(
+                                    "ports",
+                                    "port " + taken + " is in use",
+                                    "choose other ports with gramme local up --base-port"));
+        }
+    }
+}

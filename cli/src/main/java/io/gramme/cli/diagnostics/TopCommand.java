@@ -1,0 +1,211 @@
+package io.gramme.cli.diagnostics;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.AdminClient;
+import io.gramme.cli.api.Await;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.ConcurrentQueries;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.cluster.LiveMember;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Shows the slowest requests and the busiest keys and buckets across all nodes. */
+@Command(
+        name = "top",
+        description = "Shows the slowest requests, the busiest keys and buckets, and the buckets' service levels.")
+public final class TopCommand {
+    private static final Duration PERIOD = Duration.ofSeconds(2);
+    /** The default timeout for querying the nodes concurrently. */
+    private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+    private static final Duration FOR_EVER = Duration.ofDays(36_500);
+    /** The entries fetched per node. A key can be the busiest overall without being the busiest on any node. */
+    private static final int COUNTED = 1_000;
+
+    private static final String CLEAR = "\u001b[H\u001b[2J";
+
+    private final CliContext tool;
+
+    public TopCommand(CliContext tool) {
+        this.tool = tool;
+    }
+
+    public CommandLine commandLine() {
+        return new CommandLine(this);
+    }
+
+    /** The options that all subcommands share. */
+    static final class Options {
+        @Option(
+                names = "--limit",
+                paramLabel = "N",
+                description = "Maximum number of entries (default: ${DEFAULT-VALUE}).")
+        int limit = 20;
+
+        @Option(
+                names = "--node",
+                paramLabel = "NODE",
+                description = "Includes only the requests of this node's clients.")
+        @Nullable
+        String node;
+
+        @Option(
+                names = {"-w", "--watch"},
+                description = "Refreshes every two seconds until interrupted.")
+        boolean watch;
+    }
+
+    /** The sort orders for keys and buckets. */
+    enum Measure {
+        requests,
+        reads,
+        writes,
+        bytes
+    }
+
+    @Command(
+            name = "requests",
+            description = {
+                "Shows the slowest requests of the last hour and their main delay: a replica, the disk or the node.",
+                "Nodes keep the slowest few of each minute; -o json includes the time of every phase and replica."
+            })
+    int requests(@Mixin Options options) {
+        return show(options, () -> {
+            Map<String, JsonNode> nodes = ask(options, "/v1/admin/slow?limit=" + Math.min(COUNTED, options.limit));
+            ObjectNode all = SlowRequests.merged(nodes, options.limit);
+            tool.console().document(all, () -> SlowRequests.text(all));
+        });
+    }
+
+    @Command(name = "keys", description = "Shows the most requested keys of the last 30 to 60 seconds.")
+    int keys(
+            @Mixin Options options,
+            @Option(
+                            names = "--by",
+                            paramLabel = "WHAT",
+                            description = "Sort order: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).",
+                            defaultValue = "requests")
+                    Measure by) {
+        return counts(options, "keys", by);
+    }
+
+    @Command(name = "buckets", description = "Shows the most requested buckets of the last 30 to 60 seconds.")
+    int buckets(
+            @Mixin Options options,
+            @Option(
+                            names = "--by",
+                            paramLabel = "WHAT",
+                            description = "Sort order: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).",
+                            defaultValue = "requests")
+                    Measure by) {
+        return counts(options, "buckets", by);
+    }
+
+    @Command(
+            name = "objectives",
+            description = {
+                "Shows how each bucket met its objectives in the last 30 days, lowest remaining error budget first.",
+                "A burn rate of 1 spends the budget in 30 days, and 14 in two. A node's counts reset when"
+                        + " it restarts.",
+                "gramme bucket set BUCKET availability=99.95 latency=50ms changes a bucket's objectives."
+            })
+    int objectives(@Mixin Options options) {
+        return show(options, () -> {
+            Collection<JsonNode> nodes = ask(options, "/v1/admin/objectives").values();
+            ObjectNode all = BucketObjectives.merged(nodes, options.limit);
+            tool.console().document(all, () -> BucketObjectives.text(all, nodes));
+        });
+    }
+
+    private int counts(Options options, String what, Measure by) {
+        return show(options, () -> {
+            Map<String, JsonNode> nodes = ask(options, "/v1/admin/top/" + what + "?limit=" + COUNTED + "&by=" + by);
+            ObjectNode all = TopCounts.merged(nodes.values(), what, by.name(), options.limit);
+            tool.console().document(all, () -> TopCounts.text(all, what));
+        });
+    }
+
+    private int show(Options options, Runnable once) {
+        if (options.limit < 1) {
+            throw new CommandFailure(ExitCodes.USAGE, "--limit must be at least 1");
+        }
+        long begun = System.nanoTime();
+        long patience = tool.timeoutOr(FOR_EVER).toNanos();
+        while (true) {
+            if (options.watch && tool.console().isTable() && CliContext.isTerminal()) {
+                tool.console().out().print(CLEAR);
+            }
+            once.run();
+            if (!options.watch || System.nanoTime() - begun + PERIOD.toNanos() > patience) {
+                return ExitCodes.OK;
+            }
+            Await.pause(PERIOD);
+        }
+    }
+
+    /** A node's response, or the reason why there is none. */
+    private record Said(String node, @Nullable CliResponse answer, String why) {}
+
+    /**
+     * Returns the responses by node name. Nodes are queried concurrently with a short timeout, so that a hung node is
+     * reported and does not hide the results of the others.
+     */
+    private Map<String, JsonNode> ask(Options options, String path) {
+        AdminClient peek = AdminClient.of(tool, tool.http(PATIENCE), options.node);
+        List<JsonNode> members = LiveMember.documents(tool, peek, options.node);
+        // With --watch, --timeout limits the total duration instead.
+        Duration patience = options.watch ? PATIENCE : tool.timeoutOr(PATIENCE);
+        String late = "no response within " + CliContext.text(patience);
+        Map<String, JsonNode> answers = new LinkedHashMap<>();
+        for (Said said : ConcurrentQueries.ask(
+                members, patience, member -> said(peek, member, path), member -> new Said(name(member), null, late))) {
+            if (said.answer == null) {
+                tool.console().warn(said.node + " is not included: " + said.why);
+            } else if (said.answer.problem().equals("no-such-route")) {
+                tool.console().warn(said.node + " runs an older release that does not collect these statistics");
+            } else {
+                JsonNode document = said.answer.orFail().json();
+                document.path("silentShards")
+                        .forEach(shard -> tool.console()
+                                .warn("shard " + shard + " of " + said.node
+                                        + " is stalled, so its data is not included;"
+                                        + " gramme debug bundle collects a thread dump"));
+                answers.put(said.node, document);
+            }
+        }
+        if (answers.isEmpty()) {
+            throw new CommandFailure(ExitCodes.UNAVAILABLE, "no node reported request statistics");
+        }
+        return answers;
+    }
+
+    private static String name(JsonNode member) {
+        return member.path("name").asText();
+    }
+
+    private static Said said(AdminClient peek, JsonNode member, String path) {
+        try {
+            CliResponse answer = peek.http().send(peek.to(member).admin(), CliRequest.get(path));
+            boolean silent = answer.status() == 503 || answer.status() == 504;
+            return new Said(
+                    name(member),
+                    silent ? null : answer,
+                    silent ? String.valueOf(answer.failure().getMessage()) : "");
+        } catch (CommandFailure failure) {
+            return new Said(name(member), null, String.valueOf(failure.getMessage()));
+        }
+    }
+}

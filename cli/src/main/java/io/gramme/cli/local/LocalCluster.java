@@ -1,0 +1,252 @@
+package io.gramme.cli.local;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.cli.api.AdminClient;
+import io.gramme.cli.api.Await;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.Credentials;
+import io.gramme.cli.api.NodeHttp;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.command.CliDirectory;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/**
+ * A cluster of node processes on this machine. Its directory holds {@code cluster.properties} and one subdirectory per
+ * node.
+ */
+public final class LocalCluster {
+    /** The readiness condition that a drained node reports. */
+    private static final String DRAINED = "gramme node undrain";
+
+    private static final String FILE = "cluster.properties";
+
+    /** A small heap and the serial collector, because several nodes share this machine. */
+    private static final String JVM =
+            "-Xms64m -Xmx512m -XX:MetaspaceSize=64m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError";
+
+    private final Path directory;
+    private final int initialMembers;
+    private final List<LocalNode> nodes;
+
+    /** @param initialMembers the number of initial members; the remaining nodes were added later */
+    private LocalCluster(Path directory, int count, int initialMembers, int basePort) {
+        this.directory = directory.toAbsolutePath().normalize();
+        this.initialMembers = initialMembers;
+        List<LocalNode> made = new ArrayList<>();
+        for (int i = 1; i <= count; i++) {
+            made.add(new LocalNode(i, this.directory.resolve("n" + i), LocalPorts.ofNode(basePort, i)));
+        }
+        this.nodes = List.copyOf(made);
+    }
+
+    /** Reads the cluster's properties file, if the directory has one. */
+    static Optional<Properties> kept(Path directory) {
+        return CliDirectory.read(directory.resolve(FILE));
+    }
+
+    /** Opens the cluster in a directory, if there is one. */
+    public static Optional<LocalCluster> open(Path directory) {
+        return kept(directory).map(kept -> {
+            try {
+                String nodes = kept.getProperty("nodes");
+                return new LocalCluster(
+                        directory,
+                        Integer.parseInt(nodes),
+                        Integer.parseInt(kept.getProperty("founders", nodes)),
+                        Integer.parseInt(kept.getProperty("basePort")));
+            } catch (NumberFormatException broken) {
+                throw new CommandFailure(
+                        ExitCodes.ERROR, directory.resolve(FILE) + " has a missing or invalid number", null);
+            }
+        });
+    }
+
+    /** Creates the directories and configuration files, without starting any node. */
+    public static LocalCluster create(Path directory, int count, int basePort) throws IOException {
+        LocalCluster cluster = new LocalCluster(directory, count, count, basePort);
+        for (LocalNode node : cluster.nodes) {
+            LocalNodeFile.create(node, cluster.nodes, Math.min(3, count));
+        }
+        Properties kept = new Properties();
+        kept.setProperty("nodes", Integer.toString(count));
+        kept.setProperty("basePort", Integer.toString(basePort));
+        CliDirectory.write(
+                directory.resolve(FILE), kept, "A local Gramme cluster: gramme local status|stop|start|down --dir .");
+        return cluster;
+    }
+
+    /** Adds the directory and configuration file of one more node, without starting it. */
+    static LocalCluster grow(Path directory, LocalCluster known) throws IOException {
+        Properties kept = kept(directory).orElseGet(Properties::new);
+        int count = known.nodes.size() + 1;
+        int basePort = Integer.parseInt(kept.getProperty("basePort"));
+        String replicas = kept.getProperty("replicas", Integer.toString(Math.min(3, known.initialMembers)));
+        int taken = LocalPorts.taken(LocalPorts.ofNode(basePort, count), 1);
+        if (taken != 0) {
+            throw new CommandFailure(ExitCodes.ERROR, "port " + taken + ", which the new node needs, is in use");
+        }
+        LocalCluster grown = new LocalCluster(known.directory, count, known.initialMembers, basePort);
+        LocalNode added = grown.nodes.get(count - 1);
+        LocalNodeFile.create(added, known.nodes, Integer.parseInt(replicas));
+        kept.setProperty("nodes", Integer.toString(count));
+        kept.setProperty("founders", Integer.toString(known.initialMembers));
+        kept.setProperty("replicas", replicas);
+        CliDirectory.write(
+                directory.resolve(FILE), kept, "A local Gramme cluster: gramme local status|stop|start|down --dir .");
+        return grown;
+    }
+
+    public Path directory() {
+        return directory;
+    }
+
+    public List<LocalNode> nodes() {
+        return nodes;
+    }
+
+    List<LocalNode> running() {
+        return nodes.stream().filter(node -> node.process().isPresent()).toList();
+    }
+
+    /** Finds a node by number or name, such as {@code 2} or {@code n2}. */
+    LocalNode node(String name) {
+        String wanted = name.startsWith("n") ? name : "n" + name;
+        return nodes.stream()
+                .filter(node -> node.name().equals(wanted))
+                .findFirst()
+                .orElseThrow(() -> new CommandFailure(
+                        ExitCodes.USAGE, "there is no node " + name + "; the nodes are n1 to n" + nodes.size()));
+    }
+
+    /** Starts a node's process in its own session, so that Ctrl-C in this terminal does not stop it. */
+    void start(LocalNode node) throws IOException {
+        int taken = LocalPorts.taken(node.dataPort(), 1);
+        if (taken != 0) {
+            throw new CommandFailure(
+                    ExitCodes.ERROR,
+                    "port " + taken + ", which " + node.name() + " needs, is in use",
+                    "stop the process that listens there; it may be the cluster that " + directory
+                            + " was copied from");
+        }
+        LocalNodeFile.nameDataHere(node);
+        node.folder().start(Map.of("GRAMME_NODE_OPTS", JVM));
+    }
+
+    /** Stops a node gracefully, or with {@code kill -9} if {@code atOnce}, and waits for the process to exit. */
+    public void stop(LocalNode node, boolean atOnce) throws IOException {
+        node.folder().stop(node.name(), atOnce);
+    }
+
+    /**
+     * Waits until all running nodes are ready and consider each other alive.
+     *
+     * @param credentials for nodes that require authentication
+     * @throws CommandFailure on timeout, or if a process exits, in which case the message includes the end of its log
+     */
+    void awaitReady(Duration patience, Credentials credentials) {
+        NodeHttp http = new NodeHttp(Duration.ofSeconds(1), credentials);
+        List<LocalNode> started = running();
+        Deque<LocalNode> waiting = new ArrayDeque<>(started);
+        Await.until(
+                "the nodes are not ready", ExitCodes.UNAVAILABLE, patience, () -> firstMissing(http, waiting, started));
+    }
+
+    /** Returns the first unmet condition. Ready nodes are removed from the queue and not polled again. */
+    private String firstMissing(NodeHttp http, Deque<LocalNode> waiting, List<LocalNode> started) {
+        while (!waiting.isEmpty()) {
+            LocalNode node = waiting.element();
+            if (node.process().isEmpty()) {
+                throw node.folder().ended(node.name());
+            }
+            String missing = missing(http, node, started);
+            if (!missing.isEmpty()) {
+                return missing;
+            }
+            waiting.remove();
+        }
+        return "";
+    }
+
+    private static String missing(NodeHttp http, LocalNode node, List<LocalNode> started) {
+        try {
+            CliResponse ready = http.send(node.admin(), CliRequest.get("/health/ready"));
+            String waitingFor = ready.isGood() ? "" : AdminClient.waitingFor(ready);
+            // A drained node is intentionally not ready, so do not wait for it.
+            if (!waitingFor.isEmpty() && !waitingFor.equals(DRAINED)) {
+                return node.name() + " is waiting for: " + waitingFor;
+            }
+            JsonNode known = http.send(node.admin(), CliRequest.get("/v1/admin/members"))
+                    .orFail()
+                    .json();
+            for (LocalNode other : started) {
+                if (!isAlive(known, other.name())) {
+                    return node.name() + " does not see " + other.name() + " yet";
+                }
+            }
+            return "";
+        } catch (CommandFailure refused) {
+            if (refused.exitCode() == ExitCodes.AUTH) {
+                throw refused;
+            }
+            return node.name() + " does not respond";
+        }
+    }
+
+    /** A node that has not joined the ring is listed only while it is alive. */
+    private static boolean isAlive(JsonNode known, String name) {
+        for (JsonNode member : known.path("members")) {
+            if (member.path("name").asText().equals(name)) {
+                return member.path("state").asText().equals("alive");
+            }
+        }
+        return StreamSupport.stream(known.path("withoutSeat").spliterator(), false)
+                .anyMatch(waiting -> waiting.path("name").asText().equals(name));
+    }
+
+    /** Kills all running nodes without waiting; used when the CLI exits. */
+    public void killAll() {
+        nodes.forEach(node -> node.process().ifPresent(ProcessHandle::destroyForcibly));
+    }
+
+    /** Deletes the cluster's files. Removes the directory only if it is then empty: {@code --dir} may name any. */
+    public void purge() throws IOException {
+        for (LocalNode node : nodes) {
+            deleteAll(node.directory());
+        }
+        Files.deleteIfExists(directory.resolve(FILE));
+        try {
+            Files.deleteIfExists(directory);
+        } catch (DirectoryNotEmptyException someoneElses) {
+            // The directory contains other files, so keep it.
+        }
+    }
+
+    private static void deleteAll(Path folder) throws IOException {
+        List<Path> all;
+        try (Stream<Path> walked = Files.walk(folder)) {
+            all = walked.sorted(Comparator.reverseOrder()).toList();
+        } catch (NoSuchFileException neverMade) {
+            return;
+        }
+        for (Path path : all) {
+            Files.deleteIfExists(path);
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.gramme.cli.local;
+
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.gramme.cli.output.Json;
+import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Writes the {@code gramme.yaml} of a local node. The data directory is an absolute path, so that the node can be
+ * started from any working directory. Each start updates the path in case the cluster's directory has moved.
+ */
+final class LocalNodeFile {
+    /** Matches the setting as this class writes it: a quoted path, or plain {@code data}. */
+    private static final Pattern DATA = Pattern.compile("dataDir: (\"(?:[^\"\\\\]|\\\\.)*\"|data(?=[,}\\s]))");
+
+    private LocalNodeFile() {}
+
+    /**
+     * Writes the file of a new node.
+     *
+     * @param seeds the nodes that it contacts to discover the cluster
+     */
+    static void create(LocalNode node, List<LocalNode> seeds, int replicas) throws IOException {
+        List<String> addresses =
+                seeds.stream().map(one -> '"' + one.address(2) + '"').toList();
+        Files.createDirectories(node.directory());
+        Files.writeString(node.configuration(), """
+                cluster: {name: local, seeds: [%s], bootstrapExpect: %d}
+                node: {name: %s, zone: a, dataDir: %s, shards: 1}
+                listen: {data: "%s", admin: "%s", peer: "%s"}
+                replication: {n: %d}
+                """.formatted(
+                        String.join(", ", addresses),
+                        seeds.size(),
+                        node.name(),
+                        quoted(here(node)),
+                        node.address(0),
+                        node.address(1),
+                        node.address(2),
+                        replicas));
+    }
+
+    /**
+     * Points the data directory at the node's current location, so that a copied cluster does not run on the original's
+     * data. A path that the user has changed to another location is kept.
+     */
+    static void nameDataHere(LocalNode node) throws IOException {
+        String text;
+        try {
+            text = Files.readString(node.configuration());
+        } catch (CharacterCodingException edited) {
+            // The node reports the encoding error when it starts.
+            return;
+        }
+        Matcher setting = DATA.matcher(text);
+        if (!setting.find() || !isOfALocalCluster(setting.group(1), node)) {
+            return;
+        }
+        String renewed = setting.replaceFirst(Matcher.quoteReplacement("dataDir: " + quoted(here(node))));
+        if (!renewed.equals(text)) {
+            // Replace atomically, because a truncated file would start the node with different settings.
+            Path whole = node.directory().resolve("gramme.yaml.new");
+            Files.writeString(whole, renewed);
+            Files.move(
+                    whole, node.configuration(), StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+        }
+    }
+
+    private static Path here(LocalNode node) {
+        return node.directory().resolve("data");
+    }
+
+    /** Whether the path is the node's standard data directory in this, another or a removed local cluster. */
+    private static boolean isOfALocalCluster(String written, LocalNode node) {
+        if (written.equals("data")) {
+            return true;
+        }
+        Path path;
+        try {
+            path = Path.of(Json.read(written).asText());
+        } catch (IOException escapedAsYamlAlone) {
+            return false;
+        }
+        Path cluster = path.resolve("../..").normalize();
+        if (!path.equals(cluster.resolve(node.name()).resolve("data"))) {
+            return false;
+        }
+        return LocalCluster.kept(cluster).isPresent() || (Files.notExists(path) && Files.exists(here(node)));
+    }
+
+    /** A JSON string is also a valid YAML string. */
+    private static String quoted(Path path) {
+        return Json.compact(new TextNode(path.toString()));
+    }
+}

@@ -1,0 +1,106 @@
+package io.gramme.cli.local;
+
+import io.gramme.ring.names.DnsCache;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.ServerSocket;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Inspects the network addresses and ports of the local machine. */
+public final class ThisMachine {
+    /** Virtual interfaces that only connect this machine to its own containers. */
+    private static final Pattern INWARD = Pattern.compile("(docker|br-|veth|virbr|cni|flannel|cali|lxc|podman).*");
+
+    private static final String WILDCARD = "0.0.0.0";
+
+    private ThisMachine() {}
+
+    /** Whether a host is this machine. A name must resolve to a local address, as the peers also require. */
+    public static boolean is(String host) {
+        try {
+            for (InetAddress address : InetAddress.getAllByName(host)) {
+                if (address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (UnknownHostException | SocketException unknown) {
+            return false;
+        }
+    }
+
+    /** Whether the host is a loopback address. */
+    public static boolean isLoopback(String host) {
+        return host.equals("::1") || (host.startsWith("127.") && DnsCache.isAddress(host));
+    }
+
+    /** The local addresses that other machines can probably reach. */
+    public static List<String> addresses() {
+        List<String> found = new ArrayList<>();
+        try {
+            for (NetworkInterface card : Collections.list(NetworkInterface.getNetworkInterfaces())) {
+                if (card.isUp()
+                        && !card.isLoopback()
+                        && !INWARD.matcher(card.getName()).matches()) {
+                    for (InetAddress address : Collections.list(card.getInetAddresses())) {
+                        if (!address.isLinkLocalAddress()) {
+                            found.add(address.getHostAddress().replaceFirst("%.*", ""));
+                        }
+                    }
+                }
+            }
+        } catch (SocketException hidden) {
+            // The interfaces cannot be listed, so the user has to supply an address.
+        }
+        // List IPv4 addresses first, because they are more familiar.
+        found.sort((one, other) -> Boolean.compare(one.indexOf(':') >= 0, other.indexOf(':') >= 0));
+        return found;
+    }
+
+    /** The address to bind for a host. A name gets the wildcard address, because its DNS record may change. */
+    public static String listenAt(String host) {
+        return DnsCache.isAddress(host) ? host : WILDCARD;
+    }
+
+    /** The first port of the range that is in use, or 0. The last port is also checked for UDP. */
+    public static int taken(String host, int firstPort, int count) {
+        InetAddress address;
+        try {
+            address = InetAddress.getByName(listenAt(host));
+        } catch (UnknownHostException impossible) {
+            return 0;
+        }
+        for (int port = firstPort; port < firstPort + count; port++) {
+            if (!isFree(address, port, port == firstPort + count - 1)) {
+                return port;
+            }
+        }
+        return 0;
+    }
+
+    static boolean isFree(InetAddress at, int port, boolean alsoUdp) {
+        InetSocketAddress address = new InetSocketAddress(at, port);
+        try (ServerSocket tcp = new ServerSocket()) {
+            tcp.setReuseAddress(true);
+            tcp.bind(address);
+        } catch (IOException inUse) {
+            return false;
+        }
+        if (!alsoUdp) {
+            return true;
+        }
+        try (DatagramSocket udp = new DatagramSocket(address)) {
+            return udp.isBound();
+        } catch (SocketException inUse) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,196 @@
+package io.gramme.cli.local;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.cli.api.AdminClient;
+import io.gramme.cli.api.Await;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.Credentials;
+import io.gramme.cli.api.NodeHttp;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.QueryStringBuilder;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.data.GetCommand;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The guided tour, which demonstrates Dynamo's guarantees on real processes. Each step verifies its claim and throws
+ * {@link CommandFailure} if the claim does not hold.
+ */
+public final class Tour {
+    private static final int WRITES = 25;
+    private static final Duration STARTING = Duration.ofMinutes(2);
+    private static final Duration SETTLING = Duration.ofMinutes(1);
+    private static final int NO_CONTENT = 204;
+    private static final int SEVERAL = 300;
+    /** A request may fail once before a node failure is detected. One retry is guaranteed to be enough. */
+    private static final int TRIES = 2;
+
+    private final CliContext tool;
+    private final LocalCluster cluster;
+    private final NodeHttp http;
+    private int step;
+
+    public Tour(CliContext tool, LocalCluster cluster) {
+        this.tool = tool;
+        this.cluster = cluster;
+        this.http = new NodeHttp(tool.timeoutOr(Duration.ofSeconds(5)));
+    }
+
+    public void play() throws IOException {
+        founding();
+        firstWrite();
+        nodeDies();
+        nodeReturns();
+        concurrentWrites();
+        tool.console().line(tool.console().good("\nEvery step was checked; nothing was lost."));
+    }
+
+    private void founding() throws IOException {
+        step("Three equal nodes form a cluster");
+        for (LocalNode node : cluster.nodes()) {
+            cluster.start(node);
+        }
+        cluster.awaitReady(tool.timeoutOr(STARTING), Credentials.NONE);
+        for (LocalNode node : cluster.nodes()) {
+            say(node.name() + "  data " + node.data() + "  admin " + node.admin() + "  process "
+                    + node.process().map(ProcessHandle::pid).orElse(-1L));
+        }
+        done("all three are ready and have discovered each other");
+    }
+
+    private void firstWrite() {
+        step("A write at one node, a read at another");
+        CliResponse written = put("1", "greeting", "hello", null);
+        say("PUT demo/greeting at n1: durable on " + written.header("Gramme-Durable"));
+        String read = get("3", "greeting");
+        check(read.equals("hello"), "n3 returned '" + read + "' instead of 'hello'");
+        done("GET demo/greeting at n3: " + read);
+    }
+
+    private void nodeDies() throws IOException {
+        step("kill -9 of n2: reads and writes continue");
+        cluster.stop(cluster.node("2"), true);
+        String read = get("1", "greeting");
+        check(read.equals("hello"), "after the kill, n1 returned '" + read + "' instead of 'hello'");
+        for (int i = 0; i < WRITES; i++) {
+            put(i % 2 == 0 ? "1" : "3", "while-away-" + i, "value " + i, null);
+        }
+        for (int i = 0; i < WRITES; i++) {
+            check(
+                    get(i % 2 == 0 ? "3" : "1", "while-away-" + i).equals("value " + i),
+                    "while-away-" + i + " cannot be read back");
+        }
+        say(WRITES + " writes and " + WRITES + " reads succeeded");
+        Await.until(
+                "no hints are stored for n2",
+                ExitCodes.ERROR,
+                SETTLING,
+                () -> hints() > 0 ? "" : "n1 and n3 report no pending hints");
+        done(hints() + " hints for n2 are pending on n1 and n3");
+    }
+
+    private void nodeReturns() throws IOException {
+        step("n2 returns and receives the writes it missed");
+        cluster.start(cluster.node("2"));
+        cluster.awaitReady(tool.timeoutOr(STARTING), Credentials.NONE);
+        Await.until(
+                "hints are left", ExitCodes.ERROR, SETTLING, () -> hints() == 0 ? "" : hints() + " hints are pending");
+        say("no hints are left");
+        for (int i = 0; i < WRITES; i++) {
+            CliResponse answer =
+                    retried("2", CliRequest.get("/v1/kv/demo/while-away-" + i + new QueryStringBuilder().add("r", 3)));
+            check(
+                    text(answer).equals("value " + i),
+                    "while-away-" + i + " with r=3 at n2: " + answer.status() + " " + text(answer));
+        }
+        done("all " + WRITES + " missed writes can be read at n2, from all three replicas");
+    }
+
+    private void concurrentWrites() {
+        step("Two concurrent writes to one key");
+        put("1", "cart", "apples", null);
+        put("3", "cart", "pears", null);
+        CliResponse both = retried("2", CliRequest.get("/v1/kv/demo/cart"));
+        check(
+                both.status() == SEVERAL,
+                "the read after two concurrent writes returned " + both.status() + " instead of 300");
+        JsonNode siblings = both.json().path("siblings");
+        check(siblings.size() == 2, "there are " + siblings.size() + " siblings instead of 2");
+        siblings.forEach(sibling -> say("sibling " + sibling.path("tag").asText() + ": " + GetCommand.value(sibling)));
+        put("1", "cart", "apples and pears", both.header("Gramme-Context"));
+        String read = get("3", "cart");
+        check(read.equals("apples and pears"), "after resolving, n3 returned '" + read + "'");
+        done("neither was lost; a write with the context of both replaces them: " + read);
+    }
+
+    private CliResponse put(String node, String key, String value, @Nullable String context) {
+        Map<String, String> headers = new LinkedHashMap<>();
+        headers.put("Content-Type", "text/plain");
+        headers.put("Idempotency-Key", cluster.directory().getFileName() + "/" + key + "/" + value);
+        if (context != null) {
+            headers.put("Gramme-Context", context);
+        }
+        byte[] body = value.getBytes(StandardCharsets.UTF_8);
+        CliResponse answer = retried(node, new CliRequest("PUT", "/v1/kv/demo/" + key, headers, body));
+        check(answer.status() == NO_CONTENT, "PUT demo/" + key + " at n" + node + ": " + failure(answer));
+        return answer;
+    }
+
+    private String get(String node, String key) {
+        CliResponse answer = retried(node, CliRequest.get("/v1/kv/demo/" + key));
+        check(answer.status() == 200, "GET demo/" + key + " at n" + node + ": " + failure(answer));
+        return text(answer);
+    }
+
+    private CliResponse retried(String node, CliRequest ask) {
+        LocalNode asked = cluster.node(node);
+        CliResponse answer = http.send(asked.data(), ask);
+        for (int i = 1; i < TRIES && answer.status() >= 503; i++) {
+            Await.pause();
+            answer = http.send(asked.data(), ask);
+        }
+        return answer;
+    }
+
+    private long hints() {
+        long pending = 0;
+        for (LocalNode node : cluster.running()) {
+            pending += Math.max(0, AdminClient.hintsAt(http, node.admin()));
+        }
+        return pending;
+    }
+
+    private static String text(CliResponse answer) {
+        return new String(answer.body(), StandardCharsets.UTF_8);
+    }
+
+    private static String failure(CliResponse answer) {
+        return answer.isGood() ? "status " + answer.status() : answer.failure().getMessage() + "";
+    }
+
+    private static void check(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new CommandFailure(ExitCodes.ERROR, otherwise);
+        }
+    }
+
+    private void step(String title) {
+        step++;
+        tool.console().line((step == 1 ? "" : "\n") + tool.console().bold(step + ". " + title));
+    }
+
+    private void say(String text) {
+        tool.console().line("   " + text);
+    }
+
+    private void done(String text) {
+        tool.console().line("   " + tool.console().good("ok") + " " + text);
+    }
+}

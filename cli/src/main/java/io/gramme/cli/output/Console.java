@@ -1,0 +1,181 @@
+package io.gramme.cli.output;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.yaml.snakeyaml.DumperOptions;
+import org.yaml.snakeyaml.Yaml;
+
+/** Writes a command's output: data to stdout in the selected format, and everything else to stderr. */
+public final class Console {
+    /** The output formats. */
+    public enum Format {
+        table,
+        json,
+        yaml,
+        ndjson
+    }
+
+    private final PrintStream out;
+    private final PrintStream err;
+    private final CliContext options;
+
+    public Console(PrintStream out, PrintStream err, CliContext options) {
+        this.out = out;
+        this.err = err;
+        this.options = options;
+    }
+
+    public PrintStream out() {
+        return out;
+    }
+
+    public PrintStream err() {
+        return err;
+    }
+
+    public boolean isTable() {
+        return options.format == Format.table;
+    }
+
+    /** Writes a document in the selected format; {@code text} supplies the table format. */
+    public void document(JsonNode json, Supplier<String> text) {
+        switch (options.format) {
+            case table -> out.print(text.get());
+            case json -> out.println(Json.pretty(json));
+            case yaml -> out.print(yaml(json));
+            case ndjson -> rows(json).forEachRemaining(row -> out.println(Json.compact(row)));
+        }
+        out.flush();
+    }
+
+    private static String yaml(JsonNode json) {
+        DumperOptions style = new DumperOptions();
+        style.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
+        return new Yaml(style).dump(Json.plain(json));
+    }
+
+    /** Writes one document of a stream: a line of JSON, or a YAML document. */
+    public void event(JsonNode json) {
+        if (options.format == Format.yaml) {
+            out.print("---\n" + yaml(json));
+        } else {
+            out.println(Json.compact(json));
+        }
+        out.flush();
+    }
+
+    /** The NDJSON lines: the items of an array or of an object's only array, or else the document itself. */
+    private static Iterator<JsonNode> rows(JsonNode json) {
+        if (json.isArray()) {
+            return json.elements();
+        }
+        List<JsonNode> arrays = new ArrayList<>();
+        json.forEach(field -> {
+            if (field.isArray()) {
+                arrays.add(field);
+            }
+        });
+        return arrays.size() == 1 ? arrays.get(0).elements() : List.of(json).iterator();
+    }
+
+    /** Writes bytes unchanged. On a terminal, adds a final newline if it is missing. */
+    public void raw(byte[] bytes) {
+        out.write(bytes, 0, bytes.length);
+        boolean ended = bytes.length > 0 && bytes[bytes.length - 1] == '\n';
+        if (CliContext.isTerminal() && !ended) {
+            out.println();
+        }
+        out.flush();
+    }
+
+    /** Writes a line of data to stdout. */
+    public void line(String text) {
+        out.println(text);
+        out.flush();
+    }
+
+    /** Reports the success of a command that has no data: as a note in table format, otherwise as a document. */
+    public void done(String text) {
+        if (isTable()) {
+            note(text);
+        } else {
+            document(Json.object().put("done", text), () -> "");
+        }
+    }
+
+    /** Writes an informational message, unless {@code --quiet} is set. */
+    public void note(String text) {
+        if (!options.quiet) {
+            err.println(text);
+        }
+    }
+
+    /** Writes a message to stderr unchanged, even with {@code --quiet}. */
+    public void error(String text) {
+        err.println(text);
+    }
+
+    /** Writes a message only with {@code --verbose}. */
+    public void detail(String text) {
+        if (options.verbose) {
+            err.println(text);
+        }
+    }
+
+    /** Suggests the next step. */
+    public void next(String text) {
+        note(dim("next: " + text));
+    }
+
+    public void warn(String text) {
+        err.println(coloured(isErrColoured(), "33", "! ") + text);
+    }
+
+    /** Reports a failure. Prints nothing if the reader of stdout closed the pipe. */
+    public void fail(CommandFailure failure) {
+        if (failure.exitCode() == ExitCodes.NO_READER) {
+            return;
+        }
+        err.println(coloured(isErrColoured(), "31", "gramme: ") + failure.getMessage());
+        if (failure.next() != null) {
+            next(failure.next());
+        }
+    }
+
+    /** The stream for progress bars: stderr if it is a terminal and {@code --quiet} is not set. */
+    Optional<PrintStream> progress() {
+        return options.quiet || !Boolean.getBoolean("gramme.errTerminal") ? Optional.empty() : Optional.of(err);
+    }
+
+    public String good(String text) {
+        return coloured(options.isColoured(), "32", text);
+    }
+
+    String bad(String text) {
+        return coloured(options.isColoured(), "31", text);
+    }
+
+    public String bold(String text) {
+        return coloured(options.isColoured(), "1", text);
+    }
+
+    private String dim(String text) {
+        return coloured(isErrColoured(), "2", text);
+    }
+
+    private boolean isErrColoured() {
+        return options.mayColour() && Boolean.getBoolean("gramme.errTerminal");
+    }
+
+    private static String coloured(boolean wanted, String code, String text) {
+        return wanted ? "\u001b[" + code + "m" + text + "\u001b[0m" : text;
+    }
+}

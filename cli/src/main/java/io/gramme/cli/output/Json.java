@@ -1,0 +1,104 @@
+package io.gramme.cli.output;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.client.transport.StoredJson;
+import java.io.IOException;
+import java.util.Map;
+
+/** JSON parsing and formatting. A separate class, so that printing a raw value never loads the JSON library. */
+public final class Json {
+    /** Preserves the exact digits of numbers, because a document may be a user's value. */
+    private static final ObjectMapper MAPPER = new ObjectMapper()
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
+
+    private Json() {}
+
+    public static ObjectNode object() {
+        return MAPPER.createObjectNode();
+    }
+
+    public static ArrayNode array() {
+        return MAPPER.createArrayNode();
+    }
+
+    /** Converts maps, lists, strings and numbers to a JSON tree. */
+    public static JsonNode of(Object plain) {
+        return MAPPER.valueToTree(plain);
+    }
+
+    public static JsonNode read(byte[] bytes) throws IOException {
+        return MAPPER.readTree(bytes);
+    }
+
+    public static JsonNode read(String text) throws IOException {
+        return MAPPER.readTree(text);
+    }
+
+    /** Parses a response that contains stored values, which {@link StoredJson} preserves exactly. */
+    public static JsonNode stored(CliResponse answer) {
+        try {
+            return StoredJson.read(answer.body());
+        } catch (IOException notJson) {
+            return answer.json();
+        }
+    }
+
+    /** Formats a document on one line. */
+    public static String compact(JsonNode json) {
+        try {
+            return MAPPER.writeValueAsString(json);
+        } catch (JsonProcessingException impossible) {
+            throw new IllegalStateException("cannot serialize a JSON tree", impossible);
+        }
+    }
+
+    /** Formats a document with indentation. */
+    public static String pretty(JsonNode json) {
+        try {
+            return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(json);
+        } catch (JsonProcessingException impossible) {
+            throw new IllegalStateException("cannot serialize a JSON tree", impossible);
+        }
+    }
+
+    /** Converts a document, including stored values, to maps, lists and scalars. */
+    static Object plain(JsonNode json) {
+        try {
+            return MAPPER.readValue(compact(json), Object.class);
+        } catch (JsonProcessingException impossible) {
+            throw new IllegalStateException("cannot convert a JSON tree", impossible);
+        }
+    }
+
+    /** Formats a document as indented {@code name: value} lines, for data that has no fixed columns. */
+    public static String outline(JsonNode json) {
+        return outline(json, "");
+    }
+
+    private static String outline(JsonNode json, String indent) {
+        StringBuilder out = new StringBuilder();
+        for (Map.Entry<String, JsonNode> field : json.properties()) {
+            JsonNode value = field.getValue();
+            out.append(indent).append(field.getKey());
+            if (value.isObject() && !value.isEmpty()) {
+                out.append('\n').append(outline(value, indent + "  "));
+            } else if (value.isArray() && !value.isEmpty() && value.get(0).isObject()) {
+                out.append('\n');
+                value.forEach(item -> out.append(indent).append("  -\n").append(outline(item, indent + "    ")));
+            } else {
+                out.append(": ")
+                        .append(value.isValueNode() ? value.asText() : compact(value))
+                        .append('\n');
+            }
+        }
+        return out.toString();
+    }
+}

@@ -1,0 +1,39 @@
+package io.gramme.cli.setup;
+
+import io.gramme.cli.certificates.CertificateAuthority;
+import io.gramme.cli.certificates.IssuedCertificate;
+import io.gramme.cli.certificates.Kind;
+import io.gramme.cli.certificates.Pem;
+import io.gramme.cli.command.PrivateFiles;
+import io.gramme.client.tls.PemFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+
+/** Reads and writes a certificate authority (CA) in a directory: its public certificate and private key. */
+final class CaFiles {
+    static final String CERTIFICATE = "ca.crt";
+    static final String KEY = "ca.key";
+
+    private CaFiles() {}
+
+    static IssuedCertificate read(Path folder) throws IOException {
+        return new IssuedCertificate(
+                PemFile.read(folder.resolve(CERTIFICATE)).certificates().get(0),
+                PemFile.read(folder.resolve(KEY)).key());
+    }
+
+    /** Returns the CA that {@code gramme cert authority} created in the directory, or else a new one. */
+    static CertificateAuthority readOrMake(Path folder, String name) throws IOException {
+        Instant now = Instant.now();
+        return Files.exists(folder.resolve(KEY))
+                ? new CertificateAuthority(read(folder), now)
+                : CertificateAuthority.make("Gramme " + name, Kind.AUTHORITY.days(), now);
+    }
+
+    static void write(Path folder, IssuedCertificate authority) throws IOException {
+        PrivateFiles.write(folder.resolve(KEY), Pem.text(authority.key()));
+        PrivateFiles.publish(folder.resolve(CERTIFICATE), Pem.text(authority.certificate()));
+    }
+}

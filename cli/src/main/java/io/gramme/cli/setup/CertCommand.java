@@ -1,0 +1,215 @@
+package io.gramme.cli.setup;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.certificates.CertificateAuthority;
+import io.gramme.cli.certificates.CertificateText;
+import io.gramme.cli.certificates.IssuedCertificate;
+import io.gramme.cli.certificates.Kind;
+import io.gramme.cli.certificates.Pem;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.PrivateFiles;
+import io.gramme.cli.output.Json;
+import io.gramme.client.tls.PemFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ScopeType;
+
+/** Issues certificates for clusters that have no certificate authority (CA) of their own. */
+@Command(name = "cert", description = "Creates a certificate authority (CA) and issues node and client certificates.")
+public final class CertCommand {
+    private static final String FORCE = "Overwrites existing files.";
+    private static final String TO = "Output directory (default: the current directory).";
+    private static final String LOCALHOST = "localhost";
+
+    private final CliContext tool;
+
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            scope = ScopeType.INHERIT,
+            description = "Directory of the CA's ca.crt and ca.key (default: ~/.gramme/node, as used by gramme init).")
+    Path directory = InstalledNode.usualFolder();
+
+    @Option(
+            names = "--days",
+            paramLabel = "N",
+            scope = ScopeType.INHERIT,
+            description = "Validity in days (default: 3650 for a CA, 365 for others, unchanged for a renewal).")
+    @Nullable
+    Integer days;
+
+    public CertCommand(CliContext tool) {
+        this.tool = tool;
+    }
+
+    public CommandLine commandLine() {
+        return new CommandLine(this);
+    }
+
+    @Command(
+            name = "authority",
+            description = "Creates a certificate authority. Distribute ca.crt; keep ca.key secret.")
+    int authority(
+            @Option(names = "--name", paramLabel = "NAME", description = "Name of the CA (default: Gramme).") @Nullable
+                    String name,
+            @Option(names = "--force", description = FORCE) boolean force)
+            throws IOException {
+        free(directory.resolve(CaFiles.KEY), force);
+        free(directory.resolve(CaFiles.CERTIFICATE), force);
+        PrivateFiles.makeFolder(directory);
+        CertificateAuthority made =
+                CertificateAuthority.make(name == null ? "Gramme" : name, daysOr(Kind.AUTHORITY.days()), Instant.now());
+        CaFiles.write(directory, made.own());
+        tool.console().done("created " + directory.resolve(CaFiles.CERTIFICATE) + " and its key, ca.key");
+        tool.console().next("gramme cert node HOST for each node; give ca.crt to clients (--ca)");
+        return ExitCodes.OK;
+    }
+
+    @Command(name = "node", description = "Creates HOST.crt and HOST.key for a node.")
+    int node(
+            @Parameters(
+                            arity = "1..*",
+                            paramLabel = "HOST",
+                            description = "All host names and addresses that clients use to reach the node.")
+                    List<String> hosts,
+            @Option(names = "--to", paramLabel = "DIR", description = TO) @Nullable Path folder,
+            @Option(names = "--force", description = FORCE) boolean force)
+            throws IOException {
+        List<String> names = hosts.stream().map(CertCommand::host).toList();
+        Path files = issue(Kind.NODE, names, folder, force);
+        tool.console().next("in the node's gramme.yaml: tls: {cert: " + files + ".crt, key: " + files + ".key}");
+        return ExitCodes.OK;
+    }
+
+    @Command(
+            name = "client",
+            description = "Creates NAME.crt and NAME.key for a client of nodes that require mutual TLS.")
+    int client(
+            @Parameters(paramLabel = "NAME", description = "Name of the person or program.") String name,
+            @Option(names = "--to", paramLabel = "DIR", description = TO) @Nullable Path folder,
+            @Option(names = "--force", description = FORCE) boolean force)
+            throws IOException {
+        if (!name.matches("[\\p{L}\\p{N}_][\\p{L}\\p{N} ._@-]{0,63}")) {
+            throw new CommandFailure(
+                    ExitCodes.USAGE, "invalid client name; use up to 64 letters, digits, spaces and . _ - @");
+        }
+        Path files = issue(Kind.CLIENT, List.of(name), folder, force);
+        tool.console().next("gramme cluster status --cert " + files + ".crt --key " + files + ".key");
+        return ExitCodes.OK;
+    }
+
+    /**
+     * Issues a certificate and writes it with its key.
+     *
+     * @param folder the output directory, or {@code null} for the current directory
+     * @return the path of the two files, without extension
+     */
+    private Path issue(Kind kind, List<String> names, @Nullable Path folder, boolean force) throws IOException {
+        String name = names.get(0).replace('*', '_').replace(' ', '_');
+        Path files = folder == null ? Path.of(name) : folder.resolve(name);
+        Path certificate = Path.of(files + ".crt");
+        Path key = Path.of(files + ".key");
+        free(certificate, force);
+        free(key, force);
+        write(opened().issue(kind, names, daysOr(kind.days())), certificate, key);
+        return files;
+    }
+
+    private void write(IssuedCertificate issued, Path certificate, Path key) throws IOException {
+        // Write the key first, so that a process that watches the certificate finds both files.
+        PrivateFiles.write(key, Pem.text(issued.key()));
+        PrivateFiles.publish(certificate, Pem.text(issued.certificate()));
+        tool.console().done("created " + certificate + " and " + key + ", valid until " + end(issued.certificate()));
+    }
+
+    @Command(name = "renew", description = "Renews a certificate with a new validity period and the same key.")
+    int renew(
+            @Parameters(paramLabel = "FILE", description = "The certificate to renew; ca.crt renews the CA's own.")
+                    Path file,
+            @Option(names = "--new-key", description = "Also generates a new key, in the .key file of the same name.")
+                    boolean newKey)
+            throws IOException {
+        X509Certificate old = PemFile.read(file).certificates().get(0);
+        CertificateAuthority authority = opened();
+        Instant from = old.getNotBefore().toInstant();
+        int before = (int) Duration.between(from, old.getNotAfter().toInstant()).toDays();
+        if (!newKey) {
+            X509Certificate renewed = authority.renew(old, daysOr(before));
+            PrivateFiles.publish(file, Pem.text(renewed));
+            tool.console().done(file + " is valid until " + end(renewed));
+        } else if (Kind.of(old) == Kind.AUTHORITY) {
+            throw new CommandFailure(
+                    ExitCodes.USAGE,
+                    "cannot renew a CA with a new key: the certificates that it has signed would no longer be trusted",
+                    "create a second CA with gramme cert authority --dir DIR, and trust both while the nodes migrate");
+        } else {
+            String name = String.valueOf(file.getFileName()).replaceFirst("\\.[^.]*$", "");
+            write(authority.renewWithNewKey(old, daysOr(before)), file, file.resolveSibling(name + ".key"));
+        }
+        return ExitCodes.OK;
+    }
+
+    @Command(name = "show", description = "Shows the purpose and validity of the certificates in a file.")
+    int show(@Parameters(paramLabel = "FILE", description = "A PEM file.") Path file) throws IOException {
+        ObjectNode document = Json.object();
+        ArrayNode all = document.putArray("certificates");
+        StringJoiner text = new StringJoiner("\n");
+        for (X509Certificate certificate : PemFile.read(file).certificates()) {
+            ObjectNode one = all.addObject();
+            CertificateText.of(certificate).forEach(one::put);
+            text.add(Json.outline(one));
+        }
+        tool.console().document(document, text::toString);
+        return ExitCodes.OK;
+    }
+
+    private CertificateAuthority opened() throws IOException {
+        if (!Files.exists(directory.resolve(CaFiles.KEY))) {
+            throw new CommandFailure(
+                    ExitCodes.NOT_FOUND,
+                    "no certificate authority found in " + directory,
+                    "run this on the machine where gramme init was run, or create a CA with gramme cert authority");
+        }
+        return new CertificateAuthority(CaFiles.read(directory), Instant.now());
+    }
+
+    private int daysOr(int usual) {
+        int wanted = days == null ? usual : days;
+        if (wanted < 1 || wanted > 36_500) {
+            throw new CommandFailure(ExitCodes.USAGE, "--days must be between 1 and 36500");
+        }
+        return wanted;
+    }
+
+    /** Accepts wildcard names. Keeps localhost as a name, because clients verify the name that they connect to. */
+    private static String host(String text) {
+        if (text.strip().equalsIgnoreCase(LOCALHOST)) {
+            return LOCALHOST;
+        }
+        return text.startsWith("*.") ? "*." + HostName.read(text.substring(2)) : HostName.read(text);
+    }
+
+    private static void free(Path file, boolean force) {
+        if (Files.exists(file) && !force) {
+            throw new CommandFailure(ExitCodes.CONFLICT, file + " already exists", "use --force to overwrite it");
+        }
+    }
+
+    private static String end(X509Certificate certificate) {
+        return certificate.getNotAfter().toInstant().toString().substring(0, 10);
+    }
+}

@@ -1,0 +1,181 @@
+package io.gramme.cli.setup;
+
+import io.gramme.cli.certificates.Keys;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32;
+import java.util.zip.DataFormatException;
+import java.util.zip.Deflater;
+import java.util.zip.Inflater;
+
+/**
+ * Encodes a {@link NodeSetup} as one word for pasting: the base64url encoding of a version, a length, the deflated
+ * fields and a checksum. The version's leading zero bits make the code start with a letter, so it is never parsed as an
+ * option.
+ */
+final class JoinCode {
+    private static final int VERSION = 1;
+    private static final int HEAD = 3;
+    private static final int CHECKSUM = 4;
+    private static final int MOST_BYTES = 64 << 10;
+    private static final int SECRET_BYTES = 32;
+    private static final int MAX_INITIAL_MEMBERS = 64;
+
+    /** Matches a complete join command, in case the user pasted more than the code. */
+    private static final Pattern COMMAND = Pattern.compile("(?:\\S*gramme\\s+)?join\\s+(.*)", Pattern.DOTALL);
+
+    private JoinCode() {}
+
+    static String of(NodeSetup setup) {
+        byte[] fields = deflated(fields(setup));
+        ByteBuffer code = ByteBuffer.allocate(HEAD + fields.length + CHECKSUM);
+        code.put((byte) VERSION).putShort((short) fields.length).put(fields);
+        code.putInt(checksum(code.array(), code.position()));
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(code.array());
+    }
+
+    /**
+     * Decodes a pasted code.
+     *
+     * @throws CommandFailure if the code is truncated or altered
+     */
+    static NodeSetup read(String pasted) {
+        Matcher command = COMMAND.matcher(pasted.strip());
+        // A terminal may have wrapped the code over several lines.
+        String text = (command.matches() ? command.group(1) : pasted).replaceAll("\\s+", "");
+        byte[] code;
+        try {
+            // A single trailing character is not valid base64. Drop it, so that truncation is reported below.
+            code = Base64.getUrlDecoder().decode(text.length() % 4 == 1 ? text.substring(0, text.length() - 1) : text);
+        } catch (IllegalArgumentException foreign) {
+            throw wrong("invalid join code: it contains illegal characters");
+        }
+        if (code.length < HEAD + CHECKSUM) {
+            throw wrong("invalid or truncated join code: only " + text.length() + " characters");
+        }
+        int whole = HEAD + (ByteBuffer.wrap(code).getShort(1) & 0xffff) + CHECKSUM;
+        if (code.length < whole) {
+            throw wrong("the join code is truncated: " + text.length() + " of " + length(whole)
+                    + " characters are present");
+        }
+        int sum = ByteBuffer.wrap(code).getInt(code.length - CHECKSUM);
+        boolean same =
+                Base64.getUrlEncoder().withoutPadding().encodeToString(code).equals(text);
+        if (code.length > whole || sum != checksum(code, code.length - CHECKSUM) || !same) {
+            throw wrong("the join code is damaged: a character was changed or appended");
+        }
+        if (code[0] != VERSION) {
+            throw new CommandFailure(
+                    ExitCodes.USAGE,
+                    "the join code was created by a different release",
+                    "install the same release on all machines");
+        }
+        try {
+            return setup(inflated(Arrays.copyOfRange(code, HEAD, code.length - CHECKSUM)));
+        } catch (IOException | DataFormatException impossible) {
+            throw wrong("the join code cannot be read: " + impossible.getMessage());
+        }
+    }
+
+    private static CommandFailure wrong(String what) {
+        return new CommandFailure(
+                ExitCodes.USAGE, what, "copy the whole line that gramme init printed for this machine");
+    }
+
+    /** The number of base64 characters for the given number of bytes. */
+    private static int length(int bytes) {
+        return (bytes * 4 + 2) / 3;
+    }
+
+    private static int checksum(byte[] code, int length) {
+        CRC32 sum = new CRC32();
+        sum.update(code, 0, length);
+        return (int) sum.getValue();
+    }
+
+    private static byte[] fields(NodeSetup setup) {
+        NodeSetup.Cluster cluster = setup.cluster();
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            out.writeUTF(cluster.name());
+            out.writeShort(cluster.basePort());
+            out.writeByte(cluster.initialMembers().size());
+            for (String initialMember : cluster.initialMembers()) {
+                out.writeUTF(initialMember);
+            }
+            out.writeUTF(setup.name());
+            out.writeUTF(setup.zone());
+            out.writeUTF(setup.host());
+            for (byte[] part : List.of(cluster.authority(), setup.certificate())) {
+                out.writeShort(part.length);
+                out.write(part);
+            }
+            out.write(setup.key());
+            out.write(cluster.secret());
+            out.write(cluster.token());
+        } catch (IOException neverInMemory) {
+            throw new UncheckedIOException(neverInMemory);
+        }
+        return bytes.toByteArray();
+    }
+
+    private static NodeSetup setup(byte[] fields) throws IOException {
+        DataInputStream in = new DataInputStream(new ByteArrayInputStream(fields));
+        String cluster = in.readUTF();
+        int port = in.readUnsignedShort();
+        String[] initialMembers = new String[Math.min(MAX_INITIAL_MEMBERS, in.readUnsignedByte())];
+        for (int i = 0; i < initialMembers.length; i++) {
+            initialMembers[i] = in.readUTF();
+        }
+        String name = in.readUTF();
+        String zone = in.readUTF();
+        String host = in.readUTF();
+        byte[] authority = in.readNBytes(in.readUnsignedShort());
+        byte[] certificate = in.readNBytes(in.readUnsignedShort());
+        byte[] key = in.readNBytes(Keys.LENGTH);
+        byte[] secret = in.readNBytes(SECRET_BYTES);
+        byte[] token = in.readNBytes(SECRET_BYTES);
+        return new NodeSetup(
+                new NodeSetup.Cluster(cluster, port, List.of(initialMembers), secret, token, authority),
+                name,
+                zone,
+                host,
+                certificate,
+                key);
+    }
+
+    private static byte[] deflated(byte[] fields) {
+        Deflater deflater = new Deflater(Deflater.BEST_COMPRESSION, true);
+        deflater.setInput(fields);
+        deflater.finish();
+        byte[] out = new byte[fields.length + 64];
+        int length = deflater.deflate(out);
+        deflater.end();
+        return Arrays.copyOf(out, length);
+    }
+
+    private static byte[] inflated(byte[] fields) throws DataFormatException {
+        Inflater inflater = new Inflater(true);
+        inflater.setInput(fields);
+        byte[] out = new byte[MOST_BYTES];
+        int length = inflater.inflate(out);
+        boolean isWhole = inflater.finished();
+        inflater.end();
+        if (!isWhole) {
+            throw new DataFormatException("the compressed data is incomplete or too long");
+        }
+        return Arrays.copyOf(out, length);
+    }
+}

@@ -1,0 +1,40 @@
+package io.gramme.cli.setup;
+
+import java.util.List;
+
+/**
+ * Everything that a machine needs to run a node of its cluster. {@code gramme init} creates it, and a join code carries
+ * it to each other machine.
+ *
+ * @param name the node's name
+ * @param host the name or address that peers and clients use to reach the node
+ * @param certificate the node's certificate, DER-encoded
+ * @param key the node's private key, as the raw scalar
+ */
+record NodeSetup(Cluster cluster, String name, String zone, String host, byte[] certificate, byte[] key) {
+    /**
+     * The settings that all nodes share.
+     *
+     * @param basePort the data port; the admin and peer ports are the next two
+     * @param initialMembers the hosts of the initial members
+     * @param secret the shared secret that authenticates peers
+     * @param token the administrator's access token
+     * @param authority the certificate of the cluster's CA, DER-encoded
+     */
+    record Cluster(
+            String name, int basePort, List<String> initialMembers, byte[] secret, byte[] token, byte[] authority) {
+        Cluster {
+            initialMembers = List.copyOf(initialMembers);
+        }
+    }
+
+    /** Whether this node is an initial member. Other nodes join the ring later, through a plan. */
+    boolean isInitialMember() {
+        return cluster.initialMembers().contains(host);
+    }
+
+    /** The address of one of the node's ports: 0 for data, 1 for admin, 2 for peers. */
+    String address(int port) {
+        return HostName.at(host, cluster.basePort() + port);
+    }
+}

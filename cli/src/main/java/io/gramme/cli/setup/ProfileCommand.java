@@ -1,0 +1,111 @@
+package io.gramme.cli.setup;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.Profiles;
+import io.gramme.cli.api.TargetCluster;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.Json;
+import io.gramme.cli.output.TextTable;
+import java.util.List;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** Manages connection profiles. */
+@Command(name = "profile", description = "Manages profiles: named sets of cluster addresses and credentials.")
+public final class ProfileCommand {
+    private final CliContext tool;
+
+    public ProfileCommand(CliContext tool) {
+        this.tool = tool;
+    }
+
+    public CommandLine commandLine() {
+        return new CommandLine(this);
+    }
+
+    @Command(name = "list", description = "Lists the profiles; * marks the active one.")
+    int list() {
+        Profiles profiles = Profiles.open();
+        ObjectNode document = Json.object();
+        ArrayNode all = document.putArray("profiles");
+        TextTable table = new TextTable("PROFILE", "ENDPOINTS", "ADMIN", "TOKEN FILE", "CA");
+        for (String name : profiles.names()) {
+            boolean used = name.equals(profiles.current());
+            ObjectNode one = all.addObject().put("name", name).put("inUse", used);
+            Profiles.SETTINGS.forEach(setting -> one.put(setting, profiles.setting(name, setting)));
+            table.row(
+                    used ? name + " *" : name,
+                    shown(profiles, name, "endpoints"),
+                    shown(profiles, name, "admin"),
+                    shown(profiles, name, "token-file"),
+                    shown(profiles, name, "ca"));
+        }
+        tool.console().document(document, table::text);
+        if (all.isEmpty()) {
+            tool.console().next("gramme profile set NAME endpoints=URL,URL");
+        }
+        return ExitCodes.OK;
+    }
+
+    private static String shown(Profiles profiles, String name, String setting) {
+        String value = profiles.setting(name, setting);
+        return value == null ? "-" : value;
+    }
+
+    @Command(name = "use", description = "Activates a profile; - deactivates the current one.")
+    int use(@Parameters(paramLabel = "NAME", description = "The profile.") String name) {
+        Profiles profiles = Profiles.open();
+        profiles.use(name.equals("-") ? null : profiles.chosen(name).orElse(null));
+        profiles.save();
+        tool.console().done(name.equals("-") ? "no profile is active" : "profile " + name + " is now active");
+        return ExitCodes.OK;
+    }
+
+    @Command(name = "set", description = "Creates or changes a profile; an empty VALUE removes a setting.")
+    int set(
+            @Parameters(index = "0", paramLabel = "NAME", description = "The profile.") String name,
+            @Parameters(
+                            index = "1..*",
+                            arity = "1..*",
+                            paramLabel = "SETTING=VALUE",
+                            description = "endpoints, admin, token-file, ca, cert or key.")
+                    List<String> settings) {
+        if (!name.matches("[A-Za-z0-9_-]+") || name.equals("-")) {
+            throw new CommandFailure(ExitCodes.USAGE, "invalid profile name; use only letters, digits, - and _");
+        }
+        Profiles profiles = Profiles.open();
+        for (String setting : settings) {
+            int sign = setting.indexOf('=');
+            String key = sign < 0 ? setting : setting.substring(0, sign);
+            if (sign < 0 || !Profiles.SETTINGS.contains(key)) {
+                throw new CommandFailure(
+                        ExitCodes.USAGE,
+                        "'" + setting
+                                + "' is not a profile setting; use endpoints=, admin=, token-file=, ca=, cert= or key=");
+            }
+            String value = setting.substring(sign + 1);
+            if (key.equals("endpoints") && !value.isEmpty()) {
+                List.of(value.split(",", -1)).forEach(TargetCluster::base);
+            }
+            profiles.set(name, key, value);
+        }
+        profiles.save();
+        tool.console().done("saved profile " + name);
+        tool.console().next("gramme profile use " + name);
+        return ExitCodes.OK;
+    }
+
+    @Command(name = "delete", description = "Deletes a profile.")
+    int delete(@Parameters(paramLabel = "NAME", description = "The profile.") String name) {
+        Profiles profiles = Profiles.open();
+        profiles.chosen(name);
+        profiles.delete(name);
+        profiles.save();
+        tool.console().done("deleted profile " + name);
+        return ExitCodes.OK;
+    }
+}

@@ -1,0 +1,151 @@
+package io.gramme.cli.setup;
+
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.gramme.cli.certificates.Keys;
+import io.gramme.cli.certificates.Pem;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.PrivateFiles;
+import io.gramme.cli.local.ManagedNodeDirectory;
+import io.gramme.cli.local.ThisMachine;
+import io.gramme.cli.output.Json;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Writes a node's directory for {@code gramme init} and {@code join}: configuration, secret, certificates, access
+ * tokens and a systemd unit. All paths are absolute, so the node can start from any working directory.
+ */
+final class SetupFiles {
+    static final String TOKEN = "admin.token";
+    static final String UNIT = "gramme.service";
+    static final String CERTIFICATE = "node.crt";
+    static final String KEY = "node.key";
+    static final String SECRET = "secret";
+    private static final String PREVIOUS_SECRET = "secret.previous";
+    private static final String TOKENS = "tokens.yaml";
+
+    private final Path folder;
+
+    /** @param folder the absolute path of an existing directory */
+    SetupFiles(Path folder) {
+        this.folder = folder;
+    }
+
+    void write(NodeSetup setup) throws IOException {
+        NodeSetup.Cluster cluster = setup.cluster();
+        String token = word(cluster.token());
+        write(SECRET, word(cluster.secret()) + "\n");
+        write(PREVIOUS_SECRET, "");
+        write(CaFiles.CERTIFICATE, Pem.text("CERTIFICATE", cluster.authority()));
+        write(CERTIFICATE, Pem.text("CERTIFICATE", setup.certificate()));
+        write(KEY, key(setup.key()));
+        write(TOKEN, token + "\n");
+        write(TOKENS, "- {name: admin, hash: \"sha256:" + sha256(token) + "\", allow: [read, write, admin]}\n");
+        write(UNIT, unit(setup));
+        // Written last, because this file marks the directory as a complete node.
+        write("gramme.yaml", configuration(setup));
+    }
+
+    private void write(String name, String text) throws IOException {
+        PrivateFiles.write(folder.resolve(name), text);
+    }
+
+    private String configuration(NodeSetup setup) {
+        NodeSetup.Cluster cluster = setup.cluster();
+        List<String> seeds = cluster.initialMembers().stream()
+                .map(initialMember -> quoted(HostName.at(initialMember, cluster.basePort() + 2)))
+                .toList();
+        String bound = ThisMachine.listenAt(setup.host());
+        return """
+                cluster:
+                  name: %s
+                  seeds: [%s]
+                  secretFile: %s
+                  previousSecretFile: %s
+                node: {name: %s, zone: %s, dataDir: %s}
+                listen:
+                  data: %s
+                  admin: %s
+                  peer: %s
+                  advertise: %s
+                tls: {cert: %s, key: %s}
+                auth: {tokensFile: %s}
+                """.formatted(
+                        quoted(cluster.name()),
+                        String.join(", ", seeds),
+                        here(SECRET),
+                        here(PREVIOUS_SECRET),
+                        quoted(setup.name()),
+                        quoted(setup.zone()),
+                        here("data"),
+                        quoted(HostName.at(bound, cluster.basePort())),
+                        quoted(HostName.at(bound, cluster.basePort() + 1)),
+                        quoted(HostName.at(bound, cluster.basePort() + 2)),
+                        quoted(setup.host()),
+                        here(CERTIFICATE),
+                        here(KEY),
+                        here(TOKENS));
+    }
+
+    private String here(String name) {
+        return quoted(folder.resolve(name).toString());
+    }
+
+    /** A JSON string is also a valid YAML string. */
+    private static String quoted(String text) {
+        return Json.compact(new TextNode(text));
+    }
+
+    /** Fills in the systemd unit template, which the packages also use. */
+    private String unit(NodeSetup setup) throws IOException {
+        try (InputStream text = Objects.requireNonNull(SetupFiles.class.getResourceAsStream(UNIT))) {
+            return new String(text.readAllBytes(), StandardCharsets.UTF_8)
+                    .replace(
+                            "{what}",
+                            "node " + setup.name() + " of " + setup.cluster().name())
+                    .replace("{user}", System.getProperty("user.name"))
+                    .replace("{java}", ofUnit(System.getProperty("java.home")))
+                    .replace(
+                            "{launcher}", ofUnit(ManagedNodeDirectory.launcher().toString()))
+                    .replace(
+                            "{configuration}",
+                            ofUnit(folder.resolve("gramme.yaml").toString()));
+        }
+    }
+
+    /** Escapes text for use between double quotes in a systemd unit. */
+    private static String ofUnit(String text) {
+        return text.replace("\\", "\\\\").replace("\"", "\\\"").replace("%", "%%");
+    }
+
+    /** Encodes bytes as hexadecimal text. */
+    static String word(byte[] bytes) {
+        return HexFormat.of().formatHex(bytes);
+    }
+
+    private static String key(byte[] number) {
+        try {
+            return Pem.text(Keys.ofNumber(number));
+        } catch (GeneralSecurityException impossible) {
+            throw new CommandFailure(
+                    ExitCodes.ERROR, "the node's private key cannot be used: " + impossible.getMessage());
+        }
+    }
+
+    private static String sha256(String text) {
+        try {
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+            return HexFormat.of().formatHex(hash);
+        } catch (GeneralSecurityException missing) {
+            throw new IllegalStateException("SHA-256 is not available", missing);
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package io.gramme.cli.setup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.cli.api.Credentials;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class InstalledNodeTest {
+    @TempDir
+    Path folder;
+
+    /** As the node itself understands its file. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "tls: {cert: a.crt, key: a.key} | https",
+                "tls: {cert: a.crt, key: a.key, mode: optional} | https",
+                "tls: {cert: a.crt, key: a.key, mode: off} | http",
+                "tls: {cert: a.crt, key: a.key, mode: 'OFF'} | http",
+                "tls: off | http",
+                "node: {name: n1} | http"
+            })
+    void isReachedAsItsSettingsSay(String line, String scheme) throws IOException {
+        Files.writeString(folder.resolve("gramme.yaml"), "listen: {data: '10.0.0.1:7070'}\n" + line + "\n");
+        assertThat(InstalledNode.in(folder).orElseThrow().data()).hasToString(scheme + "://10.0.0.1:7070");
+    }
+
+    /** With {@code tls.clientCa} nobody else is heard, and init and join would wait for themselves in vain. */
+    @Test
+    void isShownItsOwnCertificate() throws IOException {
+        Files.writeString(folder.resolve("gramme.yaml"), "tls: {cert: node.crt, key: node.key, clientCa: ca.crt}\n");
+        assertThat(InstalledNode.in(folder).orElseThrow().credentials()).isEqualTo(Credentials.NONE);
+        Path certificate = Files.createFile(folder.resolve("node.crt"));
+        Path key = Files.createFile(folder.resolve("node.key"));
+        assertThat(InstalledNode.in(folder).orElseThrow().credentials())
+                .isEqualTo(new Credentials(null, null, certificate, key));
+    }
+}

@@ -1,0 +1,126 @@
+package io.gramme.cli.setup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gramme.cli.certificates.CertificateAuthority;
+import io.gramme.cli.certificates.Keys;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.setup.ClusterInventory.Machine;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A join code brings over all that it was made from, or says that it does not. */
+class JoinCodePropertyTest {
+    private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+
+    private static NodeSetup real;
+
+    @BeforeAll
+    static void begin() {
+        List<Machine> machines = List.of(
+                new Machine("db1.shop.example.org", "a"),
+                new Machine("db2.shop.example.org", "b"),
+                new Machine("db3.shop.example.org", "c"));
+        CertificateAuthority authority = CertificateAuthority.make("Gramme shop", 3650, Instant.now());
+        real = ClusterInventory.begin("shop", 7070, machines, authority).setup(1);
+    }
+
+    @Test
+    void whatGoesInComesOut() {
+        Random random = new Random(4711);
+        for (int i = 0; i < 2_000; i++) {
+            String code = JoinCode.of(drawn(random));
+            assertThat(JoinCode.of(JoinCode.read(code))).isEqualTo(code);
+        }
+    }
+
+    private static NodeSetup drawn(Random random) {
+        List<String> initialMembers = new ArrayList<>();
+        for (int i = 0; i < 1 + random.nextInt(64); i++) {
+            initialMembers.add("db" + i + "." + random.nextInt());
+        }
+        NodeSetup.Cluster cluster = new NodeSetup.Cluster(
+                "shop" + random.nextInt(),
+                1 + random.nextInt(65_535),
+                initialMembers,
+                bytes(random, 32),
+                bytes(random, 32),
+                bytes(random, random.nextInt(900)));
+        return new NodeSetup(
+                cluster,
+                "n" + random.nextInt(64),
+                "z" + random.nextInt(),
+                "fd00::" + random.nextInt(9999),
+                bytes(random, random.nextInt(900)),
+                bytes(random, Keys.LENGTH));
+    }
+
+    private static byte[] bytes(Random random, int count) {
+        byte[] bytes = new byte[count];
+        random.nextBytes(bytes);
+        return bytes;
+    }
+
+    @Test
+    void aRealOneIsAWordOfAnEasyLength() {
+        String code = JoinCode.of(real);
+        assertThat(JoinCode.read(code)).usingRecursiveComparison().isEqualTo(real);
+        assertThat(code).hasSizeLessThan(1_500).matches("[A-Za-z][A-Za-z0-9_-]+");
+    }
+
+    @Test
+    void everyBeginningOfItIsToldAsCutOff() {
+        String code = JoinCode.of(real);
+        for (int length = 0; length < code.length(); length++) {
+            String part = code.substring(0, length);
+            assertThatThrownBy(() -> JoinCode.read(part))
+                    .as("%d characters", length)
+                    .isInstanceOf(CommandFailure.class)
+                    .hasMessageMatching(
+                            ".*(truncated: " + length + " of " + code.length() + "|invalid or truncated join code).*");
+        }
+    }
+
+    @Test
+    void everyChangedCharacterIsNoticed() {
+        noticesInEveryPlace("Az7_");
+        String code = JoinCode.of(real);
+        assertThatThrownBy(() -> JoinCode.read(code + "A")).hasMessageContaining("damaged");
+        assertThatThrownBy(() -> JoinCode.read("\u201c" + code)).hasMessageContaining("invalid join code");
+    }
+
+    @Test
+    @Tag("slow")
+    void whateverACharacterIsChangedTo() {
+        noticesInEveryPlace(LETTERS);
+    }
+
+    private static void noticesInEveryPlace(String letters) {
+        String code = JoinCode.of(real);
+        for (int at = 0; at < code.length(); at++) {
+            for (char letter : letters.toCharArray()) {
+                if (letter != code.charAt(at)) {
+                    String changed = code.substring(0, at) + letter + code.substring(at + 1);
+                    assertThatThrownBy(() -> JoinCode.read(changed))
+                            .as("%s at %d", letter, at)
+                            .isInstanceOf(CommandFailure.class)
+                            .hasMessageMatching(".*(damaged|is truncated).*");
+                }
+            }
+        }
+    }
+
+    @Test
+    void whatATerminalAddsDoesNotMatter() {
+        String code = JoinCode.of(real);
+        String broken = code.substring(0, 80) + "\n" + code.substring(80) + "\r\n";
+        assertThat(JoinCode.of(JoinCode.read(broken))).isEqualTo(code);
+        assertThat(JoinCode.of(JoinCode.read("  gramme join " + code))).isEqualTo(code);
+    }
+}
