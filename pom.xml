@@ -20,6 +20,7 @@
        client/spring-boot-starter -> client. dist has no code and assembles the node and cli jars. docker has only tests
        and depends on node. build has no code and checks sizes and names in all sources. -->
   <modules>
+    <module>common</module>
     <module>ring</module>
     <module>gossip</module>
     <module>node</module>
@@ -115,6 +116,11 @@
         <version>${opentelemetry.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.gramme</groupId>
+        <artifactId>gramme-common</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.gramme</groupId>
@@ -607,8 +613,8 @@
           </signaturesFiles>
           <excludes>
             <!-- Only these adapters may make nondeterministic calls (docs/adr/0001). -->
-            <exclude>io/gramme/node/runtime/vertx/**</exclude>
-            <exclude>io/gramme/node/runtime/nio/**</exclude>
+            <exclude>io/gramme/node/base/runtime/vertx/**</exclude>
+            <exclude>io/gramme/node/base/runtime/nio/**</exclude>
             <exclude>io/gramme/client/transport/**</exclude>
             <exclude>io/gramme/spring/boot/**</exclude>
             <exclude>io/gramme/cli/**</exclude>

@@ -20,6 +20,10 @@
   <dependencies>
     <dependency>
       <groupId>io.gramme</groupId>
+      <artifactId>gramme-common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.gramme</groupId>
       <artifactId>gramme-ring</artifactId>
     </dependency>
     <dependency>

@@ -25,6 +25,11 @@
       </dependency>
       <dependency>
         <groupId>io.gramme</groupId>
+        <artifactId>gramme-common</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.gramme</groupId>
         <artifactId>gramme-ring</artifactId>
         <version>${project.version}</version>
       </dependency>

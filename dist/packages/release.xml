@@ -67,10 +67,11 @@
   <!-- Adds the artifacts for applications and the checksums. -->
   <target name="finish">
     <copy todir="${gramme.release}" flatten="true">
-      <fileset dir="${gramme.root}" includes="client/target/gramme-client-${project.version}*.jar,ring/target/gramme-ring-${project.version}*.jar,client/spring-boot-starter/target/gramme-spring-boot-starter-${project.version}*.jar,client/target/*.cdx.json,ring/target/*.cdx.json,client/spring-boot-starter/target/*.cdx.json"/>
+      <fileset dir="${gramme.root}" includes="client/target/gramme-client-${project.version}*.jar,ring/target/gramme-ring-${project.version}*.jar,common/target/gramme-common-${project.version}*.jar,client/spring-boot-starter/target/gramme-spring-boot-starter-${project.version}*.jar,client/target/*.cdx.json,ring/target/*.cdx.json,common/target/*.cdx.json,client/spring-boot-starter/target/*.cdx.json"/>
     </copy>
     <copy file="${gramme.root}/client/target/.flattened-pom.xml" tofile="${gramme.release}/gramme-client-${project.version}.pom"/>
     <copy file="${gramme.root}/ring/target/.flattened-pom.xml" tofile="${gramme.release}/gramme-ring-${project.version}.pom"/>
+    <copy file="${gramme.root}/common/target/.flattened-pom.xml" tofile="${gramme.release}/gramme-common-${project.version}.pom"/>
     <copy file="${gramme.root}/client/bom/target/.flattened-pom.xml" tofile="${gramme.release}/gramme-bom-${project.version}.pom"/>
     <copy file="${gramme.root}/client/spring-boot-starter/target/.flattened-pom.xml" tofile="${gramme.release}/gramme-spring-boot-starter-${project.version}.pom"/>
     <delete>

@@ -2,7 +2,7 @@ package io.gramme.cli;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.gramme.ring.stream.Frame;
+import io.gramme.common.stream.Frame;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -2,11 +2,11 @@ package io.gramme.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.config.ConfigLoader;
-import io.gramme.node.config.ConfigResult;
-import io.gramme.node.config.ConfigResult.Loaded;
-import io.gramme.node.config.ConfigSources;
-import io.gramme.node.config.ConfigSources.TextFile;
+import io.gramme.node.base.config.ConfigLoader;
+import io.gramme.node.base.config.ConfigResult;
+import io.gramme.node.base.config.ConfigResult.Loaded;
+import io.gramme.node.base.config.ConfigSources;
+import io.gramme.node.base.config.ConfigSources.TextFile;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.Files;

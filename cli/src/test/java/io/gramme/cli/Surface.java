@@ -1,10 +1,10 @@
 package io.gramme.cli;
 
 import io.gramme.cli.api.CliContext;
-import io.gramme.node.config.ConfigLoader;
-import io.gramme.node.config.ConfigResult.Loaded;
-import io.gramme.node.config.ConfigSources;
-import io.gramme.node.metrics.dropwizard.MetricsReference;
+import io.gramme.node.base.config.ConfigLoader;
+import io.gramme.node.base.config.ConfigResult.Loaded;
+import io.gramme.node.base.config.ConfigSources;
+import io.gramme.node.base.metrics.dropwizard.MetricsReference;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
  */
 final class Surface {
     private static final Path LAUNCHER = Path.of("../dist/src/bin/gramme");
-    private static final Path API = Path.of("../node/src/main/resources/io/gramme/node/http/openapi.yaml");
+    private static final Path API = Path.of("../node/src/main/resources/io/gramme/node/api/http/openapi.yaml");
     private static final Path PROBLEMS = Path.of("../docs/reference/problems");
     private static final Path ALERTS = Path.of("../docker/helm/gramme/alerts.yaml");
     private static final Pattern ALERT = Pattern.compile("(?m)^ *- alert: (\\w+)");

@@ -38,7 +38,7 @@ class ToolReferenceTest {
 
     @Test
     void thePageOfHttpIsWhatTheNodeServes() throws IOException {
-        Path api = Path.of("../node/src/main/resources/io/gramme/node/http/openapi.yaml");
+        Path api = Path.of("../node/src/main/resources/io/gramme/node/api/http/openapi.yaml");
         check("http.md", HttpReference.markdown(Files.readString(api)));
     }
 

@@ -1,9 +1,9 @@
 package io.gramme.client;
 
-import io.gramme.ring.text.FileErrors;
-import io.gramme.ring.text.Suggestions;
-import io.gramme.ring.text.TextDecoding;
-import io.gramme.ring.text.Units;
+import io.gramme.common.text.FileErrors;
+import io.gramme.common.text.Suggestions;
+import io.gramme.common.text.TextDecoding;
+import io.gramme.common.text.Units;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;

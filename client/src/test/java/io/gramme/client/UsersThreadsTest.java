@@ -3,8 +3,8 @@ package io.gramme.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.client.transport.TestNode;
-import io.gramme.ring.stream.Fields;
-import io.gramme.ring.stream.Frame;
+import io.gramme.common.stream.Fields;
+import io.gramme.common.stream.Frame;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

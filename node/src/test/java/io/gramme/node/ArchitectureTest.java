@@ -151,7 +151,7 @@ class ArchitectureTest {
         ArrowCondition onlyListedArrows = new ArrowCondition();
         classes()
                 .that()
-                .resideOutsideOfPackages("io.gramme.node.app..", "io.gramme.node.http..", "io.gramme.node")
+                .resideOutsideOfPackages("io.gramme.node.app..", "io.gramme.node.api.http..", "io.gramme.node")
                 .should(onlyListedArrows)
                 .because("one direction of dependency keeps the cores pure and the simulator whole")
                 .allowEmptyShould(true)
@@ -171,10 +171,10 @@ class ArchitectureTest {
                 .check(NODE);
         noClasses()
                 .that()
-                .resideOutsideOfPackages("io.gramme.node.http..", "io.gramme.node.app..")
+                .resideOutsideOfPackages("io.gramme.node.api.http..", "io.gramme.node.app..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage("io.gramme.node.http..")
+                .resideInAPackage("io.gramme.node.api.http..")
                 .because("serving people is the outermost layer")
                 .allowEmptyShould(true)
                 .check(NODE);
@@ -193,7 +193,7 @@ class ArchitectureTest {
     /** What every route needs, the data port, the admin port, the servers: each uses only those before it. */
     @Test
     void partsOfHttpUseOneAnotherInOneDirection() {
-        String http = "io.gramme.node.http";
+        String http = "io.gramme.node.api.http";
         List<String> layers =
                 List.of(http + ".exchange", http + ".audit", http + ".data", http + ".stream", http + ".admin", http);
         for (int layer = 0; layer < layers.size() - 1; layer++) {
@@ -211,7 +211,7 @@ class ArchitectureTest {
 
     @Test
     void partsOfTheCoordinatorHaveNoCycles() {
-        slices().matching("io.gramme.node.coordinator.(*)..")
+        slices().matching("io.gramme.node.replication.coordinator.(*)..")
                 .should()
                 .beFreeOfCycles()
                 .because("quorum and shard serve read, write, list and replica; service puts them together")
@@ -220,17 +220,27 @@ class ArchitectureTest {
 
     @Test
     void technologiesAreNamedOnlyInTheirAdapters() {
-        only("io.vertx..", "..vertx..", "io.gramme.node.tls..", "io.gramme.node.http..", "io.gramme.node.app..");
-        only("io.netty..", "..vertx..", "io.gramme.node.tls..", "io.gramme.node.http..", "io.gramme.node.app..");
-        only("org.bouncycastle..", "io.gramme.node.tls..");
-        only("org.mapdb..", "io.gramme.node.storage.mapdb..");
-        only("com.esotericsoftware..", "io.gramme.node.transport.kryo..");
-        only("com.codahale..", "io.gramme.node.metrics.dropwizard..", "io.gramme.node.app..");
-        only("org.HdrHistogram..", "io.gramme.node.metrics.dropwizard..");
-        only("org.yaml..", "io.gramme.node.config..");
-        only("ch.qos.logback..", "io.gramme.node.logging..");
-        only("io.opentelemetry..", "io.gramme.node.traces.otlp..");
-        only("com.fasterxml..", "io.gramme.node.http..", "io.gramme.node.app..");
+        only(
+                "io.vertx..",
+                "..vertx..",
+                "io.gramme.node.base.tls..",
+                "io.gramme.node.api.http..",
+                "io.gramme.node.app..");
+        only(
+                "io.netty..",
+                "..vertx..",
+                "io.gramme.node.base.tls..",
+                "io.gramme.node.api.http..",
+                "io.gramme.node.app..");
+        only("org.bouncycastle..", "io.gramme.node.base.tls..");
+        only("org.mapdb..", "io.gramme.node.store.storage.mapdb..");
+        only("com.esotericsoftware..", "io.gramme.node.cluster.transport.kryo..");
+        only("com.codahale..", "io.gramme.node.base.metrics.dropwizard..", "io.gramme.node.app..");
+        only("org.HdrHistogram..", "io.gramme.node.base.metrics.dropwizard..");
+        only("org.yaml..", "io.gramme.node.base.config..");
+        only("ch.qos.logback..", "io.gramme.node.base.logging..");
+        only("io.opentelemetry..", "io.gramme.node.base.traces.otlp..");
+        only("com.fasterxml..", "io.gramme.node.api.http..", "io.gramme.node.app..");
     }
 
     private static void only(String technology, String... adapters) {
@@ -250,16 +260,16 @@ class ArchitectureTest {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(
-                        "io.gramme.node.runtime..",
+                        "io.gramme.node.base.runtime..",
                         "io.gramme.node.app..",
-                        "io.gramme.node.config..",
+                        "io.gramme.node.base.config..",
                         // MapDB asks every Volume for its File; ours answers null
-                        "io.gramme.node.storage.mapdb..")
+                        "io.gramme.node.store.storage.mapdb..")
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching(
                         "java\\.nio\\.file\\.Files|java\\.nio\\.channels\\..*|java\\.io\\.File|java\\.lang\\.Thread")
-                .because("the disk and threads come through the ports of io.gramme.node.runtime")
+                .because("the disk and threads come through the ports of io.gramme.node.base.runtime")
                 .allowEmptyShould(true)
                 .check(NODE);
     }
@@ -269,7 +279,7 @@ class ArchitectureTest {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(
-                        "io.gramme.node.runtime..", "io.gramme.node.app..", "..vertx..", "..dropwizard..")
+                        "io.gramme.node.base.runtime..", "io.gramme.node.app..", "..vertx..", "..dropwizard..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("java.util.concurrent.locks..")

@@ -1,6 +1,6 @@
 package io.gramme.bench.engine;
 
-import io.gramme.node.metrics.StorageMetrics;
+import io.gramme.node.base.metrics.StorageMetrics;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Counts the engine's background work: bytes read by compaction and entries written to sorted runs. Thread-safe. */

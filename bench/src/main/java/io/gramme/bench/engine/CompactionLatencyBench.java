@@ -1,8 +1,8 @@
 package io.gramme.bench.engine;
 
-import io.gramme.node.storage.Header;
-import io.gramme.node.storage.Space;
-import io.gramme.node.storage.Storage;
+import io.gramme.node.store.storage.Header;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.gramme.bench.engine;
 
-import io.gramme.node.storage.Storage;
+import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,14 +1,14 @@
 package io.gramme.bench.micro;
 
-import io.gramme.node.runtime.nio.NioFiles;
-import io.gramme.node.storage.Header;
-import io.gramme.node.storage.IndexEntry;
-import io.gramme.node.storage.IndexGroup;
-import io.gramme.node.storage.IndexKey;
-import io.gramme.node.storage.IndexLookup;
-import io.gramme.node.storage.MergePolicy;
-import io.gramme.node.storage.Space;
-import io.gramme.node.storage.mapdb.MapDbRuns;
+import io.gramme.node.base.runtime.nio.NioFiles;
+import io.gramme.node.store.storage.Header;
+import io.gramme.node.store.storage.IndexEntry;
+import io.gramme.node.store.storage.IndexGroup;
+import io.gramme.node.store.storage.IndexKey;
+import io.gramme.node.store.storage.IndexLookup;
+import io.gramme.node.store.storage.MergePolicy;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.mapdb.MapDbRuns;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package io.gramme.chaos.cluster;
 
-import io.gramme.node.causality.CausalContext;
-import io.gramme.node.causality.RequestId;
-import io.gramme.node.coordinator.ReadRequest;
-import io.gramme.node.coordinator.ReadResult;
-import io.gramme.node.coordinator.WriteRequest;
-import io.gramme.node.coordinator.WriteResult;
+import io.gramme.node.replication.coordinator.ReadRequest;
+import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.RequestId;
 import io.gramme.ring.Key;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;

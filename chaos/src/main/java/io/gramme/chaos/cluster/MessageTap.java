@@ -1,7 +1,7 @@
 package io.gramme.chaos.cluster;
 
-import io.gramme.node.runtime.Files;
-import io.gramme.node.transport.Message;
+import io.gramme.node.base.runtime.Files;
+import io.gramme.node.cluster.transport.Message;
 
 /** Observes every request and response at the moment it is sent. */
 @FunctionalInterface

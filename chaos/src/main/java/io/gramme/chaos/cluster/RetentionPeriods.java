@@ -1,6 +1,6 @@
 package io.gramme.chaos.cluster;
 
-import io.gramme.node.config.GrammeConfig;
+import io.gramme.node.base.config.GrammeConfig;
 import java.time.Duration;
 
 /**

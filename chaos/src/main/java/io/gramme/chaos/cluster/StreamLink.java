@@ -1,10 +1,10 @@
 package io.gramme.chaos.cluster;
 
-import io.gramme.node.http.stream.StreamPort;
-import io.gramme.node.http.stream.StreamSession;
-import io.gramme.node.runtime.Randomness;
-import io.gramme.node.runtime.SerialExecutor;
-import io.gramme.node.runtime.sim.SimLoop;
+import io.gramme.node.api.http.stream.StreamPort;
+import io.gramme.node.api.http.stream.StreamSession;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.SerialExecutor;
+import io.gramme.node.base.runtime.sim.SimLoop;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

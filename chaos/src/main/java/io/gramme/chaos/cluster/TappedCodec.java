@@ -1,7 +1,7 @@
 package io.gramme.chaos.cluster;
 
-import io.gramme.node.transport.Message;
-import io.gramme.node.transport.MessageCodec;
+import io.gramme.node.cluster.transport.Message;
+import io.gramme.node.cluster.transport.MessageCodec;
 
 /** Passes every message that a machine encodes, and therefore sends, to a tap. */
 final class TappedCodec implements MessageCodec {

@@ -1,7 +1,7 @@
 package io.gramme.chaos.cluster;
 
-import io.gramme.node.metrics.TransportMetrics;
-import io.gramme.node.runtime.Invariants.BrokenInvariant;
+import io.gramme.node.base.metrics.TransportMetrics;
+import io.gramme.node.base.runtime.Invariants.BrokenInvariant;
 
 /** Reports connection events to a tap. The simulated network corrupts no bytes, so malformed data is a sender's bug. */
 final class TransportTap implements TransportMetrics {

@@ -12,7 +12,7 @@
  * }</pre>
  *
  * <p>Nodes use the production transport, including handshakes, on simulated sockets. Faults are injected through
- * {@link io.gramme.chaos.sim.SimNode}, {@link io.gramme.node.transport.sim.SimNetwork} and each machine's disk and
+ * {@link io.gramme.chaos.sim.SimNode}, {@link io.gramme.node.cluster.transport.sim.SimNetwork} and each machine's disk and
  * clock. {@link io.gramme.chaos.cluster.BootstrappedDisks} caches the disks of a bootstrapped cluster, so that a seed does
  * not repeat the bootstrap.
  *

@@ -1,9 +1,9 @@
 package io.gramme.chaos.named;
 
 import io.gramme.node.app.NodeMetrics;
-import io.gramme.node.causality.CausalContext;
-import io.gramme.node.coordinator.WriteResult.Written;
-import io.gramme.node.runtime.sim.SimFiles;
+import io.gramme.node.base.runtime.sim.SimFiles;
+import io.gramme.node.replication.coordinator.WriteResult.Written;
+import io.gramme.node.store.causality.CausalContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;

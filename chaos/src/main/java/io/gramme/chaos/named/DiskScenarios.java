@@ -2,17 +2,17 @@ package io.gramme.chaos.named;
 
 import io.gramme.chaos.cluster.Call;
 import io.gramme.chaos.sim.DiskSpeed;
-import io.gramme.node.causality.Actor;
-import io.gramme.node.causality.CausalContext;
-import io.gramme.node.coordinator.WriteResult;
-import io.gramme.node.coordinator.WriteResult.Written;
-import io.gramme.node.membership.Liveness;
-import io.gramme.node.membership.Membership;
-import io.gramme.node.runtime.sim.Crash;
-import io.gramme.node.runtime.sim.ScriptedFaults;
-import io.gramme.node.runtime.sim.SimFiles;
-import io.gramme.node.storage.Space;
-import io.gramme.node.storage.Storage;
+import io.gramme.node.base.runtime.sim.Crash;
+import io.gramme.node.base.runtime.sim.ScriptedFaults;
+import io.gramme.node.base.runtime.sim.SimFiles;
+import io.gramme.node.cluster.membership.Liveness;
+import io.gramme.node.cluster.membership.Membership;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.replication.coordinator.WriteResult.Written;
+import io.gramme.node.store.causality.Actor;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import io.gramme.ring.NodeId;
 import java.io.IOException;
@@ -258,7 +258,7 @@ final class DiskScenarios {
         for (String name : disk.list("log")) {
             String path = "log/" + name;
             java.nio.ByteBuffer bytes = java.nio.ByteBuffer.allocate((int) disk.size(path));
-            try (io.gramme.node.runtime.Files.ReadFile file = disk.open(path)) {
+            try (io.gramme.node.base.runtime.Files.ReadFile file = disk.open(path)) {
                 file.read(0, bytes);
             }
             byte[] content = bytes.array();

@@ -1,11 +1,11 @@
 package io.gramme.chaos.named;
 
 import io.gramme.chaos.cluster.Cluster;
-import io.gramme.node.causality.CausalContext;
-import io.gramme.node.coordinator.AchievedQuorum;
-import io.gramme.node.coordinator.ReadRequest;
-import io.gramme.node.coordinator.ReadResult;
-import io.gramme.node.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.AchievedQuorum;
+import io.gramme.node.replication.coordinator.ReadRequest;
+import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.store.causality.CausalContext;
 import io.gramme.ring.Key;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

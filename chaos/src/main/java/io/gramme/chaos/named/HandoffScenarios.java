@@ -1,9 +1,9 @@
 package io.gramme.chaos.named;
 
-import io.gramme.node.causality.CausalContext;
-import io.gramme.node.causality.Dot;
-import io.gramme.node.causality.KeyRecord;
-import io.gramme.node.runtime.sim.Crash;
+import io.gramme.node.base.runtime.sim.Crash;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.Dot;
+import io.gramme.node.store.causality.KeyRecord;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

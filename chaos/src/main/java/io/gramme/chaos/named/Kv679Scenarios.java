@@ -1,8 +1,8 @@
 package io.gramme.chaos.named;
 
-import io.gramme.node.causality.CausalContext;
-import io.gramme.node.causality.KeyRecord;
-import io.gramme.node.runtime.sim.SimFiles;
+import io.gramme.node.base.runtime.sim.SimFiles;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.KeyRecord;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

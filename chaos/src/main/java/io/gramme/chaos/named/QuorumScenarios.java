@@ -2,12 +2,12 @@ package io.gramme.chaos.named;
 
 import io.gramme.chaos.cluster.Call;
 import io.gramme.chaos.sim.DiskSpeed;
-import io.gramme.node.causality.CausalContext;
-import io.gramme.node.coordinator.AchievedQuorum;
-import io.gramme.node.coordinator.ReadResult;
-import io.gramme.node.coordinator.RequestFailure;
-import io.gramme.node.coordinator.WriteResult;
-import io.gramme.node.coordinator.WriteResult.Written;
+import io.gramme.node.replication.coordinator.AchievedQuorum;
+import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.replication.coordinator.WriteResult.Written;
+import io.gramme.node.store.causality.CausalContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

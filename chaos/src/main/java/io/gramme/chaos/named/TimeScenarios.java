@@ -1,10 +1,10 @@
 package io.gramme.chaos.named;
 
-import io.gramme.node.buckets.BucketSettings;
-import io.gramme.node.causality.CausalContext;
-import io.gramme.node.coordinator.WriteResult;
-import io.gramme.node.coordinator.WriteResult.Written;
-import io.gramme.node.transport.sim.Link;
+import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.cluster.transport.sim.Link;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.replication.coordinator.WriteResult.Written;
+import io.gramme.node.store.causality.CausalContext;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

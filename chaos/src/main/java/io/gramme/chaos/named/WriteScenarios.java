@@ -1,12 +1,12 @@
 package io.gramme.chaos.named;
 
 import io.gramme.chaos.cluster.Call;
-import io.gramme.node.causality.CausalContext;
-import io.gramme.node.coordinator.Outcome;
-import io.gramme.node.coordinator.RequestFailure;
-import io.gramme.node.coordinator.WriteResult;
-import io.gramme.node.coordinator.WriteResult.Written;
-import io.gramme.node.runtime.sim.ScriptedFaults;
+import io.gramme.node.base.runtime.sim.ScriptedFaults;
+import io.gramme.node.replication.coordinator.Outcome;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.replication.coordinator.WriteResult.Written;
+import io.gramme.node.store.causality.CausalContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -3,12 +3,12 @@ package io.gramme.chaos.oracle;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.sim.SimNode;
-import io.gramme.node.causality.Dot;
-import io.gramme.node.coordinator.AchievedQuorum;
-import io.gramme.node.coordinator.WriteRequest;
-import io.gramme.node.coordinator.WriteResult;
-import io.gramme.node.storage.RecordStore;
-import io.gramme.node.storage.Space;
+import io.gramme.node.replication.coordinator.AchievedQuorum;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.store.causality.Dot;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Space;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
@@ -92,6 +92,8 @@ public final class AckCheck {
     static @Nullable RecordStore recordsOf(RunningNode node, Key key) {
         Ring ring = node.ring();
         int shards = node.loops().size();
-        return ring == null ? null : node.records(new io.gramme.node.transport.Shards(shards).of(ring.partition(key)));
+        return ring == null
+                ? null
+                : node.records(new io.gramme.node.cluster.transport.Shards(shards).of(ring.partition(key)));
     }
 }

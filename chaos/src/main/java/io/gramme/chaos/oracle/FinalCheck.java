@@ -1,9 +1,9 @@
 package io.gramme.chaos.oracle;
 
-import io.gramme.node.causality.Dot;
-import io.gramme.node.causality.KeyRecord;
-import io.gramme.node.causality.Sibling;
-import io.gramme.node.coordinator.AchievedQuorum;
+import io.gramme.node.replication.coordinator.AchievedQuorum;
+import io.gramme.node.store.causality.Dot;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.Sibling;
 import io.gramme.ring.Key;
 import org.jspecify.annotations.Nullable;
 

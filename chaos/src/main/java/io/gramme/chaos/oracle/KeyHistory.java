@@ -1,14 +1,14 @@
 package io.gramme.chaos.oracle;
 
-import io.gramme.node.causality.CausalContext;
-import io.gramme.node.causality.Dot;
-import io.gramme.node.causality.HybridClock;
-import io.gramme.node.causality.KeyRecord;
-import io.gramme.node.causality.RequestId;
-import io.gramme.node.causality.RequestTag;
-import io.gramme.node.causality.Sibling;
-import io.gramme.node.causality.ValueBytes;
-import io.gramme.node.causality.VersionVector;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.Dot;
+import io.gramme.node.store.causality.HybridClock;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.RequestId;
+import io.gramme.node.store.causality.RequestTag;
+import io.gramme.node.store.causality.Sibling;
+import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.node.store.causality.VersionVector;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
 import java.util.Collection;

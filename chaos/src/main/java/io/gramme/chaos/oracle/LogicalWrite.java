@@ -1,10 +1,10 @@
 package io.gramme.chaos.oracle;
 
-import io.gramme.node.causality.CausalContext;
-import io.gramme.node.causality.Content;
-import io.gramme.node.causality.Dot;
-import io.gramme.node.causality.RequestId;
-import io.gramme.node.coordinator.AchievedQuorum;
+import io.gramme.node.replication.coordinator.AchievedQuorum;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.Content;
+import io.gramme.node.store.causality.Dot;
+import io.gramme.node.store.causality.RequestId;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.gramme.chaos.oracle;
 
-import io.gramme.node.causality.CausalContext;
-import io.gramme.node.causality.KeyRecord;
-import io.gramme.node.causality.LiveView;
-import io.gramme.node.causality.Sibling;
-import io.gramme.node.coordinator.Outcome;
-import io.gramme.node.coordinator.RequestFailure;
-import io.gramme.node.coordinator.WriteResult;
+import io.gramme.node.replication.coordinator.Outcome;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.LiveView;
+import io.gramme.node.store.causality.Sibling;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,10 +1,10 @@
 package io.gramme.chaos.oracle;
 
-import io.gramme.node.causality.CausalContext;
-import io.gramme.node.causality.Dot;
-import io.gramme.node.causality.Sibling;
-import io.gramme.node.coordinator.AchievedQuorum;
-import io.gramme.node.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.AchievedQuorum;
+import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.Dot;
+import io.gramme.node.store.causality.Sibling;
 import io.gramme.ring.Key;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,10 +1,10 @@
 package io.gramme.chaos.oracle;
 
 import io.gramme.chaos.cluster.MessageTap;
-import io.gramme.node.causality.MalformedRecordException;
-import io.gramme.node.causality.RecordCodec;
-import io.gramme.node.transport.Message;
-import io.gramme.node.transport.ReplicaMessage.ReplicaWrite;
+import io.gramme.node.cluster.transport.Message;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.RecordCodec;
 
 /** Passes every replicated record to the oracle, once regardless of the number of recipients. */
 public final class RecordTap implements MessageTap {

@@ -2,12 +2,12 @@ package io.gramme.chaos.oracle;
 
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
-import io.gramme.node.causality.KeyRecord;
-import io.gramme.node.causality.Sibling;
-import io.gramme.node.coordinator.shard.HintStore;
-import io.gramme.node.storage.RecordStore;
-import io.gramme.node.storage.Space;
-import io.gramme.node.tree.Sums;
+import io.gramme.node.replication.coordinator.shard.HintStore;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.Sibling;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.tree.Sums;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
 import io.gramme.ring.NodeId;

@@ -1,7 +1,7 @@
 package io.gramme.chaos.oracle;
 
-import io.gramme.node.causality.Dot;
-import io.gramme.node.causality.Sibling;
+import io.gramme.node.store.causality.Dot;
+import io.gramme.node.store.causality.Sibling;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -6,7 +6,7 @@ import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.Replicas;
 import io.gramme.chaos.sim.SimNode;
 import io.gramme.node.app.NodeMetrics;
-import io.gramme.node.causality.KeyRecord;
+import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.ring.Key;
 
 /** Collects the coverage events of one simulated cluster. */

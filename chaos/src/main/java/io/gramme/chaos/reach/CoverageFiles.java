@@ -1,7 +1,7 @@
 package io.gramme.chaos.reach;
 
-import io.gramme.node.runtime.Files;
-import io.gramme.node.storage.log.SegmentFile;
+import io.gramme.node.base.runtime.Files;
+import io.gramme.node.store.storage.log.SegmentFile;
 import java.io.IOException;
 import java.util.List;
 

@@ -1,8 +1,8 @@
 package io.gramme.chaos.reach;
 
-import io.gramme.node.runtime.Files.ReadFile;
-import io.gramme.node.storage.log.Frame;
-import io.gramme.node.storage.log.SegmentScan;
+import io.gramme.node.base.runtime.Files.ReadFile;
+import io.gramme.node.store.storage.log.Frame;
+import io.gramme.node.store.storage.log.SegmentScan;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

@@ -1,7 +1,7 @@
 package io.gramme.chaos.sim;
 
-import io.gramme.node.runtime.sim.DiskLatency;
-import io.gramme.node.runtime.sim.SimLoop;
+import io.gramme.node.base.runtime.sim.DiskLatency;
+import io.gramme.node.base.runtime.sim.SimLoop;
 import java.time.Duration;
 
 /**

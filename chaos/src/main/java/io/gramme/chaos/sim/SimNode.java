@@ -1,9 +1,9 @@
 package io.gramme.chaos.sim;
 
-import io.gramme.node.runtime.Invariants;
-import io.gramme.node.runtime.sim.Crash;
-import io.gramme.node.runtime.sim.SimClock;
-import io.gramme.node.runtime.sim.SimFiles;
+import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.base.runtime.sim.Crash;
+import io.gramme.node.base.runtime.sim.SimClock;
+import io.gramme.node.base.runtime.sim.SimFiles;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.gramme.chaos.sim;
 
-import io.gramme.node.runtime.Randomness;
-import io.gramme.node.runtime.SeededRandomness;
-import io.gramme.node.runtime.sim.SimLoop;
-import io.gramme.node.transport.sim.SimNetwork;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.SeededRandomness;
+import io.gramme.node.base.runtime.sim.SimLoop;
+import io.gramme.node.cluster.transport.sim.SimNetwork;
 
 /** A simulation derived from one seed: virtual time, a network, a trace and machines. */
 public final class Simulation {

@@ -1,6 +1,6 @@
 package io.gramme.chaos.swarm;
 
-import io.gramme.node.causality.CausalContext;
+import io.gramme.node.store.causality.CausalContext;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,8 +2,8 @@ package io.gramme.chaos.swarm;
 
 import io.gramme.chaos.cluster.ClusterShape;
 import io.gramme.chaos.cluster.RetentionPeriods;
-import io.gramme.node.runtime.Randomness;
-import io.gramme.node.runtime.SeededRandomness;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.SeededRandomness;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;

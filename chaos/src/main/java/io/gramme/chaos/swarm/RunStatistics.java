@@ -1,13 +1,13 @@
 package io.gramme.chaos.swarm;
 
 import io.gramme.node.app.NodeMetrics;
-import io.gramme.node.metrics.AdmissionMetrics;
-import io.gramme.node.metrics.AntiEntropyMetrics;
-import io.gramme.node.metrics.BackgroundMetrics;
-import io.gramme.node.metrics.CoordinatorMetrics;
-import io.gramme.node.metrics.HandoffMetrics;
-import io.gramme.node.metrics.MembershipMetrics;
-import io.gramme.node.metrics.PurgeMetrics;
+import io.gramme.node.base.metrics.AdmissionMetrics;
+import io.gramme.node.base.metrics.AntiEntropyMetrics;
+import io.gramme.node.base.metrics.BackgroundMetrics;
+import io.gramme.node.base.metrics.CoordinatorMetrics;
+import io.gramme.node.base.metrics.HandoffMetrics;
+import io.gramme.node.base.metrics.MembershipMetrics;
+import io.gramme.node.base.metrics.PurgeMetrics;
 import java.util.Map;
 import java.util.TreeMap;
 

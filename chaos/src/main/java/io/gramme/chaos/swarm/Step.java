@@ -1,7 +1,7 @@
 package io.gramme.chaos.swarm;
 
-import io.gramme.node.runtime.Randomness;
-import io.gramme.node.runtime.SeededRandomness;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.SeededRandomness;
 
 /**
  * One operation or fault in a plan.

@@ -2,7 +2,7 @@ package io.gramme.chaos.mutation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.coordinator.Outcome;
+import io.gramme.node.replication.coordinator.Outcome;
 import org.junit.jupiter.api.Test;
 
 /** A test that no code passes; its name keeps it out of the build. */

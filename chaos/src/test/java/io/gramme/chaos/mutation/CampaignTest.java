@@ -16,9 +16,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class CampaignTest {
     private static final Path ROOT = Path.of("..");
-    private static final String TALLY = "node/src/main/java/io/gramme/node/coordinator/quorum/SlotTally.java";
-    private static final String OUTCOME = "node/src/main/java/io/gramme/node/coordinator/Outcome.java";
-    private static final String ROUND = "node/src/main/java/io/gramme/node/purge/PurgeRound.java";
+    private static final String TALLY =
+            "node/src/main/java/io/gramme/node/replication/coordinator/quorum/SlotTally.java";
+    private static final String OUTCOME = "node/src/main/java/io/gramme/node/replication/coordinator/Outcome.java";
+    private static final String ROUND = "node/src/main/java/io/gramme/node/replication/purge/PurgeRound.java";
 
     @TempDir
     private Path scratch;
@@ -100,7 +101,7 @@ class CampaignTest {
                 "-        open.set(0, items.size());",
                 "+        open.set(0, items.size() + 0);"));
         assertThat(row.state()).isEqualTo(MutationResult.State.BROKEN);
-        assertThat(row.said()).contains("did not load [io.gramme.node.purge.PurgeRound]");
+        assertThat(row.said()).contains("did not load [io.gramme.node.replication.purge.PurgeRound]");
     }
 
     @Test
@@ -121,7 +122,7 @@ class CampaignTest {
                 "test chaos/io.gramme.chaos.mutation.AlwaysRed",
                 OUTCOME,
                 "@@ -1,1 +1,1 @@",
-                " package io.gramme.node.coordinator;",
+                " package io.gramme.node.replication.coordinator;",
                 "+// the same"));
         assertThat(row.state()).isEqualTo(MutationResult.State.BROKEN);
         assertThat(row.said()).contains("also fails without the mutation");

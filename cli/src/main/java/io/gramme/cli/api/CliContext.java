@@ -3,7 +3,7 @@ package io.gramme.cli.api;
 import io.gramme.cli.command.AmountConverters;
 import io.gramme.cli.command.CliVersion;
 import io.gramme.cli.output.Console;
-import io.gramme.ring.text.Units;
+import io.gramme.common.text.Units;
 import java.io.PrintStream;
 import java.net.URI;
 import java.time.Duration;

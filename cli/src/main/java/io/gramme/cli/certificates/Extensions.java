@@ -1,6 +1,6 @@
 package io.gramme.cli.certificates;
 
-import io.gramme.ring.names.DnsCache;
+import io.gramme.common.names.DnsCache;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.IDN;

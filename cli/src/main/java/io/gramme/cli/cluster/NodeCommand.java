@@ -149,7 +149,8 @@ public final class NodeCommand {
             @Parameters(
                             index = "0",
                             paramLabel = "LOGGER",
-                            description = "Logger name, such as io.gramme.node.handoff, or root for all loggers.")
+                            description =
+                                    "Logger name, such as io.gramme.node.replication.handoff, or root for all loggers.")
                     String logger,
             @Parameters(index = "1", paramLabel = "LEVEL", description = "error, warn, info, debug or trace.")
                     String level,

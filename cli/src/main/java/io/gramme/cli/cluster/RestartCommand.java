@@ -8,7 +8,7 @@ import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
-import io.gramme.ring.text.Units;
+import io.gramme.common.text.Units;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;

@@ -1,6 +1,6 @@
 package io.gramme.cli.command;
 
-import io.gramme.ring.text.Units;
+import io.gramme.common.text.Units;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 

@@ -1,7 +1,7 @@
 package io.gramme.cli.command;
 
-import io.gramme.ring.text.FileErrors;
-import io.gramme.ring.text.TextDecoding;
+import io.gramme.common.text.FileErrors;
+import io.gramme.common.text.TextDecoding;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.StringReader;

@@ -1,7 +1,7 @@
 package io.gramme.cli.command;
 
 import io.gramme.client.GrammeException;
-import io.gramme.ring.text.FileErrors;
+import io.gramme.common.text.FileErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Objects;

@@ -11,7 +11,7 @@ import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
-import io.gramme.ring.text.Units;
+import io.gramme.common.text.Units;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.gramme.cli.data;
 
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
-import io.gramme.ring.text.TextDecoding;
+import io.gramme.common.text.TextDecoding;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;

@@ -8,7 +8,7 @@ import io.gramme.cli.command.AmountConverters;
 import io.gramme.cli.command.ArgumentBytes;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
-import io.gramme.ring.text.FileErrors;
+import io.gramme.common.text.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

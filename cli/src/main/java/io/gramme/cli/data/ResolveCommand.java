@@ -11,7 +11,7 @@ import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import io.gramme.client.transport.StoredJson;
-import io.gramme.ring.text.TextDecoding;
+import io.gramme.common.text.TextDecoding;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

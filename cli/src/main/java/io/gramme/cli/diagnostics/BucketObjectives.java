@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
-import io.gramme.ring.text.Units;
+import io.gramme.common.text.Units;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

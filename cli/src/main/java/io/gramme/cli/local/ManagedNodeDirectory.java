@@ -2,7 +2,7 @@ package io.gramme.cli.local;
 
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
-import io.gramme.ring.text.FileErrors;
+import io.gramme.common.text.FileErrors;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -1,6 +1,6 @@
 package io.gramme.cli.local;
 
-import io.gramme.ring.names.DnsCache;
+import io.gramme.common.names.DnsCache;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;

@@ -2,7 +2,7 @@ package io.gramme.cli.setup;
 
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
-import io.gramme.ring.names.DnsCache;
+import io.gramme.common.names.DnsCache;
 import java.net.IDN;
 import java.util.Locale;
 import java.util.regex.Pattern;

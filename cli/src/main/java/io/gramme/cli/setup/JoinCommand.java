@@ -4,7 +4,7 @@ import io.gramme.cli.api.CliContext;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.local.ThisMachine;
-import io.gramme.ring.text.TextDecoding;
+import io.gramme.common.text.TextDecoding;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;

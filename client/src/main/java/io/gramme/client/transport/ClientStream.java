@@ -1,8 +1,8 @@
 package io.gramme.client.transport;
 
-import io.gramme.ring.stream.Fields;
-import io.gramme.ring.stream.Frame;
-import io.gramme.ring.stream.FrameReader;
+import io.gramme.common.stream.Fields;
+import io.gramme.common.stream.Frame;
+import io.gramme.common.stream.FrameReader;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package io.gramme.client.transport;
 
-import io.gramme.ring.names.DnsCache;
+import io.gramme.common.names.DnsCache;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;

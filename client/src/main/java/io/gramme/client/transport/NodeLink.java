@@ -1,7 +1,7 @@
 package io.gramme.client.transport;
 
 import io.gramme.client.tls.TlsFault;
-import io.gramme.ring.stream.Frame;
+import io.gramme.common.stream.Frame;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayDeque;

@@ -1,6 +1,6 @@
 package io.gramme.client.transport;
 
-import io.gramme.ring.stream.Fields;
+import io.gramme.common.stream.Fields;
 import java.util.AbstractMap;
 import java.util.LinkedHashMap;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package io.gramme.client.transport;
 
-import io.gramme.ring.stream.Frame;
-import io.gramme.ring.stream.FrameWriter;
+import io.gramme.common.stream.Frame;
+import io.gramme.common.stream.FrameWriter;
 import java.io.IOException;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;

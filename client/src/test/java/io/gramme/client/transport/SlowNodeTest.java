@@ -2,9 +2,9 @@ package io.gramme.client.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.ring.stream.Fields;
-import io.gramme.ring.stream.Frame;
-import io.gramme.ring.stream.FrameWriter;
+import io.gramme.common.stream.Fields;
+import io.gramme.common.stream.Frame;
+import io.gramme.common.stream.FrameWriter;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gramme.client.tls.ClientTls;
 import io.gramme.client.transport.TestNode.Offers;
-import io.gramme.ring.stream.Fields;
-import io.gramme.ring.stream.Frame;
+import io.gramme.common.stream.Fields;
+import io.gramme.common.stream.Frame;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

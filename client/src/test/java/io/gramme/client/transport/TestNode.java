@@ -1,9 +1,9 @@
 package io.gramme.client.transport;
 
-import io.gramme.ring.stream.Fields;
-import io.gramme.ring.stream.Frame;
-import io.gramme.ring.stream.FrameReader;
-import io.gramme.ring.stream.FrameWriter;
+import io.gramme.common.stream.Fields;
+import io.gramme.common.stream.Frame;
+import io.gramme.common.stream.FrameReader;
+import io.gramme.common.stream.FrameWriter;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PushbackInputStream;

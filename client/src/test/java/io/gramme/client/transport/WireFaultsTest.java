@@ -3,7 +3,7 @@ package io.gramme.client.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.client.transport.TestNode.Offers;
-import io.gramme.ring.stream.Frame;
+import io.gramme.common.stream.Frame;
 import java.io.IOException;
 import java.net.Proxy;
 import java.net.ProxySelector;

@@ -1,10 +1,10 @@
 package io.gramme.node.app;
 
-import io.gramme.node.buckets.BucketSettings;
-import io.gramme.node.buckets.BucketViews;
-import io.gramme.node.config.GrammeConfig;
-import io.gramme.node.requests.ServiceLevel;
-import io.gramme.node.requests.ServiceLevels;
+import io.gramme.node.base.config.GrammeConfig;
+import io.gramme.node.base.requests.ServiceLevel;
+import io.gramme.node.base.requests.ServiceLevels;
+import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.cluster.buckets.BucketViews;
 
 /** Resolves a bucket's objectives from its settings, falling back to the node's. Confined to one shard's event loop. */
 final class BucketLevels implements ServiceLevels {

@@ -1,15 +1,15 @@
 package io.gramme.node.app;
 
-import io.gramme.node.causality.SipHash;
-import io.gramme.node.transport.ClusterMessage;
-import io.gramme.node.tree.TreeKey;
+import io.gramme.node.cluster.transport.ClusterMessage;
+import io.gramme.node.store.causality.SipHash;
+import io.gramme.node.store.tree.TreeKey;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
  * The hash keys that all replicas share. They can never change, because hashes computed with them are stored.
- * {@link io.gramme.node.membership.SharedKeys} provides them.
+ * {@link io.gramme.node.cluster.membership.SharedKeys} provides them.
  *
  * @param trees the key for Merkle tree hashes
  * @param versions the key for records' version hashes

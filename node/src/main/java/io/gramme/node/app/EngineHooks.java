@@ -1,10 +1,10 @@
 package io.gramme.node.app;
 
-import io.gramme.node.background.BackgroundBudget;
-import io.gramme.node.config.GrammeConfig;
-import io.gramme.node.repair.DamageReports;
-import io.gramme.node.requests.SlowSyncs;
-import io.gramme.node.storage.engine.BackgroundThrottle;
+import io.gramme.node.base.background.BackgroundBudget;
+import io.gramme.node.base.config.GrammeConfig;
+import io.gramme.node.base.requests.SlowSyncs;
+import io.gramme.node.replication.repair.DamageReports;
+import io.gramme.node.store.storage.engine.BackgroundThrottle;
 
 /**
  * The services that the engine needs before the node exists: corruption reporting, the background budget and slow fsync

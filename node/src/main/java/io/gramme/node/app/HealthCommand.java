@@ -1,7 +1,7 @@
 package io.gramme.node.app;
 
-import io.gramme.node.config.Address;
-import io.gramme.node.config.GrammeConfig;
+import io.gramme.node.base.config.Address;
+import io.gramme.node.base.config.GrammeConfig;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;

@@ -1,10 +1,10 @@
 package io.gramme.node.app;
 
-import io.gramme.node.coordinator.shard.HintStore;
-import io.gramme.node.handoff.Hints;
-import io.gramme.node.transport.Shards;
-import io.gramme.node.tree.PartitionTree;
-import io.gramme.node.tree.Sums;
+import io.gramme.node.cluster.transport.Shards;
+import io.gramme.node.replication.coordinator.shard.HintStore;
+import io.gramme.node.replication.handoff.Hints;
+import io.gramme.node.store.tree.PartitionTree;
+import io.gramme.node.store.tree.Sums;
 import io.gramme.ring.Key;
 import org.jspecify.annotations.Nullable;
 

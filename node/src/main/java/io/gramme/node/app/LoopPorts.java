@@ -1,7 +1,7 @@
 package io.gramme.node.app;
 
-import io.gramme.node.runtime.SerialExecutor;
-import io.gramme.node.runtime.Timers;
+import io.gramme.node.base.runtime.SerialExecutor;
+import io.gramme.node.base.runtime.Timers;
 
 /** One shard's event loop and the timers that fire on it. */
 public record LoopPorts(SerialExecutor loop, Timers timers) {}

@@ -1,10 +1,10 @@
 package io.gramme.node.app;
 
-import io.gramme.node.causality.ActorIdentity;
-import io.gramme.node.config.GrammeConfig;
-import io.gramme.node.membership.SharedKeys;
-import io.gramme.node.runtime.Gather;
-import io.gramme.node.storage.engine.Engine;
+import io.gramme.node.base.config.GrammeConfig;
+import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.cluster.membership.SharedKeys;
+import io.gramme.node.store.causality.ActorIdentity;
+import io.gramme.node.store.storage.engine.Engine;
 import io.gramme.ring.Ring;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,14 +1,14 @@
 package io.gramme.node.app;
 
-import io.gramme.node.config.GrammeConfig;
-import io.gramme.node.membership.DiskIdentity;
-import io.gramme.node.membership.LocalIdentity;
-import io.gramme.node.rebalance.Rebalancer.Saved;
-import io.gramme.node.runtime.CellWriter;
-import io.gramme.node.runtime.DurableCell;
-import io.gramme.node.runtime.Files;
-import io.gramme.node.runtime.Randomness;
-import io.gramme.node.topology.RingService;
+import io.gramme.node.base.config.GrammeConfig;
+import io.gramme.node.base.runtime.CellWriter;
+import io.gramme.node.base.runtime.DurableCell;
+import io.gramme.node.base.runtime.Files;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.cluster.membership.DiskIdentity;
+import io.gramme.node.cluster.membership.LocalIdentity;
+import io.gramme.node.cluster.topology.RingService;
+import io.gramme.node.replication.rebalance.Rebalancer.Saved;
 import io.gramme.ring.Ring;
 import java.io.IOException;
 import java.util.Optional;

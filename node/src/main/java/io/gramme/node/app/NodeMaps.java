@@ -1,15 +1,15 @@
 package io.gramme.node.app;
 
 import io.gramme.gossip.Announcement;
-import io.gramme.node.access.AccessTokenRegistry;
-import io.gramme.node.buckets.BucketRegistry;
-import io.gramme.node.config.GrammeConfig;
-import io.gramme.node.membership.ClusterEvents;
-import io.gramme.node.membership.ClusterViewPublisher;
-import io.gramme.node.membership.Membership;
-import io.gramme.node.spread.MetadataMap;
-import io.gramme.node.spread.MetadataReplicator;
-import io.gramme.node.transport.Transport;
+import io.gramme.node.base.config.GrammeConfig;
+import io.gramme.node.cluster.access.AccessTokenRegistry;
+import io.gramme.node.cluster.buckets.BucketRegistry;
+import io.gramme.node.cluster.membership.ClusterEvents;
+import io.gramme.node.cluster.membership.ClusterViewPublisher;
+import io.gramme.node.cluster.membership.Membership;
+import io.gramme.node.cluster.metadata.MetadataMap;
+import io.gramme.node.cluster.metadata.MetadataReplicator;
+import io.gramme.node.cluster.transport.Transport;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import java.util.List;

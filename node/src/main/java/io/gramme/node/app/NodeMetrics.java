@@ -1,14 +1,14 @@
 package io.gramme.node.app;
 
-import io.gramme.node.metrics.AdmissionMetrics;
-import io.gramme.node.metrics.AntiEntropyMetrics;
-import io.gramme.node.metrics.BackgroundMetrics;
-import io.gramme.node.metrics.CoordinatorMetrics;
-import io.gramme.node.metrics.HandoffMetrics;
-import io.gramme.node.metrics.MembershipMetrics;
-import io.gramme.node.metrics.ObjectiveMetrics;
-import io.gramme.node.metrics.PurgeMetrics;
-import io.gramme.node.metrics.StorageMetrics;
+import io.gramme.node.base.metrics.AdmissionMetrics;
+import io.gramme.node.base.metrics.AntiEntropyMetrics;
+import io.gramme.node.base.metrics.BackgroundMetrics;
+import io.gramme.node.base.metrics.CoordinatorMetrics;
+import io.gramme.node.base.metrics.HandoffMetrics;
+import io.gramme.node.base.metrics.MembershipMetrics;
+import io.gramme.node.base.metrics.ObjectiveMetrics;
+import io.gramme.node.base.metrics.PurgeMetrics;
+import io.gramme.node.base.metrics.StorageMetrics;
 import java.util.function.Supplier;
 
 /**

@@ -1,14 +1,14 @@
 package io.gramme.node.app;
 
-import io.gramme.node.clocks.AgreedClock;
-import io.gramme.node.runtime.Clock;
-import io.gramme.node.runtime.FatalHandler;
-import io.gramme.node.runtime.Files;
-import io.gramme.node.runtime.Randomness;
-import io.gramme.node.runtime.SerialExecutor;
-import io.gramme.node.storage.RunStore;
-import io.gramme.node.storage.engine.EngineSettings;
-import io.gramme.node.traces.Spans;
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.FatalHandler;
+import io.gramme.node.base.runtime.Files;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.SerialExecutor;
+import io.gramme.node.base.traces.Spans;
+import io.gramme.node.cluster.clocks.AgreedClock;
+import io.gramme.node.store.storage.RunStore;
+import io.gramme.node.store.storage.engine.EngineSettings;
 import io.gramme.ring.FeatureLevel;
 import java.util.List;
 import java.util.function.Function;

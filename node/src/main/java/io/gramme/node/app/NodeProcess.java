@@ -1,43 +1,43 @@
 package io.gramme.node.app;
 
 import com.codahale.metrics.MetricRegistry;
-import io.gramme.node.clocks.AgreedClock;
-import io.gramme.node.config.Address;
-import io.gramme.node.config.ConfigResult.Loaded;
-import io.gramme.node.config.GrammeConfig;
-import io.gramme.node.http.CertificateWatch;
-import io.gramme.node.http.HttpAssembly;
-import io.gramme.node.http.HttpServers;
-import io.gramme.node.http.HttpTls;
-import io.gramme.node.http.admin.AdminServices;
-import io.gramme.node.http.admin.ClusterHealthGauges;
-import io.gramme.node.http.admin.OperatorRoutes;
-import io.gramme.node.http.exchange.HttpSettings;
-import io.gramme.node.logging.Logging;
-import io.gramme.node.metrics.dropwizard.DropwizardMetrics;
-import io.gramme.node.runtime.FatalHandler;
-import io.gramme.node.runtime.Files;
-import io.gramme.node.runtime.Randomness;
-import io.gramme.node.runtime.nio.NioFiles;
-import io.gramme.node.runtime.nio.SystemClock;
-import io.gramme.node.runtime.nio.SystemRandomness;
-import io.gramme.node.runtime.nio.ThreadExecutor;
-import io.gramme.node.runtime.vertx.EventLoop;
-import io.gramme.node.snapshot.Snapshots;
-import io.gramme.node.storage.mapdb.MapDbRuns;
-import io.gramme.node.traces.Spans;
-import io.gramme.node.transport.ClusterSecret;
-import io.gramme.node.transport.HandshakePolicy;
-import io.gramme.node.transport.Hello;
-import io.gramme.node.transport.NodeTransport;
-import io.gramme.node.transport.PeerAddress;
-import io.gramme.node.transport.Shards;
-import io.gramme.node.transport.kryo.KryoCodec;
-import io.gramme.node.transport.vertx.VertxSockets;
-import io.gramme.node.transport.wire.HostNames;
-import io.gramme.node.transport.wire.ShardPorts;
-import io.gramme.node.transport.wire.TransportConfig;
-import io.gramme.node.transport.wire.WireTransport;
+import io.gramme.node.api.http.CertificateWatch;
+import io.gramme.node.api.http.HttpAssembly;
+import io.gramme.node.api.http.HttpServers;
+import io.gramme.node.api.http.HttpTls;
+import io.gramme.node.api.http.admin.AdminServices;
+import io.gramme.node.api.http.admin.ClusterHealthGauges;
+import io.gramme.node.api.http.admin.OperatorRoutes;
+import io.gramme.node.api.http.exchange.HttpSettings;
+import io.gramme.node.base.config.Address;
+import io.gramme.node.base.config.ConfigResult.Loaded;
+import io.gramme.node.base.config.GrammeConfig;
+import io.gramme.node.base.logging.Logging;
+import io.gramme.node.base.metrics.dropwizard.DropwizardMetrics;
+import io.gramme.node.base.runtime.FatalHandler;
+import io.gramme.node.base.runtime.Files;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.nio.NioFiles;
+import io.gramme.node.base.runtime.nio.SystemClock;
+import io.gramme.node.base.runtime.nio.SystemRandomness;
+import io.gramme.node.base.runtime.nio.ThreadExecutor;
+import io.gramme.node.base.runtime.vertx.EventLoop;
+import io.gramme.node.base.traces.Spans;
+import io.gramme.node.cluster.clocks.AgreedClock;
+import io.gramme.node.cluster.transport.ClusterSecret;
+import io.gramme.node.cluster.transport.HandshakePolicy;
+import io.gramme.node.cluster.transport.Hello;
+import io.gramme.node.cluster.transport.NodeTransport;
+import io.gramme.node.cluster.transport.PeerAddress;
+import io.gramme.node.cluster.transport.Shards;
+import io.gramme.node.cluster.transport.kryo.KryoCodec;
+import io.gramme.node.cluster.transport.vertx.VertxSockets;
+import io.gramme.node.cluster.transport.wire.HostNames;
+import io.gramme.node.cluster.transport.wire.ShardPorts;
+import io.gramme.node.cluster.transport.wire.TransportConfig;
+import io.gramme.node.cluster.transport.wire.WireTransport;
+import io.gramme.node.replication.snapshot.Snapshots;
+import io.gramme.node.store.storage.mapdb.MapDbRuns;
 import io.gramme.ring.Addresses;
 import io.gramme.ring.FeatureLevel;
 import io.vertx.core.Context;
@@ -430,7 +430,7 @@ final class NodeProcess {
         }
         SystemRandomness challenges = new SystemRandomness();
         return new WireTransport(
-                new io.gramme.node.transport.wire.NodePorts(
+                new io.gramme.node.cluster.transport.wire.NodePorts(
                         clock,
                         secret,
                         policy,

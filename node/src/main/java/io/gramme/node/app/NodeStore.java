@@ -1,13 +1,13 @@
 package io.gramme.node.app;
 
-import io.gramme.node.config.GrammeConfig;
-import io.gramme.node.runtime.DurableCell;
-import io.gramme.node.storage.engine.Engine;
-import io.gramme.node.storage.engine.EngineMeter;
-import io.gramme.node.storage.engine.EnginePorts;
-import io.gramme.node.storage.engine.EngineSettings;
-import io.gramme.node.storage.log.LogSettings;
-import io.gramme.node.storage.log.SyncMode;
+import io.gramme.node.base.config.GrammeConfig;
+import io.gramme.node.base.runtime.DurableCell;
+import io.gramme.node.store.storage.engine.Engine;
+import io.gramme.node.store.storage.engine.EngineMeter;
+import io.gramme.node.store.storage.engine.EnginePorts;
+import io.gramme.node.store.storage.engine.EngineSettings;
+import io.gramme.node.store.storage.log.LogSettings;
+import io.gramme.node.store.storage.log.SyncMode;
 import io.gramme.ring.Partitions;
 import java.io.IOException;
 

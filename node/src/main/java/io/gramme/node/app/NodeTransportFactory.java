@@ -1,9 +1,9 @@
 package io.gramme.node.app;
 
-import io.gramme.node.transport.ClusterSecret;
-import io.gramme.node.transport.HandshakePolicy;
-import io.gramme.node.transport.Hello;
-import io.gramme.node.transport.NodeTransport;
+import io.gramme.node.cluster.transport.ClusterSecret;
+import io.gramme.node.cluster.transport.HandshakePolicy;
+import io.gramme.node.cluster.transport.Hello;
+import io.gramme.node.cluster.transport.NodeTransport;
 
 /** Creates the node's transport, which starts listening only after the node has registered its handlers. */
 @FunctionalInterface

@@ -1,7 +1,7 @@
 package io.gramme.node.app;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.gramme.node.storage.log.SegmentFile;
+import io.gramme.node.store.storage.log.SegmentFile;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.OperatingSystemMXBean;

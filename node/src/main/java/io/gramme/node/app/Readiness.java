@@ -1,7 +1,7 @@
 package io.gramme.node.app;
 
-import io.gramme.node.membership.ClusterView;
-import io.gramme.node.membership.WriteBlock;
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.WriteBlock;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,18 +1,18 @@
 package io.gramme.node.app;
 
-import io.gramme.node.background.Background;
-import io.gramme.node.background.BackgroundBudget;
-import io.gramme.node.config.GrammeConfig;
-import io.gramme.node.membership.ClusterViewPublisher;
-import io.gramme.node.membership.LocalIdentity;
-import io.gramme.node.membership.Membership;
-import io.gramme.node.metrics.BackgroundMetrics.Task;
-import io.gramme.node.rebalance.RebalancePorts;
-import io.gramme.node.rebalance.Rebalancer;
-import io.gramme.node.rebalance.Rebalancer.Saved;
-import io.gramme.node.rebalance.ShardRebalancePorts;
-import io.gramme.node.topology.RingService;
-import io.gramme.node.transport.NodeTransport;
+import io.gramme.node.base.background.Background;
+import io.gramme.node.base.background.BackgroundBudget;
+import io.gramme.node.base.config.GrammeConfig;
+import io.gramme.node.base.metrics.BackgroundMetrics.Task;
+import io.gramme.node.cluster.membership.ClusterViewPublisher;
+import io.gramme.node.cluster.membership.LocalIdentity;
+import io.gramme.node.cluster.membership.Membership;
+import io.gramme.node.cluster.topology.RingService;
+import io.gramme.node.cluster.transport.NodeTransport;
+import io.gramme.node.replication.rebalance.RebalancePorts;
+import io.gramme.node.replication.rebalance.Rebalancer;
+import io.gramme.node.replication.rebalance.Rebalancer.Saved;
+import io.gramme.node.replication.rebalance.ShardRebalancePorts;
 import java.io.IOException;
 import java.util.List;
 

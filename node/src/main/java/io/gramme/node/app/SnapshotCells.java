@@ -1,10 +1,10 @@
 package io.gramme.node.app;
 
-import static io.gramme.node.storage.engine.SnapshotCompanion.When.AFTER;
-import static io.gramme.node.storage.engine.SnapshotCompanion.When.BEFORE;
-import static io.gramme.node.storage.engine.SnapshotCompanion.When.THROUGHOUT;
+import static io.gramme.node.store.storage.engine.SnapshotCompanion.When.AFTER;
+import static io.gramme.node.store.storage.engine.SnapshotCompanion.When.BEFORE;
+import static io.gramme.node.store.storage.engine.SnapshotCompanion.When.THROUGHOUT;
 
-import io.gramme.node.storage.engine.SnapshotCompanion;
+import io.gramme.node.store.storage.engine.SnapshotCompanion;
 import java.util.List;
 
 /**

@@ -1,16 +1,16 @@
 package io.gramme.node.app;
 
-import io.gramme.node.http.data.ExportLines;
-import io.gramme.node.runtime.Clock;
-import io.gramme.node.runtime.DurableCell;
-import io.gramme.node.runtime.nio.NioFiles;
-import io.gramme.node.snapshot.SnapshotMerger;
-import io.gramme.node.storage.engine.ClusterManifest;
-import io.gramme.node.storage.engine.Restore;
-import io.gramme.node.topology.RingService;
+import io.gramme.common.text.FileErrors;
+import io.gramme.node.api.http.data.ExportLines;
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.DurableCell;
+import io.gramme.node.base.runtime.nio.NioFiles;
+import io.gramme.node.cluster.topology.RingService;
+import io.gramme.node.replication.snapshot.SnapshotMerger;
+import io.gramme.node.store.storage.engine.ClusterManifest;
+import io.gramme.node.store.storage.engine.Restore;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
-import io.gramme.ring.text.FileErrors;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

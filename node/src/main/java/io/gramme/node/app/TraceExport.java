@@ -1,14 +1,14 @@
 package io.gramme.node.app;
 
-import io.gramme.node.config.GrammeConfig;
-import io.gramme.node.metrics.TraceMetrics;
-import io.gramme.node.runtime.Timers;
-import io.gramme.node.runtime.nio.ThreadExecutor;
-import io.gramme.node.traces.SpanQueue;
-import io.gramme.node.traces.SpanSender;
-import io.gramme.node.traces.Spans;
-import io.gramme.node.traces.otlp.OtlpSender;
-import io.gramme.node.traces.zipkin.ZipkinSender;
+import io.gramme.node.base.config.GrammeConfig;
+import io.gramme.node.base.metrics.TraceMetrics;
+import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.base.runtime.nio.ThreadExecutor;
+import io.gramme.node.base.traces.SpanQueue;
+import io.gramme.node.base.traces.SpanSender;
+import io.gramme.node.base.traces.Spans;
+import io.gramme.node.base.traces.otlp.OtlpSender;
+import io.gramme.node.base.traces.zipkin.ZipkinSender;
 import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
-import io.gramme.node.membership.PeerProblem;
-import io.gramme.node.transport.sim.Link;
+import io.gramme.node.cluster.membership.PeerProblem;
+import io.gramme.node.cluster.transport.sim.Link;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,10 +3,10 @@ package io.gramme.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
-import io.gramme.node.buckets.BucketEditor;
-import io.gramme.node.buckets.BucketEditor.Edited;
-import io.gramme.node.buckets.BucketEditor.Saved;
-import io.gramme.node.buckets.BucketSettings;
+import io.gramme.node.cluster.buckets.BucketEditor;
+import io.gramme.node.cluster.buckets.BucketEditor.Edited;
+import io.gramme.node.cluster.buckets.BucketEditor.Saved;
+import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.ring.FeatureLevel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -3,12 +3,12 @@ package io.gramme.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
-import io.gramme.node.buckets.BucketSettings;
-import io.gramme.node.causality.HybridClock;
-import io.gramme.node.causality.KeyRecord;
-import io.gramme.node.clocks.PeerClocks;
-import io.gramme.node.coordinator.ReadResult;
-import io.gramme.node.membership.WriteBlock;
+import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.cluster.clocks.PeerClocks;
+import io.gramme.node.cluster.membership.WriteBlock;
+import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.store.causality.HybridClock;
+import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.ring.Key;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -2,10 +2,10 @@ package io.gramme.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.background.Task;
-import io.gramme.node.coordinator.RequestFailure;
-import io.gramme.node.handoff.Drain;
-import io.gramme.node.handoff.HintTarget;
+import io.gramme.node.base.background.Task;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.handoff.Drain;
+import io.gramme.node.replication.handoff.HintTarget;
 import io.gramme.ring.Key;
 import java.time.Duration;
 import java.util.List;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
-import io.gramme.node.membership.WriteBlock;
-import io.gramme.node.runtime.sim.Crash;
-import io.gramme.node.runtime.sim.DiskLatency;
-import io.gramme.node.runtime.sim.SimFiles;
-import io.gramme.node.runtime.sim.SimLoop;
-import io.gramme.node.topology.ProposalResult;
+import io.gramme.node.base.runtime.sim.Crash;
+import io.gramme.node.base.runtime.sim.DiskLatency;
+import io.gramme.node.base.runtime.sim.SimFiles;
+import io.gramme.node.base.runtime.sim.SimLoop;
+import io.gramme.node.cluster.membership.WriteBlock;
+import io.gramme.node.cluster.topology.ProposalResult;
 import io.gramme.ring.Addresses;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Ring;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
-import io.gramme.node.runtime.sim.Crash;
-import io.gramme.node.runtime.sim.ScriptedFaults;
-import io.gramme.node.runtime.sim.SimFiles;
+import io.gramme.node.base.runtime.sim.Crash;
+import io.gramme.node.base.runtime.sim.ScriptedFaults;
+import io.gramme.node.base.runtime.sim.SimFiles;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
-import io.gramme.node.membership.ClusterViews;
-import io.gramme.node.membership.Liveness;
-import io.gramme.node.membership.PeerProblem;
-import io.gramme.node.transport.PeerAddress;
+import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.node.cluster.membership.Liveness;
+import io.gramme.node.cluster.membership.PeerProblem;
+import io.gramme.node.cluster.transport.PeerAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

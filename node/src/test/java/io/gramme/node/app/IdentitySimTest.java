@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
-import io.gramme.node.buckets.BucketEditor;
-import io.gramme.node.buckets.BucketSettings;
-import io.gramme.node.membership.Liveness;
-import io.gramme.node.runtime.sim.Crash;
-import io.gramme.node.runtime.sim.SimFiles;
+import io.gramme.node.base.runtime.sim.Crash;
+import io.gramme.node.base.runtime.sim.SimFiles;
+import io.gramme.node.cluster.buckets.BucketEditor;
+import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.cluster.membership.Liveness;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,11 +2,11 @@ package io.gramme.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.buckets.BucketEditor.Edited;
-import io.gramme.node.buckets.BucketSettings;
-import io.gramme.node.causality.KeyRecord;
-import io.gramme.node.coordinator.ListRequest;
-import io.gramme.node.coordinator.ListResult;
+import io.gramme.node.cluster.buckets.BucketEditor.Edited;
+import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.replication.coordinator.ListRequest;
+import io.gramme.node.replication.coordinator.ListResult;
+import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.ring.Key;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -7,7 +7,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
-import io.gramme.node.topology.PlanResult;
+import io.gramme.node.cluster.topology.PlanResult;
 import io.gramme.ring.FeatureLevel;
 import java.io.IOException;
 import java.time.Duration;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
-import io.gramme.node.runtime.Files;
-import io.gramme.node.topology.LevelService;
-import io.gramme.node.topology.PlanResult;
+import io.gramme.node.base.runtime.Files;
+import io.gramme.node.cluster.topology.LevelService;
+import io.gramme.node.cluster.topology.PlanResult;
 import io.gramme.ring.FeatureLevel;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,12 +1,12 @@
 package io.gramme.node.app;
 
-import io.gramme.node.config.ConfigLoader;
-import io.gramme.node.config.ConfigResult;
-import io.gramme.node.config.ConfigSources;
-import io.gramme.node.http.RawHttp;
-import io.gramme.node.transport.ClockMessage.ClockReply;
-import io.gramme.node.transport.ClockMessage.ClockRequest;
-import io.gramme.node.transport.Outcome;
+import io.gramme.node.api.http.RawHttp;
+import io.gramme.node.base.config.ConfigLoader;
+import io.gramme.node.base.config.ConfigResult;
+import io.gramme.node.base.config.ConfigSources;
+import io.gramme.node.cluster.transport.ClockMessage.ClockReply;
+import io.gramme.node.cluster.transport.ClockMessage.ClockRequest;
+import io.gramme.node.cluster.transport.Outcome;
 import io.gramme.ring.NodeId;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -166,13 +166,13 @@ public final class LiveCluster implements AutoCloseable {
     }
 
     /** The disk of a node, which says that it is above the watermark while {@link #fullDisks} says so. */
-    private io.gramme.node.runtime.Files onDisk(int node, io.gramme.node.runtime.Files disk) {
-        return (io.gramme.node.runtime.Files) Proxy.newProxyInstance(
+    private io.gramme.node.base.runtime.Files onDisk(int node, io.gramme.node.base.runtime.Files disk) {
+        return (io.gramme.node.base.runtime.Files) Proxy.newProxyInstance(
                 LiveCluster.class.getClassLoader(),
-                new Class<?>[] {io.gramme.node.runtime.Files.class},
+                new Class<?>[] {io.gramme.node.base.runtime.Files.class},
                 (proxy, method, arguments) -> {
                     if (method.getName().equals("space") && fullDisks.contains(node)) {
-                        return new io.gramme.node.runtime.Files.Space(NEARLY_NONE, ALL);
+                        return new io.gramme.node.base.runtime.Files.Space(NEARLY_NONE, ALL);
                     }
                     try {
                         return method.invoke(disk, arguments);

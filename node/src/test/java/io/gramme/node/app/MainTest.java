@@ -2,9 +2,9 @@ package io.gramme.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.config.ConfigResult;
-import io.gramme.node.config.ConfigResult.Loaded;
-import io.gramme.node.config.ConfigResult.Rejected;
+import io.gramme.node.base.config.ConfigResult;
+import io.gramme.node.base.config.ConfigResult.Loaded;
+import io.gramme.node.base.config.ConfigResult.Rejected;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;

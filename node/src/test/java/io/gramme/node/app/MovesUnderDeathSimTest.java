@@ -3,8 +3,8 @@ package io.gramme.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
-import io.gramme.node.runtime.Randomness;
-import io.gramme.node.runtime.SeededRandomness;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.SeededRandomness;
 import io.gramme.ring.MemberState;
 import io.gramme.ring.Ring;
 import io.gramme.ring.change.Change;

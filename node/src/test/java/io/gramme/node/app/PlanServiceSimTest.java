@@ -3,10 +3,10 @@ package io.gramme.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
-import io.gramme.node.topology.PlanEdit;
-import io.gramme.node.topology.PlanResult;
-import io.gramme.node.topology.PlanService;
-import io.gramme.node.topology.PlanView;
+import io.gramme.node.cluster.topology.PlanEdit;
+import io.gramme.node.cluster.topology.PlanResult;
+import io.gramme.node.cluster.topology.PlanService;
+import io.gramme.node.cluster.topology.PlanView;
 import io.gramme.ring.MemberState;
 import java.time.Duration;
 import java.util.ArrayList;

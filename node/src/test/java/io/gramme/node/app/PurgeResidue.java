@@ -1,14 +1,14 @@
 package io.gramme.node.app;
 
 import io.gramme.node.app.SimCluster.Process;
-import io.gramme.node.causality.Content;
-import io.gramme.node.causality.ValueBytes;
-import io.gramme.node.coordinator.WriteRequest;
-import io.gramme.node.coordinator.WriteResult;
-import io.gramme.node.runtime.Files;
-import io.gramme.node.storage.Space;
-import io.gramme.node.storage.Storage;
-import io.gramme.node.storage.Storage.Cursor;
+import io.gramme.node.base.runtime.Files;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.store.causality.Content;
+import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.ring.Key;
 import java.io.IOException;
 import java.time.Duration;

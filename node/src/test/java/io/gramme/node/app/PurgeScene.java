@@ -4,23 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
-import io.gramme.node.causality.CausalContext;
-import io.gramme.node.causality.Content;
-import io.gramme.node.causality.KeyRecord;
-import io.gramme.node.causality.RecordCodec;
-import io.gramme.node.causality.ValueBytes;
-import io.gramme.node.coordinator.ReadRequest;
-import io.gramme.node.coordinator.ReadResult;
-import io.gramme.node.coordinator.WriteRequest;
-import io.gramme.node.coordinator.WriteResult;
-import io.gramme.node.storage.RecordStore;
-import io.gramme.node.storage.Space;
-import io.gramme.node.storage.Storage;
-import io.gramme.node.transport.Outcome;
-import io.gramme.node.transport.ReplicaMessage.ReplicaWrite;
-import io.gramme.node.transport.ReplicaMessage.WriteKind;
-import io.gramme.node.transport.ReplicaSetVersion;
-import io.gramme.node.transport.Request;
+import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
+import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
+import io.gramme.node.cluster.transport.ReplicaSetVersion;
+import io.gramme.node.cluster.transport.Request;
+import io.gramme.node.replication.coordinator.ReadRequest;
+import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.Content;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.nio.charset.StandardCharsets;
@@ -206,7 +206,7 @@ public final class PurgeScene {
         return outcomes.get(0);
     }
 
-    /** Keeps these nodes apart from the others until {@link io.gramme.node.transport.sim.SimNetwork#heal}. */
+    /** Keeps these nodes apart from the others until {@link io.gramme.node.cluster.transport.sim.SimNetwork#heal}. */
     public void cut(int... some) {
         List<Integer> left = new ArrayList<>();
         for (int each : some) {

@@ -2,7 +2,7 @@ package io.gramme.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.causality.KeyRecord;
+import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.ring.Key;
 import java.time.Duration;
 import java.util.List;

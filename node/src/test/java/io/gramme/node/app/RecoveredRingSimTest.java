@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
-import io.gramme.node.coordinator.ReadResult;
-import io.gramme.node.coordinator.WriteResult;
-import io.gramme.node.storage.Space;
-import io.gramme.node.storage.Storage;
-import io.gramme.node.topology.PlanResult;
-import io.gramme.node.transport.PeerAddress;
+import io.gramme.node.cluster.topology.PlanResult;
+import io.gramme.node.cluster.transport.PeerAddress;
+import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;

@@ -2,10 +2,10 @@ package io.gramme.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.coordinator.ReadRequest;
-import io.gramme.node.coordinator.ReadResult;
-import io.gramme.node.runtime.sim.Crash;
-import io.gramme.node.runtime.sim.SimFiles;
+import io.gramme.node.base.runtime.sim.Crash;
+import io.gramme.node.base.runtime.sim.SimFiles;
+import io.gramme.node.replication.coordinator.ReadRequest;
+import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.ring.Key;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.gramme.node.app;
 
-import io.gramme.node.transport.AccessTokenMessage;
-import io.gramme.node.transport.ClusterMessage;
-import io.gramme.node.transport.Message;
-import io.gramme.node.transport.MessageCodec;
-import io.gramme.node.transport.kryo.KryoCodec;
+import io.gramme.node.cluster.transport.AccessTokenMessage;
+import io.gramme.node.cluster.transport.ClusterMessage;
+import io.gramme.node.cluster.transport.Message;
+import io.gramme.node.cluster.transport.MessageCodec;
+import io.gramme.node.cluster.transport.kryo.KryoCodec;
 
 /** What a node of the first release makes of messages that came later. */
 final class ReleasedCodec implements MessageCodec {

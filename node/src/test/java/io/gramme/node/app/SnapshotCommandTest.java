@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.gramme.node.runtime.nio.SystemClock;
+import io.gramme.node.base.runtime.nio.SystemClock;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.gramme.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.gramme.node.runtime.nio.SystemClock;
+import io.gramme.node.base.runtime.nio.SystemClock;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.net.URI;

@@ -2,17 +2,17 @@ package io.gramme.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.access.AccessTokenEditor.AccessTokenCreator;
-import io.gramme.node.access.AccessTokenEditor.Done;
-import io.gramme.node.access.AccessTokenEditor.Edited;
-import io.gramme.node.access.AccessTokenEditor.Reason;
-import io.gramme.node.access.AccessTokenEditor.Refused;
-import io.gramme.node.access.AccessTokenHash;
-import io.gramme.node.access.AccessTokenSpec;
-import io.gramme.node.access.AccessTokenTable;
-import io.gramme.node.access.AccessTokenTable.AccessTokenStatus;
 import io.gramme.node.app.SimCluster.Process;
-import io.gramme.node.config.GrammeConfig.Permission;
+import io.gramme.node.base.config.GrammeConfig.Permission;
+import io.gramme.node.cluster.access.AccessTokenEditor.AccessTokenCreator;
+import io.gramme.node.cluster.access.AccessTokenEditor.Done;
+import io.gramme.node.cluster.access.AccessTokenEditor.Edited;
+import io.gramme.node.cluster.access.AccessTokenEditor.Reason;
+import io.gramme.node.cluster.access.AccessTokenEditor.Refused;
+import io.gramme.node.cluster.access.AccessTokenHash;
+import io.gramme.node.cluster.access.AccessTokenSpec;
+import io.gramme.node.cluster.access.AccessTokenTable;
+import io.gramme.node.cluster.access.AccessTokenTable.AccessTokenStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,0 +1,138 @@
+package io.gramme.common.names;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A DNS cache that decides when to look up a host name again: once the result is {@link #FRESH_MILLIS} old, and soon
+ * after one of its addresses fails. Cached addresses stay in use during a lookup and after a failed one, so a DNS
+ * outage does not make nodes unreachable.
+ *
+ * <p>{@code now} is a monotonic clock in milliseconds. The cache holds the {@link #MOST_NAMES} most recently used
+ * names. Not thread-safe.
+ */
+public final class DnsCache {
+    /** The age at which a result is refreshed. */
+    public static final long FRESH_MILLIS = 30_000;
+    /** The minimum interval between lookups of one name, even if its addresses keep failing. */
+    public static final long SPACING_MILLIS = 1_000;
+    /** The maximum number of cached names. */
+    public static final int MOST_NAMES = 4_096;
+    /** The maximum number of addresses per name. */
+    public static final int MOST_ADDRESSES = 16;
+
+    /** In access order, for LRU eviction. */
+    private final Map<String, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+
+    private static final class Entry {
+        /** In the order to try them. */
+        private List<String> addresses = List.of();
+
+        private long lookedUpMillis = Long.MIN_VALUE / 2;
+        private boolean lookingUp;
+        private boolean distrusted = true;
+    }
+
+    /** Whether a host is an IP literal, which needs no lookup. */
+    public static boolean isAddress(String host) {
+        if (host.indexOf(':') >= 0) {
+            return true;
+        }
+        for (int i = 0; i < host.length(); i++) {
+            char c = host.charAt(i);
+            if (c != '.' && (c < '0' || c > '9')) {
+                return false;
+            }
+        }
+        return !host.isEmpty();
+    }
+
+    /** The cached addresses of a name, in the order to try them; empty if there are none yet. */
+    public List<String> addresses(String name) {
+        return entry(name).addresses;
+    }
+
+    /** Returns true if a lookup is due. The caller must then perform it and call {@link #found}. */
+    public boolean beginLookup(String name, long now) {
+        Entry entry = entry(name);
+        long age = now - entry.lookedUpMillis;
+        boolean due = !entry.lookingUp && age >= (entry.distrusted ? SPACING_MILLIS : FRESH_MILLIS);
+        if (due) {
+            entry.lookingUp = true;
+            entry.lookedUpMillis = now;
+            entry.distrusted = false;
+        }
+        return due;
+    }
+
+    /** Whether a lookup of the name is in progress. */
+    public boolean isLookedUp(String name) {
+        return entry(name).lookingUp;
+    }
+
+    /** Records the result of a lookup. An empty result keeps the cached addresses. */
+    public void found(String name, List<String> addresses) {
+        Entry entry = entry(name);
+        entry.lookingUp = false;
+        if (addresses.isEmpty()) {
+            entry.distrusted = true;
+            return;
+        }
+        // DNS rotates its results, so keep the address in use first and previously known ones last.
+        List<String> known = entry.addresses;
+        LinkedHashSet<String> merged = new LinkedHashSet<>();
+        if (!known.isEmpty() && addresses.contains(known.get(0))) {
+            merged.add(known.get(0));
+        }
+        addresses.stream().filter(address -> !known.contains(address)).forEach(merged::add);
+        known.stream().filter(addresses::contains).forEach(merged::add);
+        entry.addresses = merged.stream().limit(MOST_ADDRESSES).toList();
+    }
+
+    /** Records that an address responded, so that it is tried first from now on. */
+    public void reached(String name, String address) {
+        Entry entry = entry(name);
+        if (!entry.addresses.isEmpty() && !entry.addresses.get(0).equals(address)) {
+            entry.addresses = moved(entry.addresses, address, true);
+        }
+    }
+
+    /**
+     * Records that an address did not respond, or that the wrong node did. The address moves to the end of the list,
+     * and the name is looked up again soon.
+     */
+    public void doubt(String name, String address) {
+        Entry entry = entry(name);
+        entry.distrusted = true;
+        entry.addresses = moved(entry.addresses, address, false);
+    }
+
+    /** Schedules an early lookup of the name. The cached addresses stay in use. */
+    public void doubt(String name) {
+        entry(name).distrusted = true;
+    }
+
+    private static List<String> moved(List<String> addresses, String address, boolean toFront) {
+        List<String> changed = new ArrayList<>(addresses);
+        if (changed.remove(address)) {
+            changed.add(toFront ? 0 : changed.size(), address);
+        }
+        return List.copyOf(changed);
+    }
+
+    private Entry entry(String name) {
+        Entry known = entries.get(name);
+        if (known != null) {
+            return known;
+        }
+        if (entries.size() >= MOST_NAMES) {
+            entries.remove(entries.keySet().iterator().next());
+        }
+        Entry fresh = new Entry();
+        entries.put(name, fresh);
+        return fresh;
+    }
+}

@@ -1,0 +1,201 @@
+package io.gramme.common.stream;
+
+import java.util.Arrays;
+import java.util.List;
+
+/** Encodes frames into an internal buffer until they are {@linkplain #take taken}. Not thread-safe. */
+public final class FrameWriter {
+    /** A method's wire code is its one-based position in this list. */
+    static final List<String> METHODS = List.of("GET", "HEAD", "PUT", "POST", "DELETE", "PATCH", "OPTIONS");
+
+    static final int REQUEST = 1;
+    static final int ANSWER = 2;
+    static final int CANCEL = 3;
+    static final int PING = 4;
+    static final int PONG = 5;
+    static final int LIMITS = 6;
+    static final int RING_CHANGED = 7;
+    static final int DRAINING = 8;
+
+    private static final int LONGEST = 0xffff;
+    private static final int LONGEST_NAME = 0xff;
+    private static final int MOST_FIELDS = 0xff;
+    private static final int KEPT_BYTES = 1 << 16;
+
+    private final int kept;
+    private byte[] bytes = new byte[0];
+    private int end;
+
+    public FrameWriter() {
+        this(KEPT_BYTES);
+    }
+
+    /** @param kept the largest buffer, in bytes, to retain for reuse; typically the size of one batch */
+    public FrameWriter(int kept) {
+        this.kept = kept;
+    }
+
+    /**
+     * Appends a frame.
+     *
+     * @throws IllegalArgumentException if the frame cannot be encoded: an unknown method, a string of more than 65535
+     *     characters or outside ISO 8859-1, or more than 255 fields
+     */
+    public void write(Frame frame) {
+        int start = end;
+        end += 4;
+        boolean whole = false;
+        try {
+            room(0);
+            content(frame);
+            whole = true;
+        } finally {
+            if (!whole) {
+                // Roll back, even after OutOfMemoryError, or the next frame would be read as part of this one.
+                end = start;
+            }
+        }
+        int length = end - start - 4;
+        for (int i = 0; i < 4; i++) {
+            bytes[start + i] = (byte) (length >>> (24 - 8 * i));
+        }
+    }
+
+    private void content(Frame frame) {
+        if (frame instanceof Frame.Request request) {
+            head(REQUEST, request.id());
+            int method = METHODS.indexOf(request.method()) + 1;
+            if (method == 0) {
+                throw new IllegalArgumentException("unsupported method: " + request.method());
+            }
+            put(method);
+            text(request.target());
+            fields(request.fields());
+            put(request.body());
+        } else if (frame instanceof Frame.Response answer) {
+            head(ANSWER, answer.id());
+            putShort(answer.status());
+            fields(answer.fields());
+            put(answer.body());
+        } else if (frame instanceof Frame.Cancel cancel) {
+            head(CANCEL, cancel.id());
+        } else if (frame instanceof Frame.Ping ping) {
+            head(PING, ping.id());
+        } else if (frame instanceof Frame.Pong pong) {
+            head(PONG, pong.id());
+        } else if (frame instanceof Frame.Limits limits) {
+            head(LIMITS, 0);
+            putInt(limits.requests());
+            putInt(limits.bytes());
+        } else if (frame instanceof Frame.RingChanged ring) {
+            head(RING_CHANGED, 0);
+            text(ring.epoch());
+        } else if (frame instanceof Frame.Draining) {
+            head(DRAINING, 0);
+        } else {
+            throw new IllegalArgumentException("this kind of frame cannot be sent: " + frame);
+        }
+    }
+
+    private void head(int kind, int id) {
+        put(kind);
+        putInt(id);
+    }
+
+    private void fields(Fields fields) {
+        if (fields.size() > MOST_FIELDS) {
+            throw new IllegalArgumentException(fields.size() + " header fields, at most " + MOST_FIELDS);
+        }
+        put(fields.size());
+        fields.forEach((name, value) -> {
+            int code = FieldNames.code(name);
+            put(code);
+            if (code == 0) {
+                if (name.isEmpty() || name.length() > LONGEST_NAME) {
+                    throw new IllegalArgumentException("a header field name is empty or too long: " + name);
+                }
+                put(name.length());
+                latin(name);
+            }
+            text(value);
+        });
+    }
+
+    private void text(String text) {
+        if (text.length() > LONGEST) {
+            throw new IllegalArgumentException("a string of " + text.length() + " characters, at most " + LONGEST);
+        }
+        putShort(text.length());
+        latin(text);
+    }
+
+    private void latin(String text) {
+        int length = text.length();
+        room(length);
+        for (int i = 0; i < length; i++) {
+            char c = text.charAt(i);
+            if (c > 0xff) {
+                throw new IllegalArgumentException("a header field contains a character outside ISO 8859-1: " + c);
+            }
+            bytes[end++] = (byte) c;
+        }
+    }
+
+    private void put(int value) {
+        room(1);
+        bytes[end++] = (byte) value;
+    }
+
+    private void putShort(int value) {
+        put(value >>> 8);
+        put(value);
+    }
+
+    private void putInt(int value) {
+        putShort(value >>> 16);
+        putShort(value);
+    }
+
+    private void put(byte[] more) {
+        room(more.length);
+        System.arraycopy(more, 0, bytes, end, more.length);
+        end += more.length;
+    }
+
+    private void room(int more) {
+        if (end + more > bytes.length) {
+            bytes = Arrays.copyOf(bytes, Math.max(end + more, Math.max(512, 2 * bytes.length)));
+        }
+    }
+
+    /** The number of buffered bytes. */
+    public int length() {
+        return end;
+    }
+
+    /** Returns a copy of the buffered frames and clears the buffer. */
+    public byte[] take() {
+        byte[] taken = Arrays.copyOf(bytes, end);
+        forget();
+        return taken;
+    }
+
+    /** Passes the buffer to the taker without copying, then clears it. The taker must not retain it. */
+    public void lendTo(FrameSink taker) {
+        taker.take(bytes, end);
+        forget();
+    }
+
+    private void forget() {
+        end = 0;
+        if (bytes.length > kept) {
+            bytes = new byte[0];
+        }
+    }
+
+    /** Sends or copies encoded frames. */
+    @FunctionalInterface
+    public interface FrameSink {
+        void take(byte[] frames, int length);
+    }
+}

@@ -1,0 +1,180 @@
+package io.gramme.common.stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class FrameTest {
+    private static final int MOST = 1 << 20;
+
+    /** One frame of each kind, by its name in {@code client-stream.txt}. */
+    private static Map<String, Frame> samples() {
+        Fields asked = new Fields().add("Accept", "*/*").add("Gramme-Meta-Note", "b\u00e9b\u00e9");
+        Fields answered = new Fields().add("etag", "\"3f\"").add("gramme-ring-epoch", "7");
+        Map<String, Frame> samples = new LinkedHashMap<>();
+        samples.put("request", new Frame.Request(1, "PUT", "/v1/kv/cart/alice?w=2", asked, bytes("milk")));
+        samples.put("answer", new Frame.Response(1, 204, answered, bytes("")));
+        samples.put("answer-with-body", new Frame.Response(-2, 200, new Fields(), bytes("milk")));
+        samples.put("cancel", new Frame.Cancel(2));
+        samples.put("ping", new Frame.Ping(3));
+        samples.put("pong", new Frame.Pong(3));
+        samples.put("limits", new Frame.Limits(1024, 17 << 20));
+        samples.put("ring-changed", new Frame.RingChanged("2.8"));
+        samples.put("draining", new Frame.Draining());
+        return samples;
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static byte[] written(Frame... frames) {
+        FrameWriter writer = new FrameWriter();
+        for (Frame frame : frames) {
+            writer.write(frame);
+        }
+        return writer.take();
+    }
+
+    /** As text, since arrays are equal to themselves alone, and names come back in lower case where they have a number. */
+    private static String text(Frame frame) {
+        if (frame instanceof Frame.Request request) {
+            return "request " + request.id() + request.method() + request.target()
+                    + request.fields().toString().toLowerCase(java.util.Locale.ROOT) + Arrays.toString(request.body());
+        }
+        if (frame instanceof Frame.Response answer) {
+            return "answer " + answer.id() + " " + answer.status() + answer.fields() + Arrays.toString(answer.body());
+        }
+        return frame.toString();
+    }
+
+    private static List<String> read(byte[] bytes, Random cuts) {
+        FrameReader reader = new FrameReader(MOST);
+        List<String> read = new ArrayList<>();
+        int at = 0;
+        while (at < bytes.length) {
+            int length = Math.min(bytes.length - at, 1 + cuts.nextInt(1 + cuts.nextInt(200)));
+            byte[] chunk = Arrays.copyOfRange(bytes, at, at + length + cuts.nextInt(3));
+            reader.feed(chunk, length);
+            for (Frame frame = reader.next(); frame != null; frame = reader.next()) {
+                read.add(text(frame));
+            }
+            Arrays.fill(chunk, (byte) 0x55); // it was lent
+            at += length;
+        }
+        return read;
+    }
+
+    @Test
+    void hasTheBytesThatOtherClientsWereWrittenFor() throws IOException {
+        Map<String, String> golden = new LinkedHashMap<>();
+        try (InputStream in = FrameTest.class.getResourceAsStream("/client-stream.txt")) {
+            for (String line : new String(in.readAllBytes(), StandardCharsets.US_ASCII).split("\n")) {
+                golden.put(line.split(" ")[0], line.split(" ")[1]);
+            }
+        }
+        Map<String, String> now = new LinkedHashMap<>();
+        samples().forEach((name, frame) -> now.put(name, HexFormat.of().formatHex(written(frame))));
+
+        assertThat(now).isEqualTo(golden);
+    }
+
+    @Test
+    void findsAllFramesHoweverTheirBytesAreCut() {
+        Random random = new Random(23);
+        for (int round = 0; round < 10_000; round++) {
+            List<Frame> frames = new ArrayList<>();
+            for (int i = random.nextInt(6); i >= 0; i--) {
+                frames.add(new ArrayList<>(samples().values()).get(random.nextInt(9)));
+                frames.add(new Frame.Response(i, 200, new Fields().add("x", "y"), new byte[random.nextInt(600)]));
+            }
+            byte[] bytes = written(frames.toArray(new Frame[0]));
+
+            assertThat(read(bytes, random))
+                    .isEqualTo(frames.stream().map(FrameTest::text).toList());
+        }
+    }
+
+    @Test
+    void answersAnyBytesWithFramesOrOneWordOfWhatIsWrong() {
+        Random random = new Random(24);
+        int broken = 0;
+        for (int round = 0; round < 20_000; round++) {
+            byte[] bytes = written(samples().values().toArray(new Frame[0]));
+            for (int i = random.nextInt(4); i >= 0; i--) {
+                bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
+            }
+            List<String> read = read(bytes, random);
+            long ends =
+                    read.stream().filter(text -> text.startsWith("Malformed")).count();
+            assertThat(ends).isLessThan(2);
+            assertThat(ends == 0 || read.get(read.size() - 1).startsWith("Malformed"))
+                    .isTrue();
+            broken += (int) ends;
+        }
+        assertThat(broken).isGreaterThan(1_000);
+    }
+
+    @Test
+    void refusesAFrameThatAnnouncesTooMuchBeforeItComes() {
+        FrameReader reader = new FrameReader(1_000);
+        reader.feed(HexFormat.of().parseHex("000003e9"), 4);
+        assertThat(reader.next()).isEqualTo(new Frame.Malformed("a frame of 1001 bytes, at most 1000"));
+        reader.feed(written(new Frame.Ping(1)), 9);
+        assertThat(reader.next()).isNull();
+    }
+
+    @Test
+    void keepsAFrameOfAKindThatALaterReleaseMayKnow() {
+        FrameReader reader = new FrameReader(1_000);
+        reader.feed(HexFormat.of().parseHex("00000007630000000901020000000504000000ff"), 20);
+        assertThat(reader.next()).isEqualTo(new Frame.Unknown(0x63, 9));
+        assertThat(reader.next()).isEqualTo(new Frame.Ping(255));
+    }
+
+    @Test
+    void writesNoFrameThatCannotBeReadBack() {
+        FrameWriter writer = new FrameWriter();
+        writer.write(new Frame.Ping(1));
+        Fields none = new Fields();
+        assertThatThrownBy(() -> writer.write(new Frame.Request(1, "TRACE", "/", none, new byte[0])))
+                .hasMessageContaining("TRACE");
+        assertThatThrownBy(() -> writer.write(new Frame.Request(1, "GET", "x".repeat(65_536), none, new byte[0])))
+                .hasMessageContaining("65536");
+        assertThatThrownBy(() -> writer.write(new Frame.Request(1, "GET", "/\u20ac", none, new byte[0])))
+                .hasMessageContaining("\u20ac");
+        Fields many = new Fields();
+        for (int i = 0; i < 256; i++) {
+            many.add("etag", "");
+        }
+        assertThatThrownBy(() -> writer.write(new Frame.Response(1, 200, many, new byte[0])))
+                .hasMessageContaining("256");
+        assertThat(writer.take()).isEqualTo(written(new Frame.Ping(1)));
+    }
+
+    /** As when there is no memory for its body: half a frame would be read as one together with what follows. */
+    @Test
+    void whatCannotBeWrittenLeavesNothingBehind() {
+        FrameWriter writer = new FrameWriter();
+        writer.write(new Frame.Ping(1));
+        assertThatThrownBy(() -> writer.write(new Frame.Request(2, "PUT", "/a", new Fields(), null)))
+                .isInstanceOf(NullPointerException.class);
+        writer.write(new Frame.Ping(3));
+        FrameReader reader = new FrameReader(100);
+        byte[] all = writer.take();
+        reader.feed(all, all.length);
+        assertThat(reader.next()).isEqualTo(new Frame.Ping(1));
+        assertThat(reader.next()).isEqualTo(new Frame.Ping(3));
+    }
+}

@@ -1,0 +1,73 @@
+package io.gramme.common.text;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class FileErrorsTest {
+    private static final String USER = System.getProperty("user.name");
+
+    @TempDir
+    Path folder;
+
+    private static String of(ThrowingCallable action) {
+        return FileErrors.words(catchThrowableOfType(IOException.class, action));
+    }
+
+    /** What Java really throws here. */
+    @Test
+    void realFaultsAreToldInWords() throws IOException {
+        Path file = Files.writeString(folder.resolve("file"), "x");
+        Path none = folder.resolve("none/file");
+        assertThat(of(() -> Files.readString(none))).isEqualTo(none + " does not exist, or its directory does not");
+        assertThat(of(() -> new FileInputStream(none.toFile()).close())).isEqualTo(none + " does not exist");
+        assertThat(of(() -> Files.readString(folder))).contains("is a directory, not a file");
+        assertThat(of(() -> Files.list(file).close())).isEqualTo(file + " is a file, not a directory");
+        assertThat(of(() -> Files.createDirectory(file))).isEqualTo(file + " already exists and is a file");
+        assertThat(of(() -> Files.delete(folder))).isEqualTo(folder + " is not empty");
+        assertThat(of(() -> Files.readString(file.resolve("below")))).contains("one of its components is a file");
+        assertThat(of(() -> Files.writeString(folder.resolve("n".repeat(300)), "")))
+                .endsWith("the name is too long");
+        Files.write(file, "caf\u00e9".getBytes(StandardCharsets.ISO_8859_1));
+        IOException encoding = catchThrowableOfType(IOException.class, () -> Files.readString(file));
+        assertThat(FileErrors.words("gramme.yaml", encoding))
+                .isEqualTo("gramme.yaml is not UTF-8 text: save it again as UTF-8");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "No space left on device, /d cannot be written: no space is left on its disk",
+        "Read-only file system, /d cannot be written: its file system is mounted read-only",
+        "Something new, /d: Something new"
+    })
+    void whatTheSystemSaysIsTranslated(String reason, String words) {
+        assertThat(FileErrors.words(new FileSystemException("/d", null, reason)))
+                .isEqualTo(words);
+        assertThat(FileErrors.words("/d", new IOException(reason)))
+                .isEqualTo(reason.equals("Something new") ? reason : words);
+    }
+
+    @Test
+    void aBarePathInsideAMessageIsReplaced() {
+        AccessDeniedException denied = new AccessDeniedException("/data/lock");
+        String words = "/data/lock may not be opened by this user (" + USER + "): permission denied";
+        assertThat(FileErrors.words(denied)).isEqualTo(words);
+        assertThat(FileErrors.words(new IOException("the index: /data/lock", denied)))
+                .isEqualTo("the index: " + words);
+        assertThat(FileErrors.words(new IOException("good words", denied))).isEqualTo("good words");
+        assertThat(FileErrors.words(new IOException("a path with X in $1 stays")))
+                .isEqualTo("a path with X in $1 stays");
+    }
+}

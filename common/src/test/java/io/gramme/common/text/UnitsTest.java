@@ -1,0 +1,129 @@
+package io.gramme.common.text;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** One way to write a time and a size. */
+class UnitsTest {
+    @ParameterizedTest
+    @CsvSource({
+        "500ms,500",
+        "500 ms,500",
+        "' 500 MS ',500",
+        "2s,2000",
+        "2 h,7200000",
+        "2H,7200000",
+        "1.5h,5400000",
+        ".5s,500",
+        "0.5s,500",
+        "5M,300000",
+        "5 min,300000",
+        "10 minutes,600000",
+        "1day,86400000",
+        "7d,604800000",
+        "0,0",
+        "0s,0",
+        "1.5ms,1"
+    })
+    void times(String text, long millis) {
+        assertThat(Units.millis(text)).isEqualTo(millis);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "64KB,65536",
+        "64KiB,65536",
+        "64 kb,65536",
+        "64k,65536",
+        "10 MiB,10485760",
+        "1.5GiB,1610612736",
+        "1g,1073741824",
+        "16TiB,17592186044416",
+        "1048576,1048576",
+        "100 bytes,100",
+        "100B,100",
+        "0,0"
+    })
+    void sizes(String text, long bytes) {
+        assertThat(Units.bytes(text)).isEqualTo(bytes);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4MiB/s,4194304", "4 mb / S,4194304", "4MB,4194304", "512/s,512"})
+    void rates(String text, long bytes) {
+        assertThat(Units.bytesPerSecond(text)).isEqualTo(bytes);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"99.9%,99900,99.9%", "99.999 %,99999,99.999%", "90,90000,90%", "100.000%,100000,100%"})
+    void percentages(String text, int thousandths, String shown) {
+        assertThat(Units.thousandthsOfPercent(text)).isEqualTo(thousandths);
+        assertThat(Units.percent(thousandths)).isEqualTo(shown);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"101%", "99.9999%", "-1%", "99ms", ""})
+    void whatIsNoPercentageIsRefused(String text) {
+        assertThatThrownBy(() -> Units.thousandthsOfPercent(text)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void truths() {
+        for (String yes : new String[] {"true", "True", "TRUE", "Yes", "yes", "on", "1", " true "}) {
+            assertThat(Units.truth(yes)).as(yes).isTrue();
+        }
+        for (String no : new String[] {"false", "False", "No", "OFF", "0"}) {
+            assertThat(Units.truth(no)).as(no).isFalse();
+        }
+        assertThatThrownBy(() -> Units.truth("maybe")).hasMessage("it is neither true nor false");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "5|the unit is missing",
+                "5X|unknown unit \"X\"",
+                "5 weeks|unknown unit \"weeks\"",
+                "five|expected a number with a unit",
+                "''|expected a number with a unit",
+                "-5s|expected a number with a unit",
+                "1,5h|expected a number with a unit",
+                "1h30m|expected a number with a unit",
+                "0.1ms|it is less than the smallest unit",
+                "999999999999999999d|it is too large"
+            })
+    void whatIsNoTimeIsToldWhy(String text, String why) {
+        assertThatThrownBy(() -> Units.millis(text))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessage(why);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"4Mbps", "4 MiB/m", "x", "", "10%"})
+    void whatIsNoRateIsRefused(String text) {
+        assertThatThrownBy(() -> Units.bytesPerSecond(text)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void whatIsShownCanBeTypedInAgain() {
+        assertThat(Units.time(1_800_000)).isEqualTo("30m");
+        assertThat(Units.time(90_000)).isEqualTo("90s");
+        assertThat(Units.time(1_500)).isEqualTo("1500ms");
+        assertThat(Units.time(0)).isEqualTo("0s");
+        assertThat(Units.size(65_536)).isEqualTo("64KiB");
+        assertThat(Units.size(1_000)).isEqualTo("1000B");
+        Random random = new Random(5);
+        for (int i = 0; i < 10_000; i++) {
+            long amount = random.nextLong() >>> (1 + random.nextInt(63));
+            assertThat(Units.millis(Units.time(amount))).isEqualTo(amount);
+            assertThat(Units.bytes(Units.size(amount))).isEqualTo(amount);
+        }
+    }
+}

@@ -1,0 +1,184 @@
+package io.gramme.node.api.http;
+
+import io.gramme.node.api.http.ProtocolGuard.ConnectionTimeouts;
+import io.gramme.node.api.http.data.DataApi;
+import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.api.http.exchange.HttpSettings;
+import io.gramme.node.base.metrics.HttpMetrics;
+import io.gramme.node.base.runtime.Clock;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpServerRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Runs the data port on every shard's event loop and the admin port on the control loop. */
+public final class HttpServers {
+    private static final int BACKLOG = 1024;
+
+    private final Vertx vertx;
+    private final List<Context> loops;
+    private final HttpParts parts;
+    private final int operators;
+    private final HttpTls tls;
+    private ConnectionTimeouts patience = ConnectionTimeouts.USUAL;
+    private final List<HttpServer> servers = new ArrayList<>();
+
+    /** The handlers and settings of both ports. */
+    public interface HttpParts {
+        /** Creates a shard's handler for the data port; called once, on the shard's event loop. */
+        Consumer<HttpServerRequest> data(int shard);
+
+        /** Creates the handler of the admin port; called once, on the control loop. */
+        Consumer<HttpServerRequest> admin();
+
+        /** Creates the id generator for requests that reach no route; called once per port and loop. */
+        Supplier<String> requestIds(String listener);
+
+        /** The maximum number of open connections to the data port, per event loop. */
+        int connectionsPerLoop();
+
+        /** The clock for the {@code Date} header. */
+        Clock clock();
+
+        /** The origins that may call the ports from a browser, or {@code *}. */
+        List<String> allowedOrigins();
+
+        /** Creates the connection metrics; called once per port and loop. */
+        HttpMetrics connections();
+    }
+
+    /**
+     * @param loops the shards' contexts, starting with the control loop
+     * @param operators the maximum number of open connections to the admin port
+     * @param tls the TLS state of both ports
+     */
+    public HttpServers(Vertx vertx, List<Context> loops, HttpParts parts, int operators, HttpTls tls) {
+        this.operators = operators;
+        this.tls = tls;
+        this.vertx = vertx;
+        this.loops = List.copyOf(loops);
+        this.parts = parts;
+    }
+
+    /** Overrides the connection timeouts of ports that are opened afterwards. */
+    HttpServers with(ConnectionTimeouts other) {
+        patience = other;
+        return this;
+    }
+
+    /** Opens the data port on every event loop and returns the bound port. Port 0 picks a free one. */
+    public CompletionStage<Integer> listenData(String host, int port) {
+        Future<Integer> bound = listen(loops.get(0), host, port, data(0));
+        for (int shard = 1; shard < loops.size(); shard++) {
+            int next = shard;
+            bound = bound.compose(taken -> listen(loops.get(next), host, taken, data(next)));
+        }
+        return bound.toCompletionStage();
+    }
+
+    /** Opens the admin port and returns the bound port. Port 0 picks a free one. */
+    public CompletionStage<Integer> listenAdmin(String host, int port) {
+        Supplier<RequestPreprocessor> entrance =
+                () -> new RequestPreprocessor(parts, "admin", RequestPreprocessor.KEEP_NOTHING);
+        return listen(loops.get(0), host, port, bounded(entrance, operators, parts::admin))
+                .toCompletionStage();
+    }
+
+    /** Configures the data port's server on one shard. */
+    private Consumer<HttpServer> data(int shard) {
+        Supplier<RequestPreprocessor> entrance =
+                () -> new RequestPreprocessor(parts, "data" + shard, RequestPreprocessor.VALIDATE);
+        return bounded(entrance, parts.connectionsPerLoop(), () -> parts.data(shard));
+    }
+
+    /** Configures a port's server on one event loop, with a connection limit. */
+    private Consumer<HttpServer> bounded(
+            Supplier<RequestPreprocessor> entrances, int most, Supplier<Consumer<HttpServerRequest>> answers) {
+        return server -> {
+            RequestPreprocessor entrance = entrances.get();
+            ConnectionLimiter connections =
+                    new ConnectionLimiter(vertx, most, parts.connections(), entrance::requestId);
+            Consumer<HttpServerRequest> answer = answers.get();
+            Consumer<HttpServerRequest> known = request -> {
+                if (!tls.refuses(request, entrance::requestId)) {
+                    answer.accept(request);
+                }
+            };
+            HandshakeLog log = new HandshakeLog(parts.clock());
+            server.connectionHandler(connection -> {
+                ProtocolGuard.on(connection, entrance, patience, tls, log);
+                connections.onConnection(connection);
+            });
+            server.requestHandler(request -> {
+                entrance.stamp(request);
+                if (!connections.refuses(request)) {
+                    guarded(request, entrance, known);
+                }
+            });
+            server.invalidRequestHandler(request -> invalid(request, entrance));
+        };
+    }
+
+    /** Ensures that the client receives a response even if a handler throws. */
+    private static void guarded(
+            HttpServerRequest request, RequestPreprocessor entrance, Consumer<HttpServerRequest> answer) {
+        try {
+            if (!entrance.answers(request)) {
+                answer.accept(request);
+            }
+        } catch (RuntimeException fault) {
+            HttpExchange.broken(request, fault);
+        }
+    }
+
+    private static void invalid(HttpServerRequest request, RequestPreprocessor entrance) {
+        entrance.stamp(request);
+        DataApi.invalid(request, entrance.requestId());
+    }
+
+    private Future<Integer> listen(Context loop, String host, int port, Consumer<HttpServer> equip) {
+        Promise<Integer> bound = Promise.promise();
+        loop.runOnContext(turn -> {
+            HttpServer server = vertx.createHttpServer(new HttpServerOptions()
+                    .setMaxInitialLineLength(HttpSettings.MAX_LINE_BYTES)
+                    .setMaxHeaderSize(HttpSettings.MAX_HEADER_BYTES)
+                    .setAcceptBacklog(BACKLOG)
+                    .setHandle100ContinueAutomatically(false)
+                    // WebSockets are unused, and their compression handlers would inspect every request.
+                    .setPerFrameWebSocketCompressionSupported(false)
+                    .setPerMessageWebSocketCompressionSupported(false)
+                    .setHttp2ClearTextEnabled(false));
+            equip.accept(server);
+            server.listen(port, host).onComplete(result -> {
+                if (result.succeeded()) {
+                    synchronized (servers) {
+                        servers.add(server);
+                    }
+                    bound.complete(server.actualPort());
+                } else {
+                    bound.fail(result.cause());
+                }
+            });
+        });
+        return bound.future();
+    }
+
+    /** Stops accepting connections and waits for requests in flight. */
+    public CompletionStage<Void> shutdown(Duration patience) {
+        List<Future<Void>> closing = new ArrayList<>();
+        synchronized (servers) {
+            servers.forEach(server -> closing.add(server.shutdown(patience.toMillis(), TimeUnit.MILLISECONDS)));
+        }
+        return Future.join(closing).<Void>mapEmpty().toCompletionStage();
+    }
+}

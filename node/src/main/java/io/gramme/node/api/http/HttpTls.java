@@ -1,0 +1,104 @@
+package io.gramme.node.api.http;
+
+import io.gramme.node.api.http.exchange.HttpCall;
+import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.base.config.GrammeConfig.TlsMode;
+import io.gramme.node.base.config.TlsFiles;
+import io.gramme.node.base.tls.TlsProvider;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolNames;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
+import io.vertx.core.http.HttpServerRequest;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The TLS state of both HTTP ports: whether plain HTTP is accepted, and the certificate for new connections. The
+ * certificate can be replaced at run time; open connections keep the old one. Thread-safe.
+ */
+public final class HttpTls {
+    private static final Logger LOG = LoggerFactory.getLogger("io.gramme.http");
+
+    private static final Problem NO_CERTIFICATE = Problem.of(
+            401, "unauthorized", "this cluster requires a client certificate issued by a CA in tls.clientCa");
+
+    private final TlsMode mode;
+    private final AtomicBoolean toldOfNone = new AtomicBoolean();
+    private volatile @Nullable InstalledCertificate shown;
+
+    /** @param toKnown whether client certificates are required */
+    private record InstalledCertificate(SslContext context, boolean toKnown) {}
+
+    /** The ports use plain HTTP until {@link #show} installs a certificate. */
+    public HttpTls(TlsMode mode) {
+        this.mode = mode;
+    }
+
+    /** Installs the certificate for all new connections. */
+    public void show(TlsFiles files) throws SSLException {
+        SslContextBuilder builder = SslContextBuilder.forServer(
+                        files.credentials().key(), files.credentials().chain())
+                .sslProvider(TlsProvider.get().netty())
+                .protocols("TLSv1.3", "TLSv1.2")
+                .applicationProtocolConfig(new ApplicationProtocolConfig(
+                        ApplicationProtocolConfig.Protocol.ALPN,
+                        ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+                        ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+                        ApplicationProtocolNames.HTTP_1_1));
+        if (!files.clientCa().isEmpty()) {
+            // Enforced at the HTTP level instead, because load balancers check health without a certificate.
+            builder.trustManager(files.clientCa()).clientAuth(ClientAuth.OPTIONAL);
+        }
+        shown = new InstalledCertificate(builder.build(), !files.clientCa().isEmpty());
+    }
+
+    /** Whether clients must use TLS. */
+    boolean isRequired() {
+        return shown != null && mode == TlsMode.ON;
+    }
+
+    /** Rejects a request that lacks a required client certificate. Returns {@code false} if it may proceed. */
+    boolean refuses(HttpServerRequest request, Supplier<String> requestIds) {
+        InstalledCertificate current = shown;
+        if (current == null
+                || !current.toKnown
+                || isForEverybody(request.path())
+                || HttpCall.certificate(request) != null) {
+            return false;
+        }
+        request.response().putHeader("WWW-Authenticate", "ClientCertificate realm=\"gramme\"");
+        // Closes the connection: presenting a certificate needs a new handshake.
+        HttpExchange.bare(request, NO_CERTIFICATE, requestIds.get());
+        return true;
+    }
+
+    /** Whether the path is public: health checks, the version and the API description. */
+    private static boolean isForEverybody(@Nullable String path) {
+        return path != null && (path.startsWith("/health/") || path.equals("/version") || path.equals("/openapi.yaml"));
+    }
+
+    /** Returns a TLS handler for a new connection, or {@code null} if no certificate is installed. */
+    @Nullable
+    SslHandler handler(ByteBufAllocator allocator, Object client) {
+        InstalledCertificate current = shown;
+        if (current != null) {
+            return current.context.newHandler(allocator);
+        }
+        if (!toldOfNone.getAndSet(true)) {
+            LOG.warn(
+                    "client {} attempted TLS, but {}; such connections are closed, so clients must use http://",
+                    client,
+                    mode == TlsMode.OFF ? "tls.mode is off" : "there is no certificate (tls.cert)");
+        }
+        return null;
+    }
+}

@@ -1,0 +1,267 @@
+package io.gramme.node.api.http;
+
+import io.gramme.common.stream.Frame;
+import io.gramme.node.api.http.exchange.Headers;
+import io.gramme.node.api.http.exchange.Json;
+import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.api.http.exchange.RequestHead;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.codec.DecoderResult;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.handler.timeout.IdleStateHandler;
+import io.netty.util.ReferenceCountUtil;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.impl.HttpServerConnection;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Enforces HTTP/1.1 rules between the decoder and Vert.x on each connection. It validates request heads
+ * ({@link RequestHead}) and handles two kinds of bad request that Vert.x hides from the routes: an unknown HTTP
+ * version, for which Vert.x sends a bare 501, and an undecodable body, for which it closes the connection without a
+ * response.
+ *
+ * <p>After an error response that ends the connection, the guard closes in two steps: the output immediately, and the
+ * rest when the client closes or a timeout expires. A full close while the client is still sending would cause a TCP
+ * reset and lose the response.
+ *
+ * <p>A client that sent {@code Expect: 100-continue} may omit the body after a rejection, and its next request would be
+ * mistaken for that body. The guard therefore closes the connection.
+ *
+ * <p>Idle connections are closed. A slow client that is still reading a large response is not idle, even if the
+ * response was written in one call long ago.
+ *
+ * <p>An undecodable body gets a 400 if the method takes a body, because the request has had no effect yet. Other
+ * methods ignore their body, so their normal response is still sent. In both cases the connection is closed, because
+ * the start of the next request cannot be found.
+ *
+ * <p>Confined to the connection's event loop.
+ */
+final class ProtocolGuard extends ChannelDuplexHandler {
+    private static final Set<HttpMethod> WITH_BODY = Set.of(HttpMethod.PUT, HttpMethod.POST, HttpMethod.PATCH);
+
+    private static final Problem HTTPS_REQUIRED =
+            Problem.of(400, "https-required", "this port requires TLS: use https:// instead of http://");
+
+    /** Rejects a pipelined upgrade, because the bytes after it have already been decoded as HTTP. */
+    private static final Problem EARLY = Problem.of(
+            400,
+            "malformed-request",
+            "a client stream can only start after all earlier requests on the connection have completed");
+
+    /** The number of requests whose response is not complete. */
+    private int awaiting;
+
+    private final RequestPreprocessor entrance;
+    private final ConnectionTimeouts patience;
+
+    private boolean begun;
+    private boolean withBody;
+    /** Whether the client is waiting for 100 Continue before it sends the body. */
+    private boolean holdsBack;
+
+    private boolean broken;
+    private boolean refuses;
+    /** Whether the last response was an error that ends the connection. */
+    private boolean lastWord;
+
+    private boolean leaving;
+    /** Whether the client uses plain HTTP although TLS is required. */
+    private boolean plain;
+
+    private ProtocolGuard(RequestPreprocessor entrance, ConnectionTimeouts patience) {
+        this.entrance = entrance;
+        this.patience = patience;
+    }
+
+    /**
+     * Connection timeouts.
+     *
+     * @param idleMillis how long a connection may stay open without traffic
+     * @param farewellMillis how long a client has to read an error response that ends its connection
+     * @param handshakeMillis how long a client has to establish TLS
+     */
+    record ConnectionTimeouts(long idleMillis, long farewellMillis, long handshakeMillis) {
+        static final ConnectionTimeouts USUAL = new ConnectionTimeouts(120_000, 1_000, 10_000);
+    }
+
+    static void on(
+            HttpConnection connection,
+            RequestPreprocessor entrance,
+            ConnectionTimeouts patience,
+            HttpTls tls,
+            HandshakeLog log) {
+        if (connection instanceof HttpServerConnection http) {
+            ChannelHandlerContext context = http.channelHandlerContext();
+            ProtocolGuard guard = new ProtocolGuard(entrance, patience);
+            context.pipeline().addBefore(context.name(), "guard", guard);
+            context.pipeline()
+                    .addFirst("door", new TlsDetector(tls, log, () -> guard.plain = true, patience.handshakeMillis));
+            // Fires twice per idle timeout, because the first event ignores the progress of pending writes.
+            context.pipeline()
+                    .addFirst("idle", new IdleStateHandler(true, 0, 0, patience.idleMillis / 2, TimeUnit.MILLISECONDS));
+        }
+    }
+
+    /** Removes the guard and the idle timeout from a connection that has been upgraded from HTTP. */
+    static void leave(ChannelPipeline pipeline) {
+        pipeline.remove("guard");
+        pipeline.remove("idle");
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (!(event instanceof IdleStateEvent idle)) {
+            context.fireUserEventTriggered(event);
+        } else if (!idle.isFirst()) {
+            context.close();
+        }
+    }
+
+    @Override
+    public void close(ChannelHandlerContext context, ChannelPromise promise) {
+        if (!lastWord || !(context.channel() instanceof DuplexChannel channel) || !channel.isActive()) {
+            context.close(promise);
+            return;
+        }
+        // Vert.x calls close more than once; no call may take effect before the timeout.
+        channel.closeFuture().addListener(closed -> promise.trySuccess());
+        if (!leaving) {
+            leaving = true;
+            broken = true;
+            endOutput(context, channel);
+            context.executor().schedule(() -> context.close(), patience.farewellMillis, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Half-closes the connection. Sends TLS close_notify first, or the client would report an error. */
+    static void endOutput(ChannelHandlerContext context, DuplexChannel channel) {
+        SslHandler tls = context.pipeline().get(SslHandler.class);
+        if (tls == null) {
+            channel.shutdownOutput();
+        } else {
+            tls.closeOutbound().addListener(said -> channel.shutdownOutput());
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        if (broken) {
+            ReferenceCountUtil.release(message);
+        } else if (message instanceof HttpRequest request) {
+            awaiting++;
+            withBody = WITH_BODY.contains(request.method());
+            judge(request);
+            holdsBack = holdsBack(request.headers());
+            context.fireChannelRead(message);
+        } else if (message instanceof HttpContent content
+                && content.decoderResult().isFailure()) {
+            content.release();
+            onBrokenBody(context);
+        } else {
+            holdsBack &= !(message instanceof LastHttpContent);
+            context.fireChannelRead(message);
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Vert.x accepts only the two constants, not equal values (http/1.1)
+    private void judge(HttpRequest request) {
+        if (plain) {
+            request.setProtocolVersion(HttpVersion.HTTP_1_1);
+            request.setDecoderResult(DecoderResult.failure(new RequestHead.Refused(HTTPS_REQUIRED)));
+            return;
+        }
+        HttpVersion version = request.protocolVersion();
+        if (version != HttpVersion.HTTP_1_1 && version != HttpVersion.HTTP_1_0) {
+            request.setProtocolVersion(HttpVersion.HTTP_1_1);
+            request.setDecoderResult(DecoderResult.failure(new IllegalArgumentException("unknown version")));
+            return;
+        }
+        Problem problem = request.decoderResult().isFailure() ? null : RequestHead.judge(request);
+        if (problem == null && awaiting > 1 && request.uri().startsWith(Frame.PATH)) {
+            problem = EARLY;
+        }
+        if (problem != null) {
+            request.setDecoderResult(DecoderResult.failure(new RequestHead.Refused(problem)));
+        }
+    }
+
+    private static boolean holdsBack(HttpHeaders headers) {
+        return headers.contains(HttpHeaderNames.EXPECT)
+                && (headers.contains(HttpHeaderNames.TRANSFER_ENCODING)
+                        || !"0".equals(headers.get(HttpHeaderNames.CONTENT_LENGTH, "0")));
+    }
+
+    private void onBrokenBody(ChannelHandlerContext context) {
+        broken = true;
+        if (awaiting == 0) {
+            context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        } else if (!withBody || (begun && awaiting == 1)) {
+            context.fireChannelRead(LastHttpContent.EMPTY_LAST_CONTENT);
+        } else {
+            refuses = true;
+            if (awaiting == 1) {
+                refuse(context);
+            }
+        }
+    }
+
+    @Override
+    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+        if (message instanceof HttpResponse response && response.status().code() < 200) {
+            holdsBack = false;
+        } else if (message instanceof HttpResponse response) {
+            begun = true;
+            if (holdsBack) {
+                broken = true;
+                response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+            }
+            lastWord = response.status().code() >= 400
+                    && response.headers().contains(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE, true);
+        }
+        boolean ends = message instanceof LastHttpContent && begun;
+        context.write(message, promise);
+        if (!ends) {
+            return;
+        }
+        begun = false;
+        awaiting--;
+        if (refuses && awaiting == 1) {
+            refuse(context);
+        } else if (broken && awaiting == 0) {
+            context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        }
+    }
+
+    private void refuse(ChannelHandlerContext context) {
+        Problem problem = Problem.of(400, "malformed-request", "the request body's transfer encoding is malformed");
+        String id = entrance.requestId();
+        byte[] body = Json.bytes(problem.document("request", "", id));
+        DefaultFullHttpResponse answer = new DefaultFullHttpResponse(
+                HttpVersion.HTTP_1_1, HttpResponseStatus.BAD_REQUEST, Unpooled.wrappedBuffer(body));
+        answer.headers().set(HttpHeaderNames.DATE, entrance.date());
+        answer.headers().set(HttpHeaderNames.CONTENT_TYPE, Headers.PROBLEM_JSON);
+        answer.headers().set(Headers.REQUEST_ID, id);
+        answer.headers().set(HttpHeaderNames.CONTENT_LENGTH, body.length);
+        answer.headers().set(HttpHeaderNames.CONNECTION, "close");
+        context.writeAndFlush(answer).addListener(ChannelFutureListener.CLOSE);
+    }
+}

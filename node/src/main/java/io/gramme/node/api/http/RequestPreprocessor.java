@@ -1,0 +1,67 @@
+package io.gramme.node.api.http;
+
+import io.gramme.node.api.http.exchange.Headers;
+import io.gramme.node.api.http.exchange.HttpDate;
+import io.gramme.node.base.runtime.Clock;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import java.util.function.Supplier;
+
+/**
+ * Handles the route-independent parts of every request on one port and event loop: common response headers, CORS and
+ * {@code OPTIONS *}.
+ *
+ * <p>Caches may store values but must revalidate them on every use. Without {@code Cache-Control} they would derive a
+ * freshness lifetime from {@code Last-Modified}. Admin responses are never cached.
+ */
+final class RequestPreprocessor {
+    static final String VALIDATE = "no-cache";
+    static final String KEEP_NOTHING = "no-store";
+
+    private final HttpDate dates = new HttpDate();
+    private final Clock clock;
+    private final CrossOrigin origins;
+    private final Supplier<String> requestIds;
+    private final String caching;
+
+    /** @param caching the {@code Cache-Control} of reads */
+    RequestPreprocessor(HttpServers.HttpParts parts, String listener, String caching) {
+        this.clock = parts.clock();
+        this.origins = new CrossOrigin(parts.allowedOrigins());
+        this.requestIds = parts.requestIds(listener);
+        this.caching = caching;
+    }
+
+    /** Returns an id for a request that reaches no route. */
+    String requestId() {
+        return requestIds.get();
+    }
+
+    String date() {
+        return dates.text(clock.wallMillis());
+    }
+
+    /** Sets the headers that every response has. */
+    void stamp(HttpServerRequest request) {
+        request.response().putHeader(HttpHeaders.DATE, date());
+        String method = request.method().name();
+        if (method.equals("GET") || method.equals("HEAD")) {
+            request.response().putHeader(HttpHeaders.CACHE_CONTROL, caching);
+        }
+        origins.allow(request);
+    }
+
+    /** Responds to a preflight or {@code OPTIONS *} request. Returns {@code false} for any other request. */
+    boolean answers(HttpServerRequest request) {
+        boolean whole = request.method().name().equals("OPTIONS") && "*".equals(request.uri());
+        if (!whole && !origins.isPreflight(request)) {
+            return false;
+        }
+        request.response().putHeader(Headers.REQUEST_ID, requestId());
+        if (whole) {
+            request.response().putHeader(HttpHeaders.ALLOW, "GET, HEAD, PUT, POST, DELETE, PATCH, OPTIONS");
+        }
+        request.response().setStatusCode(204).end();
+        return true;
+    }
+}

@@ -1,0 +1,150 @@
+package io.gramme.node.api.http;
+
+import io.gramme.common.stream.Frame;
+import io.gramme.node.api.http.exchange.Headers;
+import io.gramme.node.api.http.stream.StreamPort;
+import io.gramme.node.api.http.stream.StreamSession;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.util.ReferenceCountUtil;
+import io.vertx.core.internal.ContextInternal;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adapts a Netty channel to a client stream. It precedes the Vert.x handler, which sees only the end of the stream. The
+ * server therefore still counts the connection and closes it on shutdown. Confined to the connection's event loop.
+ */
+final class StreamSocket extends ChannelInboundHandlerAdapter implements StreamPort {
+    /** The size of one read or write. Splitting writes makes a slow client's progress visible. */
+    static final int PIECE_BYTES = 1 << 16;
+
+    private static final WriteBufferWaterMark MARKS =
+            new WriteBufferWaterMark(StreamSession.ROOM_BYTES, StreamSession.FULL_BYTES);
+    private static final long FAREWELL_MILLIS = 1_000;
+
+    private final ChannelHandlerContext server;
+    private final Channel channel;
+    private final ContextInternal loop;
+    private final byte[] chunk;
+    private @Nullable StreamSession session;
+
+    /**
+     * @param server the context of the connection's Vert.x handler
+     * @param chunk a read buffer shared by all connections of the event loop
+     */
+    StreamSocket(ChannelHandlerContext server, ContextInternal loop, byte[] chunk) {
+        this.server = server;
+        this.channel = server.channel();
+        this.loop = loop;
+        this.chunk = chunk;
+    }
+
+    /** Sends 101 Switching Protocols and starts the session. Bytes already received are processed immediately. */
+    void begin(String requestId, Function<StreamPort, StreamSession> opener) {
+        ChannelPipeline pipeline = channel.pipeline();
+        channel.config().setWriteBufferWaterMark(MARKS);
+        pipeline.remove("httpEncoder");
+        ProtocolGuard.leave(pipeline);
+        pipeline.addBefore(server.name(), "stream", this);
+        byte[] answer = ("HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: " + Frame.PROTOCOL
+                        + "\r\n" + Headers.REQUEST_ID + ": " + requestId + "\r\n\r\n")
+                .getBytes(StandardCharsets.ISO_8859_1);
+        send(answer, answer.length);
+        session = opener.apply(this);
+        // Removing the decoder forwards any bytes that it read past the request.
+        pipeline.remove("httpDecoder");
+    }
+
+    /** Notifies the session that the server is shutting down. */
+    void leave() {
+        told(StreamSession::leave);
+    }
+
+    private void told(java.util.function.Consumer<StreamSession> event) {
+        StreamSession told = session;
+        if (told != null) {
+            loop.dispatch(told, event::accept);
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        try {
+            if (message instanceof ByteBuf bytes) {
+                told(client -> read(bytes, client));
+            }
+        } finally {
+            ReferenceCountUtil.release(message);
+        }
+    }
+
+    private void read(ByteBuf bytes, StreamSession client) {
+        while (bytes.isReadable()) {
+            int length = Math.min(bytes.readableBytes(), chunk.length);
+            bytes.readBytes(chunk, 0, length);
+            client.onBytes(chunk, length);
+        }
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        if (channel.isWritable()) {
+            told(StreamSession::onRoom);
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        told(StreamSession::onClosed);
+        context.fireChannelInactive();
+    }
+
+    @Override
+    public void send(byte[] bytes, int length) {
+        for (int from = 0; from < length; from += PIECE_BYTES) {
+            int size = Math.min(PIECE_BYTES, length - from);
+            ByteBuf piece = channel.alloc().directBuffer(size);
+            piece.writeBytes(bytes, from, size);
+            server.write(piece, server.voidPromise());
+        }
+        server.flush();
+    }
+
+    @Override
+    public long unsent() {
+        ChannelOutboundBuffer waiting = channel.unsafe().outboundBuffer();
+        return waiting == null ? 0 : waiting.totalPendingWriteBytes();
+    }
+
+    @Override
+    public void reads(boolean on) {
+        channel.config().setAutoRead(on);
+    }
+
+    @Override
+    public void end() {
+        reads(true);
+        server.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(gone -> {
+            if (channel instanceof DuplexChannel duplex && channel.isActive()) {
+                // A full close while the client is sending would cause a reset and lose the last response.
+                ProtocolGuard.endOutput(server, duplex);
+                channel.eventLoop().schedule(this::close, FAREWELL_MILLIS, TimeUnit.MILLISECONDS);
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        server.close();
+    }
+}

@@ -1,0 +1,244 @@
+package io.gramme.node.api.http.admin;
+
+import io.gramme.node.api.http.admin.ForwardedCall.ForwardedResponseHead;
+import io.gramme.node.api.http.admin.ForwardedCall.Head;
+import io.gramme.node.api.http.exchange.AuthenticatedCaller;
+import io.gramme.node.api.http.exchange.Headers;
+import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.base.config.GrammeConfig.Permission;
+import io.gramme.node.cluster.access.Grant;
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminReply;
+import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminRequest;
+import io.gramme.node.cluster.transport.Failure;
+import io.gramme.node.cluster.transport.Refusal;
+import io.gramme.node.cluster.transport.Refusal.NotServed;
+import io.gramme.node.cluster.transport.Transport;
+import io.gramme.ring.Member;
+import io.gramme.ring.NodeId;
+import io.gramme.ring.Ring;
+import io.gramme.ring.plan.JoiningNode;
+import io.vertx.core.MultiMap;
+import io.vertx.core.http.HttpHeaders;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Forwards admin requests, so that one admin port can reach every node. A request that names another node
+ * ({@code ?node=n2}) travels over the existing peer connection and is served by that node's routes. The node that
+ * receives the HTTP request checks the access token. Confined to the control loop.
+ */
+public final class AdminForwarder {
+    private static final Grant READING = new Grant(List.of(Permission.READ), List.of());
+    private static final Grant NOTHING = new Grant(List.of(), List.of());
+    private static final int READ_MILLIS = 5_000;
+    private static final int CHANGE_MILLIS = 60_000;
+    /** The timeout for a node that is considered dead. It may be alive, but the caller should not wait long. */
+    private static final int DEAD_MILLIS = 2_000;
+
+    /** Internal headers that carry the caller's identity and address. Clients cannot set them. */
+    private static final String WHO = "Gramme-Asked-By";
+
+    private static final String FROM = "Gramme-Asked-From";
+
+    /** Present if the caller has admin permission. Older releases omit it and allow readers every read. */
+    private static final String ADMINISTERS = "Gramme-Asked-By-Administrator";
+
+    /** Present if the caller may read all buckets. Older releases omit it, but require that for /v1/admin. */
+    private static final String READS = "Gramme-Asked-By-Reader";
+
+    private static final List<CharSequence> PASSED_HEADERS =
+            List.of(HttpHeaders.ACCEPT, HttpHeaders.CONTENT_TYPE, HttpHeaders.IF_MATCH, HttpHeaders.IF_NONE_MATCH);
+
+    private final AdminServices services;
+    private final Transport peers;
+
+    /** The target node of a request. */
+    private record Target(NodeId id, String name, boolean reachable) {}
+
+    public AdminForwarder(AdminServices services, Transport peers) {
+        this.services = services;
+        this.peers = peers;
+    }
+
+    /** Starts serving requests that other nodes forward. */
+    void serve(Consumer<ForwardedCall> routes) {
+        peers.handle(ForwardedAdminRequest.class, (ask, responder) -> {
+            Head head = Head.of(ask.head());
+            if (head == null) {
+                responder.refuse(new NotServed(Refusal.Reason.MALFORMED));
+            } else {
+                routes.accept(new ForwardedCall(head, ask, responder::reply));
+            }
+        });
+    }
+
+    /** Returns this node's name as its peers know it. */
+    String ownName() {
+        ClusterView view = services.views().current();
+        return view.selfIndex() == ClusterView.NOT_JOINED ? services.nodeName() : view.name(view.selfIndex());
+    }
+
+    /** Handles a request that targets another node. Returns {@code false} if it targets this node. */
+    public boolean passedOn(HttpExchange exchange, String wanted) {
+        Target target = find(wanted);
+        if (target == null ? wanted.equals(services.nodeName()) : target.id().equals(self())) {
+            return false;
+        }
+        if (target == null) {
+            exchange.problem(services.views().current().ring() == null ? Problem.noRing() : unknown(wanted));
+        } else if (String.valueOf(exchange.header(HttpHeaders.ACCEPT)).contains(EventRoutes.STREAM)) {
+            exchange.problem(Problem.of(
+                    406,
+                    "not-acceptable",
+                    "another node's events are only available as JSON; to stream them, connect to " + target.name()
+                            + " directly"));
+        } else {
+            exchange.body(ForwardedAdminRequest.MAX_BODY_BYTES, body -> ask(exchange, target, body));
+        }
+        return true;
+    }
+
+    private NodeId self() {
+        return services.views().current().self();
+    }
+
+    private @Nullable Target find(String wanted) {
+        ClusterView view = services.views().current();
+        Ring ring = view.ring();
+        for (Member member : ring == null ? List.<Member>of() : ring.members().all()) {
+            if (member.name().equals(wanted) || member.id().toString().equals(wanted)) {
+                boolean reachable = view.peer(member.index()).reachable();
+                return new Target(member.id(), member.name(), reachable);
+            }
+        }
+        for (JoiningNode joiningNode : services.unjoinedNodes().get()) {
+            if (joiningNode.name().equals(wanted) || joiningNode.id().toString().equals(wanted)) {
+                return new Target(joiningNode.id(), joiningNode.name(), true);
+            }
+        }
+        return null;
+    }
+
+    private Problem unknown(String wanted) {
+        TreeSet<String> names = new TreeSet<>();
+        Ring ring = services.views().current().ring();
+        (ring == null ? List.<Member>of() : ring.members().all()).forEach(member -> names.add(member.name()));
+        services.unjoinedNodes().get().forEach(joiningNode -> names.add(joiningNode.name()));
+        return Problem.of(
+                404, "no-such-member", "there is no node " + wanted + "; the nodes are " + String.join(", ", names));
+    }
+
+    private void ask(HttpExchange exchange, Target target, byte[] body) {
+        boolean reads = exchange.isHead() || exchange.method().name().equals("GET");
+        int budget = !target.reachable() ? DEAD_MILLIS : reads ? READ_MILLIS : CHANGE_MILLIS;
+        ForwardedAdminRequest ask = new ForwardedAdminRequest(head(exchange).encoded(), body);
+        peers.request(
+                target.id(),
+                ask,
+                budget,
+                outcome -> exchange.safely(ignored -> {
+                            if (outcome instanceof ForwardedAdminReply answer) {
+                                onAnswer(exchange, target, answer);
+                            } else {
+                                exchange.problem(
+                                        failed(target, outcome instanceof Failure failure ? failure : null, reads));
+                            }
+                        })
+                        .accept(outcome));
+    }
+
+    /** Copies the original caller's identity to a forwarded request. The first release does not send it. */
+    static void sign(HttpExchange exchange, ForwardedCall call) {
+        String who = call.header(WHO);
+        String from = call.header(FROM);
+        boolean administers = call.header(ADMINISTERS) != null;
+        boolean reads = call.header(READS) != null || exchange.path().startsWith("/v1/admin/");
+        exchange.from(from == null ? "another node" : from);
+        exchange.pass(new AuthenticatedCaller() {
+            @Override
+            public Grant grant() {
+                return administers ? Grant.EVERYTHING : reads ? READING : NOTHING;
+            }
+
+            @Override
+            public String who() {
+                return who == null ? "unknown" : who;
+            }
+        });
+    }
+
+    private static Head head(HttpExchange exchange) {
+        MultiMap headers = MultiMap.caseInsensitiveMultiMap();
+        for (CharSequence name : PASSED_HEADERS) {
+            String value = exchange.header(name);
+            if (value != null) {
+                headers.set(name, value);
+            }
+        }
+        headers.set(Headers.REQUEST_ID, exchange.requestId());
+        headers.set(WHO, exchange.who()).set(FROM, exchange.from());
+        if (exchange.grant().allows(Permission.ADMIN, null)) {
+            headers.set(ADMINISTERS, "true");
+        } else if (exchange.grant().allows(Permission.READ, null)) {
+            headers.set(READS, "true");
+        }
+        String query = exchange.query();
+        String method = exchange.isHead() ? "GET" : exchange.method().name();
+        return new Head(method, exchange.path() + (query == null ? "" : '?' + query), headers);
+    }
+
+    private void onAnswer(HttpExchange exchange, Target target, ForwardedAdminReply answer) {
+        ForwardedResponseHead head = ForwardedResponseHead.of(answer.head());
+        if (head == null) {
+            exchange.problem(olderRelease(target));
+            return;
+        }
+        head.headers().remove(HttpHeaders.CONTENT_LENGTH);
+        head.headers().forEach((name, value) -> exchange.put(name, value));
+        exchange.put(Headers.ANSWERED_BY, target.name());
+        String task = head.headers().get(HttpHeaders.LOCATION);
+        if (task != null) {
+            exchange.put(HttpHeaders.LOCATION, task + (task.contains("?") ? "&" : "?") + "node=" + target.name());
+        }
+        exchange.send(head.status(), answer.body().length == 0 ? null : answer.body());
+    }
+
+    private Problem olderRelease(Target target) {
+        return Problem.of(
+                501,
+                "older-release",
+                target.name() + " runs an older release than "
+                        + services.settings().version() + " on " + ownName()
+                        + " and does not accept forwarded requests; use its own admin address");
+    }
+
+    private Problem failed(Target target, @Nullable Failure failure, boolean reads) {
+        String name = target.name();
+        if (failure instanceof Failure.Refused refused) {
+            return refused(target, refused.refusal());
+        } else if (failure instanceof Failure.Overloaded) {
+            return Problem.of(503, "overloaded", "too many requests are queued for " + name);
+        } else if (failure instanceof Failure.Unreachable) {
+            return Problem.of(503, "node-unreachable", ownName() + " has no connection to " + name);
+        }
+        String detail =
+                name + (failure instanceof Failure.Lost ? " closed the connection" : " did not respond in time");
+        Problem late = Problem.of(504, "node-timeout", detail);
+        return reads ? late : late.unsure();
+    }
+
+    private Problem refused(Target target, Refusal refusal) {
+        Refusal.Reason reason = refusal instanceof NotServed notServed ? notServed.reason() : Refusal.Reason.NOT_READY;
+        return switch (reason) {
+            // An older release cannot decode the message.
+            case MALFORMED -> olderRelease(target);
+            case OVERLOADED, BUSY, EXPIRED -> Problem.of(503, "overloaded", target.name() + " is overloaded");
+            case DRAINING -> Problem.of(503, "draining", target.name() + " is stopping");
+            case NOT_READY, NO_CLUSTER_ID, UNSUPPORTED -> Problem.of(503, "starting", target.name() + " is starting");
+        };
+    }
+}

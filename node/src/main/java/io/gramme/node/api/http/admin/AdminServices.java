@@ -1,0 +1,38 @@
+package io.gramme.node.api.http.admin;
+
+import io.gramme.node.api.http.exchange.HttpSettings;
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.node.replication.handoff.HintTarget;
+import io.gramme.ring.plan.JoiningNode;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * The dependencies of the admin routes, for use on the control loop.
+ *
+ * @param views the control loop's cluster views
+ * @param nodeName this node's name
+ * @param notReady the reasons why the node is not ready; empty if it is ready
+ * @param metrics the current metrics in Prometheus text format
+ * @param hints the pending hints by target node
+ * @param unjoinedNodes the live nodes that have not joined the ring
+ * @param unjoinedWithKeys the names of those that hold keys
+ * @param quorum the effective N, R and W, for display
+ */
+public record AdminServices(
+        ClusterViews views,
+        String nodeName,
+        Supplier<List<String>> notReady,
+        Supplier<String> metrics,
+        Supplier<List<HintTarget>> hints,
+        Supplier<List<JoiningNode>> unjoinedNodes,
+        Supplier<List<String>> unjoinedWithKeys,
+        Quorum quorum,
+        HttpSettings settings,
+        Clock clock,
+        Randomness randomness) {
+    /** The number of replicas, of responses that a read needs, and of acknowledgements that a write needs. */
+    public record Quorum(int n, int r, int w) {}
+}

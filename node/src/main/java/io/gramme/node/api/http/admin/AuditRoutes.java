@@ -1,0 +1,76 @@
+package io.gramme.node.api.http.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.gramme.node.api.audit.AuditLog;
+import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.api.http.exchange.Json;
+import io.gramme.node.api.http.exchange.Query;
+import io.gramme.node.api.http.exchange.RouteTable;
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.SerialExecutor;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** {@code /v1/admin/audit}: lists this node's audit events, oldest first. */
+public final class AuditRoutes implements AdminRoutes {
+    private static final long MOST_MILLIS = TimeUnit.DAYS.toMillis(20 * 366);
+    private static final int MOST = 1_000;
+
+    private final AuditLog log;
+    private final SerialExecutor control;
+    private final Clock clock;
+
+    public AuditRoutes(AuditLog log, SerialExecutor control, Clock clock) {
+        this.log = log;
+        this.control = control;
+        this.clock = clock;
+    }
+
+    @Override
+    public void addTo(RouteTable routes) {
+        routes.on("GET", "/v1/admin/audit", this::get);
+    }
+
+    private void get(HttpExchange exchange) {
+        Query query = new Query(exchange.query(), Set.of("since"));
+        Long since = query.lifetime("since", MOST_MILLIS);
+        if (query.problem() != null) {
+            exchange.problem(query.problem());
+            return;
+        }
+        Instant from = Instant.ofEpochMilli(since == null ? 0 : clock.wallMillis() - since);
+        log.read(
+                line -> !at(line).isBefore(from),
+                MOST,
+                lines -> control.execute(() -> exchange.safely(answer(exchange)).accept(lines)));
+    }
+
+    private static Consumer<List<String>> answer(HttpExchange exchange) {
+        return lines -> {
+            ArrayNode events = Json.array();
+            for (String line : lines) {
+                JsonNode event = Json.parse(line.getBytes(StandardCharsets.UTF_8));
+                if (event != null) {
+                    events.add(event);
+                }
+            }
+            exchange.json(200, Json.object().set("events", events));
+        };
+    }
+
+    /** Returns the time of an event, or {@link Instant#MIN} if the line cannot be parsed. */
+    private static Instant at(String line) {
+        JsonNode event = Json.parse(line.getBytes(StandardCharsets.UTF_8));
+        try {
+            return Instant.parse(event == null ? "" : event.path("at").asText());
+        } catch (DateTimeParseException foreign) {
+            return Instant.MIN;
+        }
+    }
+}

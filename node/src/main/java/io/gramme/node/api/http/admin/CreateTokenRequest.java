@@ -1,0 +1,114 @@
+package io.gramme.node.api.http.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.node.api.http.exchange.Durations;
+import io.gramme.node.base.config.GrammeConfig.Permission;
+import io.gramme.node.base.config.TokenLimits;
+import io.gramme.node.cluster.access.AccessTokenSpec;
+import io.gramme.ring.Key;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A parsed request to create an access token.
+ *
+ * @param lifetimeMillis the token's validity period, or 0 if it never expires
+ */
+record CreateTokenRequest(AccessTokenSpec terms, long lifetimeMillis) {
+    private static final Set<String> FIELDS =
+            new TreeSet<>(List.of("name", "allow", "buckets", "expires", "requests", "bytes"));
+    private static final long MOST_MILLIS = TimeUnit.DAYS.toMillis(20 * 366);
+
+    /** Parses a request body. Throws {@link IllegalArgumentException} with a message for the client. */
+    static CreateTokenRequest of(JsonNode json) {
+        json.fieldNames().forEachRemaining(field -> {
+            if (!FIELDS.contains(field)) {
+                throw new IllegalArgumentException(
+                        "a token has no field " + field + "; the fields are " + String.join(", ", FIELDS));
+            }
+        });
+        String name = json.path("name").asText("");
+        if (!name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
+            throw new IllegalArgumentException("name must be 1 to 64 letters, digits, '.', '_' or '-', beginning with a"
+                    + " letter or digit, not \"" + name + "\"");
+        }
+        AccessTokenSpec terms = new AccessTokenSpec(
+                name,
+                permissions(json.path("allow")),
+                buckets(json.path("buckets")),
+                limit(json, "requests", TokenLimits.REQUESTS),
+                limit(json, "bytes", TokenLimits.BYTES));
+        return new CreateTokenRequest(terms, lifetime(json.path("expires")));
+    }
+
+    private static Set<Permission> permissions(JsonNode wanted) {
+        Set<Permission> allow = EnumSet.noneOf(Permission.class);
+        for (String word : texts(wanted)) {
+            allow.add(Arrays.stream(Permission.values())
+                    .filter(one -> one.text().equals(word.toLowerCase(Locale.ROOT)))
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException("allow contains the unknown permission \"" + word
+                            + "\"; use one or more of read, write and admin")));
+        }
+        if (allow.isEmpty()) {
+            throw new IllegalArgumentException("allow is missing: use one or more of read, write and admin");
+        }
+        return allow;
+    }
+
+    private static List<String> buckets(JsonNode wanted) {
+        List<String> buckets = texts(wanted);
+        if (buckets.size() > AccessTokenSpec.MOST_BUCKETS) {
+            throw new IllegalArgumentException("a token can list at most " + AccessTokenSpec.MOST_BUCKETS + " buckets");
+        }
+        for (String bucket : buckets) {
+            if (bucket.getBytes(StandardCharsets.UTF_8).length > Key.MAX_BUCKET_BYTES) {
+                throw new IllegalArgumentException("a bucket name can have at most " + Key.MAX_BUCKET_BYTES + " bytes");
+            }
+        }
+        return buckets;
+    }
+
+    /** Parses a JSON array or a comma-separated string. */
+    private static List<String> texts(JsonNode wanted) {
+        List<String> texts = new ArrayList<>();
+        if (wanted.isArray()) {
+            wanted.forEach(one -> texts.add(one.asText()));
+        } else if (!wanted.isNull()) {
+            texts.addAll(Arrays.asList(wanted.asText("").split(",", -1)));
+        }
+        return texts.stream().map(String::strip).filter(text -> !text.isEmpty()).toList();
+    }
+
+    private static long limit(JsonNode json, String field, TokenLimits limits) {
+        String text = json.path(field).asText("");
+        if (text.isEmpty() || json.path(field).isNull()) {
+            return 0;
+        }
+        try {
+            return limits.read(text);
+        } catch (IllegalArgumentException wrong) {
+            throw new IllegalArgumentException(field + " must be " + limits.expected() + ", not " + text, wrong);
+        }
+    }
+
+    private static long lifetime(JsonNode wanted) {
+        String text = wanted.isNull() ? "" : wanted.asText("");
+        if (text.isEmpty()) {
+            return 0;
+        }
+        Long millis = Durations.lifetime(text);
+        if (millis == null || millis < 1 || millis > MOST_MILLIS) {
+            throw new IllegalArgumentException(
+                    "expires must be a duration with a unit, such as 12h or 90d, up to 20 years, not " + text);
+        }
+        return millis;
+    }
+}

@@ -1,0 +1,149 @@
+package io.gramme.node.api.http.admin;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.api.http.exchange.Json;
+import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.api.http.exchange.Query;
+import io.gramme.node.api.http.exchange.RouteTable;
+import io.gramme.node.cluster.membership.ClusterEvents;
+import io.gramme.node.cluster.membership.ClusterEvents.Event;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Serves this node's cluster events: the latest ones as JSON, or a continuous stream of server-sent events with
+ * {@code Accept: text/event-stream}. A slow client is disconnected; it can resume with {@code Last-Event-ID} or
+ * {@code ?after=}.
+ */
+public final class EventRoutes implements AdminRoutes {
+    static final String STREAM = "text/event-stream";
+    private static final int MOST_BEHIND_BYTES = 256 * 1024;
+
+    /** The heartbeat interval; shorter than the idle timeout of typical proxies. */
+    private static final long USUAL_SILENCE_MILLIS = 15_000;
+
+    /** How often a stream checks that its access token is still valid. */
+    private static final long LOOK_MILLIS = 1_000;
+
+    private final ClusterEvents events;
+    private final long silenceMillis;
+
+    public EventRoutes(ClusterEvents events) {
+        this(events, USUAL_SILENCE_MILLIS);
+    }
+
+    /** @param silenceMillis the interval between heartbeats on a stream */
+    public EventRoutes(ClusterEvents events, long silenceMillis) {
+        this.events = events;
+        this.silenceMillis = silenceMillis;
+    }
+
+    @Override
+    public void addTo(RouteTable routes) {
+        routes.on("GET", "/v1/admin/events", this::get);
+    }
+
+    public void get(HttpExchange exchange) {
+        long after = after(exchange);
+        if (after < 0) {
+            exchange.problem(Problem.of(400, "invalid-parameter", "after must be an event number, 0 or greater"));
+            return;
+        }
+        String accept = exchange.header(HttpHeaders.ACCEPT);
+        if (accept != null && accept.contains(STREAM) && !exchange.isHead()) {
+            stream(exchange, after);
+            return;
+        }
+        ArrayNode all = Json.array();
+        events.since(after).forEach(event -> all.add(document(event)));
+        ObjectNode json = Json.object();
+        json.set("events", all);
+        exchange.json(200, json);
+    }
+
+    private static long after(HttpExchange exchange) {
+        String text = exchange.header("Last-Event-ID");
+        text = text == null ? new Query(exchange.query(), Set.of("after")).text("after", null) : text;
+        if (text == null) {
+            return 0;
+        }
+        try {
+            return Long.parseLong(text);
+        } catch (NumberFormatException malformed) {
+            return -1;
+        }
+    }
+
+    private void stream(HttpExchange exchange, long after) {
+        HttpServerResponse response = exchange.request().response();
+        Consumer<Event> follower = new Consumer<>() {
+            @Override
+            public void accept(Event event) {
+                if (response.closed() || response.ended()) {
+                    events.unfollow(this);
+                    return;
+                }
+                response.write(Buffer.buffer(text(event).getBytes(StandardCharsets.UTF_8)));
+                if (response.writeQueueFull()) {
+                    events.unfollow(this);
+                    response.end();
+                }
+            }
+        };
+        if (!events.follow(follower)) {
+            exchange.problem(Problem.of(
+                    503,
+                    "overloaded",
+                    ClusterEvents.MOST_FOLLOWERS + " clients are already streaming events, which is the limit"));
+            return;
+        }
+        Vertx vertx = Vertx.currentContext().owner();
+        long heartbeat = vertx.setPeriodic(silenceMillis, silent -> {
+            if (!response.closed() && !response.ended()) {
+                response.write(": still here\n\n");
+            }
+        });
+        long look = vertx.setPeriodic(LOOK_MILLIS, time -> {
+            if (!exchange.pass().isGood() && !response.ended()) {
+                events.unfollow(follower);
+                response.end();
+            }
+        });
+        response.endHandler(over -> {
+            vertx.cancelTimer(heartbeat);
+            vertx.cancelTimer(look);
+        });
+        response.closeHandler(gone -> {
+            vertx.cancelTimer(heartbeat);
+            vertx.cancelTimer(look);
+            events.unfollow(follower);
+        });
+        response.exceptionHandler(gone -> events.unfollow(follower));
+        response.setWriteQueueMaxSize(MOST_BEHIND_BYTES);
+        response.setChunked(true).putHeader(HttpHeaders.CONTENT_TYPE, STREAM);
+        response.putHeader(HttpHeaders.CACHE_CONTROL, "no-store");
+        StringBuilder past = new StringBuilder(": events\n\n");
+        events.since(after).forEach(event -> past.append(text(event)));
+        response.write(Buffer.buffer(past.toString().getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private static String text(Event event) {
+        return "id: " + event.sequence() + "\ndata: " + document(event) + "\n\n";
+    }
+
+    private static ObjectNode document(Event event) {
+        return Json.object()
+                .put("sequence", event.sequence())
+                .put("at", Instant.ofEpochMilli(event.wallMillis()).toString())
+                .put("alarm", event.alarm())
+                .put("text", event.text());
+    }
+}

@@ -1,0 +1,176 @@
+package io.gramme.node.api.http.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.node.api.http.exchange.Call;
+import io.gramme.node.api.http.exchange.Headers;
+import io.gramme.node.api.http.exchange.Json;
+import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminReply;
+import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminRequest;
+import io.gramme.node.cluster.transport.WireLimits;
+import io.vertx.core.MultiMap;
+import io.vertx.core.http.HttpMethod;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An admin request that another node forwarded to this one. The routes serve it as if it had arrived by HTTP. The
+ * forwarding node has already checked the access token.
+ */
+public final class ForwardedCall implements Call {
+    private static final Logger LOG = LoggerFactory.getLogger("io.gramme.http");
+    private static final int INTERNAL_ERROR = 500;
+
+    private final Head head;
+    private final byte[] body;
+    private final Consumer<ForwardedAdminReply> onAnswer;
+    private final MultiMap answered = MultiMap.caseInsensitiveMultiMap();
+    private boolean over;
+
+    /**
+     * The request without its body.
+     *
+     * @param target the raw path and query
+     */
+    public record Head(String method, String target, MultiMap headers) {
+        byte[] encoded() {
+            ObjectNode json = Json.object().put("method", method).put("target", target);
+            json.set("headers", document(headers));
+            return Json.bytes(json);
+        }
+
+        /** Decodes the output of {@link #encoded} of any release; returns {@code null} if it is malformed. */
+        static @Nullable Head of(byte[] encoded) {
+            JsonNode json = Json.parse(encoded);
+            String method = json == null ? "" : json.path("method").asText();
+            String target = json == null ? "" : json.path("target").asText();
+            return json == null || method.isEmpty() || !target.startsWith("/")
+                    ? null
+                    : new Head(method, target, read(json.path("headers")));
+        }
+    }
+
+    /** The response without its body. */
+    record ForwardedResponseHead(int status, MultiMap headers) {
+        byte[] encoded() {
+            ObjectNode json = Json.object().put("status", status);
+            json.set("headers", document(headers));
+            return Json.bytes(json);
+        }
+
+        static @Nullable ForwardedResponseHead of(byte[] encoded) {
+            JsonNode json = Json.parse(encoded);
+            int status = json == null ? 0 : json.path("status").asInt();
+            return json == null || status < 200 || status > 599
+                    ? null
+                    : new ForwardedResponseHead(status, read(json.path("headers")));
+        }
+    }
+
+    private static ObjectNode document(MultiMap headers) {
+        ObjectNode json = Json.object();
+        headers.forEach((name, value) -> json.put(name, value));
+        return json;
+    }
+
+    private static MultiMap read(JsonNode json) {
+        MultiMap headers = MultiMap.caseInsensitiveMultiMap();
+        for (Map.Entry<String, JsonNode> one : json.properties()) {
+            headers.set(one.getKey(), one.getValue().asText());
+        }
+        return headers;
+    }
+
+    public ForwardedCall(Head head, ForwardedAdminRequest ask, Consumer<ForwardedAdminReply> onAnswer) {
+        this.head = head;
+        this.body = ask.body();
+        this.onAnswer = onAnswer;
+    }
+
+    @Override
+    public HttpMethod method() {
+        return HttpMethod.valueOf(head.method());
+    }
+
+    @Override
+    public String path() {
+        int mark = head.target().indexOf('?');
+        return mark < 0 ? head.target() : head.target().substring(0, mark);
+    }
+
+    @Override
+    public @Nullable String query() {
+        int mark = head.target().indexOf('?');
+        return mark < 0 ? null : head.target().substring(mark + 1);
+    }
+
+    @Override
+    public @Nullable String header(CharSequence name) {
+        return head.headers().get(name);
+    }
+
+    @Override
+    public void eachHeader(BiConsumer<String, String> reader) {
+        head.headers().forEach(reader);
+    }
+
+    @Override
+    public boolean waitsWithMoreThan(long bytes) {
+        return false;
+    }
+
+    @Override
+    public void read(BodyReader reader) {
+        reader.onWhole(body);
+    }
+
+    @Override
+    public void hangUp() {
+        // The body arrived in full.
+    }
+
+    @Override
+    public void onGone(Runnable gone) {
+        // A response to a disconnected node is simply dropped.
+    }
+
+    @Override
+    public boolean isOver() {
+        return over;
+    }
+
+    @Override
+    public void put(CharSequence name, CharSequence value) {
+        answered.set(name, value);
+    }
+
+    @Override
+    public void answer(int status, byte @Nullable [] content) {
+        if (content != null && content.length > WireLimits.MAX_BODY_BYTES) {
+            broken(new IllegalStateException("response too large: " + content.length + " bytes"));
+            return;
+        }
+        over = true;
+        byte[] bytes = content == null ? new byte[0] : content;
+        onAnswer.accept(new ForwardedAdminReply(new ForwardedResponseHead(status, answered).encoded(), bytes));
+    }
+
+    @Override
+    public void broken(RuntimeException fault) {
+        String id = String.valueOf(answered.get(Headers.REQUEST_ID));
+        LOG.error("request {} {}, forwarded by another node, failed unexpectedly", id, head.method(), fault);
+        if (!over) {
+            Problem problem = Problem.of(
+                    INTERNAL_ERROR,
+                    "internal-error",
+                    "this is a bug in Gramme; search the node's log for request " + id);
+            put(io.vertx.core.http.HttpHeaders.CONTENT_TYPE, Headers.PROBLEM_JSON);
+            answer(INTERNAL_ERROR, Json.bytes(problem.document("admin", path(), id)));
+        }
+    }
+}

@@ -1,0 +1,16 @@
+package io.gramme.node.api.http.admin;
+
+/**
+ * One problem of one node.
+ *
+ * @param member the node's name
+ * @param reason a stable code for programs, such as {@code dead}
+ * @param text a description that starts with the node's name
+ * @param next the remedy: a command to run or a place to check
+ */
+record HealthReason(String member, String reason, String text, String next) {
+    /** Returns the description followed by the remedy. */
+    String whole() {
+        return text + "; " + next;
+    }
+}

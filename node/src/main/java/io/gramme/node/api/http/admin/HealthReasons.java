@@ -1,0 +1,124 @@
+package io.gramme.node.api.http.admin;
+
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.ClusterView.PeerView;
+import io.gramme.node.cluster.membership.Condition;
+import io.gramme.node.cluster.membership.Liveness;
+import io.gramme.node.cluster.membership.PeerProblem;
+import io.gramme.ring.Member;
+import io.gramme.ring.Ring;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Lists the problems of an unhealthy cluster by member, each with a remedy for the operator. */
+final class HealthReasons {
+    private HealthReasons() {}
+
+    /** @param seatless the names of live nodes that hold keys but are not ring members */
+    static List<HealthReason> of(ClusterView view, Ring ring, List<String> seatless) {
+        List<HealthReason> reasons = new ArrayList<>();
+        String self = view.selfName();
+        if (!view.lostMajority().isEmpty()) {
+            reasons.add(new HealthReason(
+                    self,
+                    "no-majority",
+                    view.lostMajority(),
+                    "run gramme cluster status against one of them to find the cause; start them, or fix the network"));
+        }
+        for (Member member : ring.members().all()) {
+            PeerView peer = view.peer(member.index());
+            if (member.index() != view.selfIndex()) {
+                addAbsence(reasons, member.name(), peer.liveness());
+            }
+            for (Condition condition : peer.conditions()) {
+                String text = text(condition);
+                if (!text.isEmpty()) {
+                    add(reasons, member.name(), condition.text(), text, next(condition, member.name()));
+                }
+            }
+            for (PeerProblem trouble : peer.troubles()) {
+                add(reasons, member.name(), trouble.text(), trouble.meaning(self), next(trouble, member, self));
+            }
+        }
+        for (String name : seatless) {
+            add(
+                    reasons,
+                    name,
+                    Condition.SEATLESS_DATA.text(),
+                    "holds keys but has not joined the ring: it serves no clients",
+                    "gramme plan join " + name + ", then gramme plan commit");
+        }
+        return reasons;
+    }
+
+    private static void add(List<HealthReason> to, String member, String reason, String text, String next) {
+        to.add(new HealthReason(member, reason, member + ' ' + text, next));
+    }
+
+    private static void addAbsence(List<HealthReason> to, String name, Liveness liveness) {
+        switch (liveness) {
+            case DEAD ->
+                add(
+                        to,
+                        name,
+                        "dead",
+                        "is dead: its writes are stored as hints until it returns",
+                        "gramme node start on its machine, or gramme plan replace " + name + " NEW if it is lost");
+            case LEFT ->
+                add(
+                        to,
+                        name,
+                        "stopped",
+                        "is stopped: its writes are stored as hints until it returns",
+                        "gramme node start on its machine, or gramme plan leave " + name + " to remove it permanently");
+            case UNKNOWN ->
+                add(
+                        to,
+                        name,
+                        "unknown",
+                        "has not been seen since this node started",
+                        "gramme node start on its machine, unless it is starting");
+            case ALIVE, SUSPECT -> {}
+        }
+    }
+
+    /** Describes a condition. Returns an empty string for conditions that an operator set deliberately. */
+    private static String text(Condition condition) {
+        return switch (condition) {
+            // A node that has not joined the ring is reported separately, after the members.
+            case READ_ONLY, DRAINING, SEATLESS_DATA -> "";
+            case DISK_FULL -> "rejects new values because its disk is full: free some space or use a larger disk";
+            case SHARD_STUCK -> "is stalled: an event loop or its disk is not making progress";
+            case RESTORED -> "is running on a restored disk and is waiting for its new generation";
+            case CERTIFICATE_FILES ->
+                "still uses its old certificate: its TLS files are unusable;" + " see its log for the cause";
+            case CERTIFICATE_ENDS ->
+                "uses a certificate that has expired or expires soon: renew its" + " tls.cert file";
+            case CLOCK_AHEAD -> "does not timestamp new versions: its clock is ahead of its peers' clocks";
+        };
+    }
+
+    private static String next(Condition condition, String name) {
+        return switch (condition) {
+            case DISK_FULL ->
+                "gramme node compact " + name + " reclaims dead space; gramme node info " + name + " shows how much";
+            case SHARD_STUCK -> "gramme debug bundle to save a thread dump, then gramme node restart on its machine";
+            case RESTORED -> "gramme cluster events --node " + name + "; it needs a majority of the nodes";
+            case CERTIFICATE_FILES -> "gramme cluster events --node " + name + " --alarms";
+            case CERTIFICATE_ENDS -> "gramme cert renew on the machine that has the CA";
+            case CLOCK_AHEAD -> "timedatectl on its machine; gramme doctor shows the difference";
+            case READ_ONLY, DRAINING, SEATLESS_DATA -> "";
+        };
+    }
+
+    private static String next(PeerProblem trouble, Member member, String self) {
+        String peer = member.addresses().peer();
+        return switch (trouble) {
+            case FLAPPING -> "gramme cluster events --node " + member.name() + ", and gramme doctor on its machine";
+            case UNCONNECTED -> "nc -vz " + peer.replaceFirst(":([0-9]+)$", " $1") + " on the machine of " + self;
+            case NO_DATAGRAMS -> "open UDP as well as TCP to " + peer;
+            case LOSSY -> "ping -c 100 " + peer.replaceFirst(":[0-9]+$", "") + " on the machine of " + self;
+            case UNHEARD, DEAF -> "open UDP and TCP between " + self + " and " + peer + ", in both directions";
+        };
+    }
+}

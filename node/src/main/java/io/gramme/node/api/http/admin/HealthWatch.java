@@ -1,0 +1,47 @@
+package io.gramme.node.api.http.admin;
+
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.ring.Ring;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** Tracks when this node first observed each health problem. Confined to the control loop. */
+final class HealthWatch {
+    private final Supplier<List<String>> seatless;
+    private final Clock clock;
+    private Map<Cause, Long> since = new HashMap<>();
+
+    private record Cause(String member, String reason) {}
+
+    /** @param seatless the names of live nodes that hold keys but are not ring members */
+    HealthWatch(ClusterViews views, Supplier<List<String>> seatless, Clock clock) {
+        this.seatless = seatless;
+        this.clock = clock;
+        views.onChange((before, after) -> {
+            if (after.ring() != null) {
+                look(after, after.ring());
+            }
+        });
+    }
+
+    /** Computes the current health and updates the start times. */
+    ClusterHealth look(ClusterView view, Ring ring) {
+        ClusterHealth health = ClusterHealth.of(view, ring, seatless.get());
+        Map<Cause, Long> now = new HashMap<>();
+        for (HealthReason reason : health.reasons()) {
+            Cause cause = new Cause(reason.member(), reason.reason());
+            now.put(cause, since.getOrDefault(cause, clock.wallMillis()));
+        }
+        since = now;
+        return health;
+    }
+
+    /** Returns when a problem of the latest {@link #look} began, in milliseconds since the Unix epoch. */
+    long since(HealthReason reason) {
+        return since.getOrDefault(new Cause(reason.member(), reason.reason()), clock.wallMillis());
+    }
+}

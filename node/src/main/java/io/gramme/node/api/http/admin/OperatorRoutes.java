@@ -1,0 +1,141 @@
+package io.gramme.node.api.http.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.api.http.exchange.Json;
+import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.api.http.exchange.RouteTable;
+import io.gramme.node.base.background.Task;
+import io.gramme.node.base.background.Tasks;
+import io.gramme.node.base.config.ConfigResult.EffectiveSetting;
+import io.gramme.node.base.config.GrammeConfig.LogLevel;
+import io.gramme.node.base.runtime.SerialExecutor;
+import io.gramme.node.store.storage.engine.Engine;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Routes for operating one node: compaction, log, effective configuration and thread dumps. */
+public final class OperatorRoutes implements AdminRoutes {
+    private static final String LOG = "/v1/admin/log";
+    private static final String THREADS = "/v1/admin/threads";
+
+    /** The paths that need admin permission even for reading. */
+    static final Set<String> INSIDE = Set.of(LOG, THREADS);
+
+    private static final int MAX_DOCUMENT_BYTES = 16 << 10;
+
+    private final Ports ports;
+    private final Settings settings;
+
+    /**
+     * The routes' dependencies.
+     *
+     * @param engine supplies {@code null} until the store is open
+     */
+    public record Ports(Supplier<@Nullable Engine> engine, Tasks tasks, SerialExecutor control) {}
+
+    /**
+     * Access to the process's configuration and logging.
+     *
+     * @param inForce the effective settings in order, with secrets hidden
+     * @param levels sets a logger's level; an empty name selects all of the node's own loggers
+     * @param newest the latest log lines, oldest first
+     */
+    public record Settings(
+            List<EffectiveSetting> inForce, BiConsumer<String, LogLevel> levels, Supplier<List<String>> newest) {}
+
+    public OperatorRoutes(Ports ports, Settings settings) {
+        this.ports = ports;
+        this.settings = settings;
+    }
+
+    @Override
+    public void addTo(RouteTable routes) {
+        routes.on("POST", "/v1/admin/compact", exchange -> withBody(exchange, json -> compact(exchange)));
+        routes.on("POST", "/v1/admin/loglevel", exchange -> withBody(exchange, json -> level(exchange, json)));
+        routes.on("GET", "/v1/admin/config", this::config);
+        routes.on("GET", LOG, this::log);
+        routes.on("GET", THREADS, exchange -> exchange.json(200, ThreadDump.now()));
+    }
+
+    /** Reads an optional JSON object. */
+    static void withBody(HttpExchange exchange, Consumer<JsonNode> then) {
+        exchange.body(MAX_DOCUMENT_BYTES, body -> {
+            JsonNode json = body.length == 0 ? Json.object() : Json.parse(body);
+            if (json == null || !json.isObject()) {
+                exchange.problem(Problem.invalidParameter("the body is not a JSON object"));
+            } else {
+                then.accept(json);
+            }
+        });
+    }
+
+    /** Returns the error for requests that arrive before the store is open. */
+    static Problem noStore() {
+        return Problem.of(503, "starting", "this node has not opened its store yet");
+    }
+
+    private void compact(HttpExchange exchange) {
+        Engine engine = ports.engine().get();
+        if (engine == null) {
+            exchange.problem(noStore());
+            return;
+        }
+        Task task = begin("compact", "");
+        if (task != null) {
+            engine.compact((segments, bytes) -> ports.control()
+                    .execute(() -> task.done("the log has " + segments + " sealed segments of " + bytes + " bytes")));
+        }
+        TaskRoutes.accepted(exchange, task);
+    }
+
+    private @Nullable Task begin(String kind, String subject) {
+        return ports.tasks().begin(new Task.Start(kind, subject, Task.Start.GOES_ON));
+    }
+
+    private void level(HttpExchange exchange, JsonNode json) {
+        String logger = json.path("logger").asText("");
+        if (!logger.matches("[A-Za-z0-9_.]{0,200}")) {
+            exchange.problem(Problem.invalidParameter("logger is not a valid logger name"));
+            return;
+        }
+        String wanted = json.path("level").asText();
+        for (LogLevel level : LogLevel.values()) {
+            if (level.text().equals(wanted)) {
+                Task task = begin("loglevel", logger);
+                if (task != null) {
+                    settings.levels().accept(logger, level);
+                    task.done("the level is " + wanted + " until the next start");
+                }
+                TaskRoutes.accepted(exchange, task);
+                return;
+            }
+        }
+        exchange.problem(Problem.invalidParameter("level must be one of error, warn, info, debug, trace"));
+    }
+
+    private void log(HttpExchange exchange) {
+        ObjectNode json = Json.object();
+        ArrayNode lines = json.putArray("lines");
+        settings.newest().get().forEach(lines::add);
+        exchange.json(200, json);
+    }
+
+    private void config(HttpExchange exchange) {
+        ObjectNode json = Json.object();
+        ArrayNode all = json.putArray("settings");
+        for (EffectiveSetting setting : settings.inForce()) {
+            all.addObject()
+                    .put("key", setting.key())
+                    .put("value", setting.text())
+                    .put("origin", setting.origin());
+        }
+        exchange.json(200, json);
+    }
+}

@@ -1,0 +1,147 @@
+package io.gramme.node.api.http.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.api.http.exchange.Json;
+import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.api.http.exchange.RouteTable;
+import io.gramme.node.replication.snapshot.Snapshots;
+import io.gramme.node.store.storage.engine.ClusterManifest;
+import io.gramme.node.store.storage.engine.ClusterManifest.Part;
+import io.gramme.node.store.storage.engine.Engine.SnapshotSummary;
+import io.gramme.ring.Epoch;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Creates and lists this node's snapshot parts. To take a cluster snapshot, a client requests a part with the same name
+ * from every node, then records the outcome of all parts on each node. That manifest ties the parts into one snapshot,
+ * which may be incomplete.
+ */
+public final class SnapshotRoutes implements AdminRoutes {
+    private static final String SNAPSHOT = "/v1/admin/snapshot";
+    private static final String NAME = "[A-Za-z0-9][A-Za-z0-9.-]{0,63}";
+    private static final int MOST_PARTS = 4096;
+    private static final int MOST_TEXT = 1_000;
+    private static final int MAX_BYTES = 1 << 20;
+
+    private final Snapshots snapshots;
+
+    public SnapshotRoutes(Snapshots snapshots) {
+        this.snapshots = snapshots;
+    }
+
+    @Override
+    public void addTo(RouteTable routes) {
+        routes.on("POST", SNAPSHOT, this::take);
+        routes.on("GET", SNAPSHOT, this::list);
+        routes.on("PUT", SNAPSHOT + "/", this::describe);
+    }
+
+    private static boolean isName(HttpExchange exchange, String name) {
+        boolean good = name.matches(NAME);
+        if (!good) {
+            exchange.problem(Problem.invalidParameter(
+                    "a snapshot name must have 1 to 64 letters, digits, dots or dashes, and start with a"
+                            + " letter or digit"));
+        }
+        return good;
+    }
+
+    private boolean isReady(HttpExchange exchange) {
+        boolean ready = snapshots.isReady();
+        if (!ready) {
+            exchange.problem(OperatorRoutes.noStore());
+        }
+        return ready;
+    }
+
+    private void take(HttpExchange exchange) {
+        OperatorRoutes.withBody(exchange, json -> {
+            String name = json.path("name").asText(snapshots.name());
+            if (isName(exchange, name) && isReady(exchange)) {
+                TaskRoutes.accepted(exchange, snapshots.take(name));
+            }
+        });
+    }
+
+    private void list(HttpExchange exchange) {
+        snapshots.list(parts -> {
+            ObjectNode json = Json.object();
+            ArrayNode all = json.putArray("snapshots");
+            parts.forEach(part -> all.add(document(part)));
+            json.put(
+                    "restore",
+                    "gramme snapshot restore PATH DIRECTORY restores a part into an empty directory, from"
+                            + " which a node can start");
+            exchange.json(200, json);
+        });
+    }
+
+    private static ObjectNode document(Snapshots.Part part) {
+        SnapshotSummary snapshot = part.summary();
+        ObjectNode json = Json.object()
+                .put("name", snapshot.name())
+                .put("path", part.path())
+                .put("complete", snapshot.complete())
+                .put("files", snapshot.files())
+                .put("bytes", snapshot.bytes());
+        Epoch epoch = part.epoch();
+        if (epoch != null) {
+            json.put("epoch", HttpExchange.text(epoch));
+        }
+        ClusterManifest whole = snapshot.cluster();
+        if (whole != null) {
+            ObjectNode cluster = json.putObject("cluster").put("id", whole.id()).put("complete", whole.isComplete());
+            ArrayNode parts = cluster.putArray("parts");
+            for (ClusterManifest.Part each : whole.parts()) {
+                ObjectNode one = parts.addObject().put("node", each.node()).put("complete", each.isComplete());
+                if (!each.isComplete()) {
+                    one.put("problem", each.problem());
+                }
+            }
+        }
+        return json;
+    }
+
+    private void describe(HttpExchange exchange) {
+        String name = exchange.path().substring(SNAPSHOT.length() + 1);
+        exchange.body(MAX_BYTES, body -> {
+            JsonNode json = Json.parse(body);
+            String id = json == null ? "" : json.path("id").asText("");
+            List<Part> parts = json == null ? List.of() : parts(json);
+            if (id.isEmpty() || id.length() > MOST_TEXT || parts.isEmpty()) {
+                exchange.problem(
+                        Problem.invalidParameter(
+                                "the body must have the form {\"id\": TEXT, \"parts\": [{\"node\": NAME, \"problem\": TEXT}]}"));
+            } else if (isName(exchange, name) && isReady(exchange)) {
+                snapshots.describe(name, id, parts, found -> {
+                    if (found) {
+                        exchange.empty(204);
+                    } else {
+                        exchange.problem(Problem.of(
+                                404, "no-such-snapshot", "this node has no complete part of snapshot " + name));
+                    }
+                });
+            }
+        });
+    }
+
+    /** Parses the parts. Returns an empty list if there are none or any is invalid. */
+    private static List<Part> parts(JsonNode json) {
+        List<Part> parts = new ArrayList<>();
+        for (JsonNode part : json.path("parts")) {
+            JsonNode node = part.path("node");
+            JsonNode problem = part.path("problem");
+            boolean good = node.isTextual() && (problem.isTextual() || problem.isMissingNode());
+            if (!good || node.asText().length() > MOST_TEXT || parts.size() >= MOST_PARTS) {
+                return List.of();
+            }
+            String text = problem.asText("");
+            parts.add(new Part(node.asText(), text.substring(0, Math.min(text.length(), MOST_TEXT))));
+        }
+        return parts;
+    }
+}

@@ -1,0 +1,42 @@
+package io.gramme.node.api.http.audit;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.node.api.http.exchange.Json;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+
+/**
+ * A change or a refused change, as recorded in the audit log.
+ *
+ * @param who the access token's name, the certificate's subject, or "anyone"
+ * @param from the request's source address
+ * @param outcome done, begun, failed, cancelled or refused
+ * @param why the reason for a failure; empty on success
+ * @param requestId empty if no request caused the event
+ */
+public record AuditEvent(String who, String from, String what, String outcome, String why, String requestId) {
+    /** Returns the JSON line that is stored and served. */
+    String line(Instant at, String node) {
+        ObjectNode json = Json.object()
+                .put("at", at.toString())
+                .put("node", node)
+                .put("who", who)
+                .put("from", from)
+                .put("what", what)
+                .put("outcome", outcome);
+        if (!why.isEmpty()) {
+            json.put("why", why);
+        }
+        if (!requestId.isEmpty()) {
+            json.put("requestId", requestId);
+        }
+        return new String(Json.bytes(json), StandardCharsets.UTF_8);
+    }
+
+    /** Formats the event for the log. Control characters are replaced, so clients cannot forge log lines. */
+    @Override
+    public String toString() {
+        String text = who + " from " + from + ": " + what + ": " + outcome + (why.isEmpty() ? "" : ": " + why);
+        return text.replaceAll("\\p{Cntrl}", "?");
+    }
+}

@@ -1,0 +1,261 @@
+package io.gramme.node.api.http.data;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.node.api.http.exchange.Access;
+import io.gramme.node.api.http.exchange.Conditions;
+import io.gramme.node.api.http.exchange.Durations;
+import io.gramme.node.api.http.exchange.HttpText;
+import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.api.http.exchange.RequestIds;
+import io.gramme.node.api.http.exchange.VerbatimJson;
+import io.gramme.node.base.config.GrammeConfig.Permission;
+import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.cluster.access.Grant;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.Content;
+import io.gramme.node.store.causality.EncodedContexts;
+import io.gramme.node.store.causality.RequestId;
+import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.ring.Key;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One operation of a batch, parsed from JSON. An invalid operation fails alone, without failing the batch.
+ *
+ * @param name get, put or delete; empty if the operation's name is invalid
+ * @param quorum r or w, or {@code null} for the default
+ * @param problem the reason why the operation cannot run, or {@code null}
+ */
+record BatchOperation(
+        String name,
+        @Nullable Key key,
+        @Nullable Integer quorum,
+        @Nullable Content content,
+        @Nullable CausalContext context,
+        @Nullable RequestId id,
+        WriteRequest.Options options,
+        @Nullable Problem problem) {
+    private static final Set<String> NAMES = Set.of("get", "put", "delete");
+    private static final Set<String> FIELDS = Set.of(
+            "op",
+            "bucket",
+            "bucketBase64",
+            "key",
+            "keyBase64",
+            "r",
+            "w",
+            "pw",
+            "context",
+            "value",
+            "text",
+            "base64",
+            "contentType",
+            "metadata",
+            "ttl",
+            "ifMatch",
+            "ifNoneMatch",
+            "siblings",
+            "force",
+            "idempotencyKey");
+
+    /** The state that all operations of a batch share. */
+    record Terms(EncodedContexts tokens, Grant grant, long nowMillis) {}
+
+    /** Parses one operation. Invalid input is reported in {@code problem}, never thrown. */
+    static BatchOperation read(JsonNode json, Terms terms) {
+        String name = json.path("op").asText("");
+        Key key = null;
+        try {
+            if (!json.isObject() || !NAMES.contains(name)) {
+                throw new Refused(Problem.invalidParameter("op must be one of get, put, delete"));
+            }
+            for (Map.Entry<String, JsonNode> field : json.properties()) {
+                if (!FIELDS.contains(field.getKey())) {
+                    throw new Refused(Problem.invalidParameter("unknown member " + field.getKey()));
+                }
+            }
+            key = key(json);
+            Permission permission = name.equals("get") ? Permission.READ : Permission.WRITE;
+            if (!terms.grant.allows(permission, key.bucket())) {
+                throw new Refused(Access.forbidden(permission, key.bucket()));
+            }
+            return read(json, name, key, terms);
+        } catch (Refused refused) {
+            return new BatchOperation(
+                    NAMES.contains(name) ? name : "",
+                    key,
+                    null,
+                    null,
+                    null,
+                    null,
+                    WriteRequest.Options.DEFAULT,
+                    refused.problem);
+        }
+    }
+
+    /** Aborts parsing at the first error. */
+    private static final class Refused extends Exception {
+        private static final long serialVersionUID = 1;
+
+        private final transient Problem problem;
+
+        public Refused(Problem problem) {
+            super(problem.detail(), null, false, false);
+            this.problem = problem;
+        }
+    }
+
+    private static BatchOperation read(JsonNode json, String name, Key key, Terms terms) throws Refused {
+        if (name.equals("get")) {
+            Integer r = number(json, "r", 1);
+            return new BatchOperation(name, key, r, null, null, null, WriteRequest.Options.DEFAULT, null);
+        }
+        ContextHeader context = ContextHeader.of(terms.tokens, key, json.has("context") ? text(json, "context") : null);
+        Conditions conditions = Conditions.ofWrite(
+                json.has("ifMatch") ? text(json, "ifMatch") : null,
+                json.has("ifNoneMatch") ? text(json, "ifNoneMatch") : null);
+        Problem problem = context.problem() != null ? context.problem() : conditions.problem();
+        boolean force = json.path("force").asBoolean(false);
+        if (problem != null) {
+            throw new Refused(problem);
+        }
+        WriteRequest.Options options = new WriteRequest.Options(
+                number(json, "w", 1),
+                number(json, "pw", 0),
+                conditions.ifMatch(),
+                conditions.ifNoneMatchAny(),
+                rejects(json),
+                false,
+                force);
+        Content content = name.equals("put") ? content(json, terms.nowMillis) : Content.deletion(terms.nowMillis);
+        RequestId id = json.has("idempotencyKey") ? RequestIds.ofName(text(json, "idempotencyKey")) : null;
+        return new BatchOperation(name, key, options.w(), content, context.context(), id, options, null);
+    }
+
+    private static boolean rejects(JsonNode json) throws Refused {
+        String siblings = json.has("siblings") ? text(json, "siblings") : "keep";
+        if (!siblings.equals("keep") && !siblings.equals("reject")) {
+            throw new Refused(Problem.invalidParameter("siblings=" + siblings + " is neither keep nor reject"));
+        }
+        return siblings.equals("reject");
+    }
+
+    private static Content content(JsonNode json, long nowMillis) throws Refused {
+        int given = (json.has("value") ? 1 : 0) + (json.has("text") ? 1 : 0) + (json.has("base64") ? 1 : 0);
+        if (given != 1) {
+            throw new Refused(Problem.invalidParameter("a put takes exactly one of value, text and base64"));
+        }
+        String usual = json.has("value") ? "application/json" : json.has("text") ? "text/plain; charset=utf-8" : "";
+        String type = json.has("contentType") ? text(json, "contentType") : usual;
+        if (type.length() > KvWrites.MAX_CONTENT_TYPE || !HttpText.isHeaderValue(type)) {
+            throw new Refused(
+                    Problem.invalidParameter("contentType must be a valid header value of at most 255 characters"));
+        }
+        byte[] value = json.has("value")
+                ? VerbatimJson.value(json).getBytes(StandardCharsets.UTF_8)
+                : json.has("text") ? text(json, "text").getBytes(StandardCharsets.UTF_8) : base64(json, "base64");
+        long expiry = 0;
+        if (json.has("ttl")) {
+            Long millis = Durations.lifetime(json.path("ttl").asText());
+            if (millis == null || millis < 1 || millis > KvWrites.MAX_TTL_MILLIS) {
+                throw new Refused(Problem.invalidParameter(
+                        "ttl must be a duration with a unit, such as \"30m\", up to 20 years"));
+            }
+            expiry = nowMillis + millis;
+        }
+        return Content.value(ValueBytes.of(value), type, nowMillis)
+                .withMetadata(metadata(json.path("metadata")))
+                .expiringAt(expiry);
+    }
+
+    private static Map<String, String> metadata(JsonNode json) throws Refused {
+        Map<String, String> metadata = new TreeMap<>();
+        for (Map.Entry<String, JsonNode> field : json.properties()) {
+            String value = field.getValue().asText();
+            if (!HttpText.isToken(field.getKey()) || !HttpText.isHeaderValue(value)) {
+                throw new Refused(
+                        Problem.invalidParameter("metadata entry is not a valid HTTP header: " + field.getKey()));
+            }
+            metadata.put(field.getKey().toLowerCase(java.util.Locale.ROOT), value);
+        }
+        if (KvWrites.bytes(metadata) > KvWrites.MAX_METADATA_BYTES) {
+            throw new Refused(Problem.of(431, "headers-too-large", "metadata exceeds 8 KiB"));
+        }
+        return metadata;
+    }
+
+    private static Key key(JsonNode json) throws Refused {
+        byte[] bucket = json.has("bucketBase64") ? base64(json, "bucketBase64") : utf8(json, "bucket");
+        byte[] name = json.has("keyBase64") ? base64(json, "keyBase64") : utf8(json, "key");
+        if (bucket.length > Key.MAX_BUCKET_BYTES) {
+            throw new Refused(Problem.of(414, "bucket-too-long", "the bucket has more than 128 bytes"));
+        }
+        if (name.length > Key.MAX_KEY_BYTES) {
+            throw new Refused(Problem.of(414, "key-too-long", "the key has more than 1024 bytes"));
+        }
+        if (bucket.length == 0 || name.length == 0) {
+            throw new Refused(Problem.invalidParameter("bucket and key must not be empty"));
+        }
+        return Key.of(bucket, name);
+    }
+
+    private static byte[] utf8(JsonNode json, String field) throws Refused {
+        return text(json, field).getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static byte[] base64(JsonNode json, String field) throws Refused {
+        try {
+            return Base64.getDecoder().decode(text(json, field));
+        } catch (IllegalArgumentException notBase64) {
+            throw new Refused(Problem.invalidParameter(field + " is not valid base64"));
+        }
+    }
+
+    private static String text(JsonNode json, String field) throws Refused {
+        JsonNode value = json.path(field);
+        if (!value.isTextual()) {
+            throw new Refused(Problem.invalidParameter(field + " is not a string"));
+        }
+        return value.asText();
+    }
+
+    private static @Nullable Integer number(JsonNode json, String field, int from) throws Refused {
+        JsonNode value = json.path(field);
+        if (value.isMissingNode()) {
+            return null;
+        }
+        if (!value.isInt() || value.intValue() < from || value.intValue() > 16) {
+            throw new Refused(Problem.invalidParameter(field + " is not a whole number from " + from + " to 16"));
+        }
+        return value.intValue();
+    }
+
+    boolean isGet() {
+        return name.equals("get");
+    }
+
+    boolean isPut() {
+        return name.equals("put");
+    }
+
+    int valueBytes() {
+        return content == null ? 0 : content.value().length();
+    }
+
+    /** Returns the key of a valid operation. */
+    Key present() {
+        return Invariants.present(key, "a valid operation must have a key");
+    }
+
+    WriteRequest write(int budgetMillis, String requestId, Phases phases) {
+        Content written = Invariants.present(content, "a valid write must have content");
+        return new WriteRequest(present(), written, context, id, options, budgetMillis, requestId, phases);
+    }
+}

@@ -1,0 +1,324 @@
+package io.gramme.node.api.http.data;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.node.api.http.exchange.Headers;
+import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.api.http.exchange.HttpSettings;
+import io.gramme.node.api.http.exchange.Json;
+import io.gramme.node.api.http.exchange.JsonLines;
+import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.api.http.exchange.Query;
+import io.gramme.node.api.http.exchange.VerbatimJson;
+import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.SlowRequest;
+import io.gramme.node.base.requests.SpanNames;
+import io.gramme.node.replication.coordinator.ReadRequest;
+import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.ring.Key;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * {@code POST /v1/batch}: runs many operations in one request, each with its own result. A batch is not atomic.
+ * Operations on the same key run in order; others run concurrently, up to a limit.
+ */
+public final class BatchRoutes {
+    public static final String PATH = "/v1/batch";
+
+    private static final int MOST = 1_000;
+    public static final int MAX_BODY_BYTES = 16 << 20;
+    /** Once the results exceed this size, further reads are rejected, which bounds the response's memory. */
+    private static final long MAX_RESULT_BYTES = 32L << 20;
+
+    private static final int AT_ONCE = 16;
+    private static final Set<String> PARAMETERS = Set.of("timeout");
+
+    private final DataServices services;
+
+    BatchRoutes(DataServices services) {
+        this.services = services;
+    }
+
+    void handle(HttpExchange exchange) {
+        exchange.named(PATH, "batch");
+        if (!exchange.method().name().equals("POST")) {
+            exchange.methodNotAllowed("POST");
+            return;
+        }
+        Query query = new Query(exchange.query(), PARAMETERS);
+        Long timeout = query.millis("timeout", 1, HttpSettings.MAX_TIMEOUT_MILLIS);
+        int budget = timeout == null ? services.settings().requestTimeoutMillis() : timeout.intValue();
+        String sent = exchange.header(HttpHeaders.CONTENT_TYPE);
+        boolean lines = sent != null && sent.startsWith(JsonLines.TYPE);
+        List<String> offered = lines
+                ? List.of(JsonLines.TYPE, Headers.JSON.toString())
+                : List.of(Headers.JSON.toString(), JsonLines.TYPE);
+        String type = Negotiation.best(exchange.header(HttpHeaders.ACCEPT), offered);
+        exchange.body(MAX_BODY_BYTES, body -> {
+            if (query.problem() != null) {
+                exchange.problem(query.problem());
+            } else if (type == null) {
+                exchange.problem(Problem.of(406, "not-acceptable", "offered: " + String.join(", ", offered)));
+            } else {
+                run(exchange, body, lines, budget, type);
+            }
+        });
+    }
+
+    /** @throws VerbatimJson.Unreadable if the body is not a list of operations */
+    private static List<JsonNode> operations(byte[] body, boolean lines) throws VerbatimJson.Unreadable {
+        if (lines) {
+            return VerbatimJson.lines(body, MOST + 1);
+        }
+        JsonNode json = VerbatimJson.document(body);
+        JsonNode list = json.isArray() ? json : json.path("operations");
+        if (!list.isArray()) {
+            throw new VerbatimJson.Unreadable("it has no operations");
+        }
+        List<JsonNode> operations = new ArrayList<>();
+        list.forEach(operations::add);
+        return operations;
+    }
+
+    private void run(HttpExchange exchange, byte[] body, boolean lines, int budget, String type) {
+        List<JsonNode> operations;
+        try {
+            operations = operations(body, lines);
+        } catch (VerbatimJson.Unreadable why) {
+            exchange.problem(Problem.invalidParameter("the body must be {\"operations\": [...]} or, as "
+                    + JsonLines.TYPE + ", one operation per line: " + why.getMessage()));
+            return;
+        }
+        if (operations.size() > MOST) {
+            exchange.problem(Problem.invalidParameter("the batch has more than " + MOST + " operations"));
+        } else {
+            new Batch(exchange, operations, budget, type).start();
+        }
+    }
+
+    /** One batch in progress. Confined to its connection's event loop. */
+    private final class Batch {
+        private final HttpExchange exchange;
+        private final List<JsonNode> operations;
+        private final String type;
+        private final BatchOperation.Terms terms;
+        private final ObjectNode[] results;
+        private final Phases[] phases;
+        private final Set<Key> busy = new HashSet<>();
+        private final long deadlineNanos;
+        private long resultBytes;
+        private int next;
+        private int running;
+        private boolean turning;
+
+        Batch(HttpExchange exchange, List<JsonNode> operations, int budget, String type) {
+            this.exchange = exchange;
+            this.operations = operations;
+            this.type = type;
+            this.terms = new BatchOperation.Terms(
+                    services.shown().tokens(),
+                    exchange.grant(),
+                    services.clock().wallMillis());
+            this.results = new ObjectNode[operations.size()];
+            this.phases = new Phases[operations.size()];
+            this.deadlineNanos = services.clock().monotonicNanos() + budget * 1_000_000L;
+        }
+
+        void start() {
+            turn();
+        }
+
+        private void turn() {
+            if (turning) {
+                return;
+            }
+            turning = true;
+            while (next < operations.size() && running < AT_ONCE && begin()) {
+                next++;
+            }
+            turning = false;
+            if (next == operations.size() && running == 0) {
+                answer();
+            }
+        }
+
+        /** Starts the next operation. Returns {@code false} if an earlier operation on its key is still running. */
+        private boolean begin() {
+            int at = next;
+            BatchOperation operation = BatchOperation.read(operations.get(at), terms);
+            Key key = operation.key();
+            Problem problem = operation.problem();
+            if (problem == null && key != null && operation.isPut()) {
+                int most = services.maxValueBytes(services.buckets().settings(key.bucket()));
+                problem = operation.valueBytes() > most
+                        ? Problem.of(413, "value-too-large", "the value has more than the " + most + " bytes allowed")
+                        : null;
+            }
+            if (problem != null || key == null) {
+                Problem fault = problem == null ? Problem.invalidParameter("no key") : problem;
+                results[at] = failed(operation, fault);
+                return true;
+            }
+            if (!busy.add(key)) {
+                return false;
+            }
+            running++;
+            long now = services.clock().monotonicNanos();
+            phases[at] = exchange.timed().part(now);
+            if (operation.isGet()) {
+                get(at, operation, key);
+            } else {
+                write(at, operation);
+            }
+            return true;
+        }
+
+        private int left() {
+            return (int) Math.max(1, (deadlineNanos - services.clock().monotonicNanos()) / 1_000_000);
+        }
+
+        private void end(int at, Key key, ObjectNode result) {
+            results[at] = result;
+            remember(phases[at], key, result);
+            busy.remove(key);
+            running--;
+            turn();
+        }
+
+        /** Records each operation separately, because a large batch is expected to be slow as a whole. */
+        private void remember(Phases times, Key key, ObjectNode result) {
+            long now = services.clock().monotonicNanos();
+            long took = now - times.givenNanos();
+            boolean done = result.path("status").asInt() < 500;
+            services.recent().served(key.bucket(), done, took, now);
+            String failure = done ? null : result.path("problem").path("detail").asText();
+            SpanNames.coordinated(times, result.path("op").asText(), key.bucket(), failure);
+            if (services.recent().isSlow(took, now)) {
+                services.recent()
+                        .add(new SlowRequest(
+                                exchange.requestId(),
+                                "batch " + result.path("op").asText(),
+                                key.bucket(),
+                                key.name(),
+                                result.path("status").asInt(),
+                                0,
+                                exchange.who(),
+                                false,
+                                exchange.timed().trace(exchange),
+                                services.clock().wallMillis(),
+                                now,
+                                times));
+            }
+        }
+
+        private void get(int at, BatchOperation operation, Key key) {
+            if (resultBytes > MAX_RESULT_BYTES) {
+                String detail = "the earlier results of this batch already exceed 32 MiB";
+                end(at, key, failed(operation, Problem.of(413, "response-too-large", detail)));
+                return;
+            }
+            ReadRequest request = new ReadRequest(
+                    key, operation.quorum(), null, left(), false, null, exchange.requestId(), phases[at]);
+            services.coordinator().read(request, exchange.safely(result -> end(at, key, read(operation, key, result))));
+        }
+
+        private ObjectNode read(BatchOperation operation, Key key, ReadResult result) {
+            if (result instanceof ReadResult.Found found) {
+                ObjectNode json = services.shown().document(key, found.view());
+                json.put("etag", found.view().etag());
+                json.put("op", "get");
+                json.put("status", found.view().siblings().size() == 1 ? 200 : 300);
+                found.view()
+                        .siblings()
+                        .forEach(sibling ->
+                                resultBytes += sibling.content().value().length());
+                return json;
+            }
+            if (result instanceof ReadResult.NotFound missing) {
+                ObjectNode json =
+                        failed(operation, Problem.of(404, "key-not-found", "nothing is stored under this key"));
+                if (missing.context() != null) {
+                    json.put("context", services.shown().tokens().encode(key, missing.context()));
+                }
+                return json;
+            }
+            return failed(operation, Problem.of((RequestFailure) result));
+        }
+
+        private void write(int at, BatchOperation operation) {
+            Key key = operation.present();
+            services.coordinator()
+                    .write(
+                            operation.write(left(), exchange.requestId(), phases[at]),
+                            exchange.safely(result -> end(at, key, written(operation, result))));
+        }
+
+        private ObjectNode written(BatchOperation operation, WriteResult result) {
+            Key key = operation.present();
+            if (result instanceof RequestFailure failure) {
+                ObjectNode json = failed(operation, Problem.of(failure));
+                if (failure.context() != null) {
+                    json.put("context", services.shown().tokens().encode(key, failure.context()));
+                }
+                if (failure.etag() != null) {
+                    json.put("etag", failure.etag());
+                }
+                return json;
+            }
+            WriteResult.Written written = (WriteResult.Written) result;
+            ObjectNode json = named(operation);
+            json.put("status", 204);
+            json.put("context", services.shown().tokens().encode(key, written.context()));
+            json.put("etag", written.etag());
+            json.put("durable", written.achieved().durable());
+            json.put("owners", written.achieved().owners());
+            json.put("hinted", written.achieved().hinted());
+            return json;
+        }
+
+        private ObjectNode failed(BatchOperation operation, Problem problem) {
+            ObjectNode json = named(operation);
+            json.put("status", problem.status());
+            json.set("problem", problem.document(operation.name(), PATH, exchange.requestId()));
+            return json;
+        }
+
+        private ObjectNode named(BatchOperation operation) {
+            ObjectNode json = Json.object();
+            json.put("op", operation.name());
+            Key key = operation.key();
+            if (key != null) {
+                Json.putBytes(json, "bucket", key.bucket());
+                Json.putBytes(json, "key", key.name());
+            }
+            return json;
+        }
+
+        private void answer() {
+            if (type.equals(JsonLines.TYPE)) {
+                Buffer body = Buffer.buffer();
+                for (ObjectNode result : results) {
+                    body.appendBuffer(JsonLines.line(result));
+                }
+                exchange.put(HttpHeaders.CONTENT_TYPE, JsonLines.TYPE);
+                exchange.send(200, body.getBytes());
+                return;
+            }
+            ArrayNode all = Json.array();
+            for (ObjectNode result : results) {
+                all.add(result);
+            }
+            ObjectNode json = Json.object();
+            json.set("results", all);
+            exchange.json(200, json);
+        }
+    }
+}

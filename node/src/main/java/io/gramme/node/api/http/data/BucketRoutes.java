@@ -1,0 +1,158 @@
+package io.gramme.node.api.http.data;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.node.api.http.exchange.Access;
+import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.api.http.exchange.Json;
+import io.gramme.node.api.http.exchange.KvPath;
+import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.base.config.GrammeConfig.Permission;
+import io.gramme.node.cluster.buckets.BucketEditor;
+import io.gramme.node.cluster.buckets.BucketEditor.Edited;
+import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.ring.Key;
+import io.gramme.ring.Ring;
+import io.vertx.core.http.HttpHeaders;
+
+/** {@code /v1/buckets}: reads and changes bucket settings. A bucket does not need settings to exist. */
+public final class BucketRoutes {
+    public static final String ALL = "/v1/buckets";
+
+    /** Lists the nodes that have not received a change yet; omitted if there are none. */
+    private static final CharSequence PENDING_NODES = HttpHeaders.createOptimized("Gramme-Pending-Nodes");
+
+    private static final int MAX_DOCUMENT_BYTES = 16 << 10;
+
+    private final DataServices services;
+    private final BucketEditor editor;
+
+    public BucketRoutes(DataServices services, BucketEditor editor) {
+        this.services = services;
+        this.editor = editor;
+    }
+
+    void handle(HttpExchange exchange) {
+        exchange.named(ALL, "bucket");
+        String path = exchange.path();
+        if (path.length() <= ALL.length() + 1) {
+            if (exchange.method().name().equals("GET") || exchange.isHead()) {
+                list(exchange);
+            } else {
+                exchange.methodNotAllowed("GET, HEAD");
+            }
+            return;
+        }
+        KvPath parsed = KvPath.parse(path, ALL + "/");
+        if (parsed instanceof KvPath.OfBucket named) {
+            boolean reads = exchange.isHead() || exchange.method().name().equals("GET");
+            if (Access.permits(exchange, reads ? Permission.READ : Permission.ADMIN, named.bucket())) {
+                one(exchange, named.bucket());
+            }
+        } else if (parsed instanceof KvPath.Bad bad) {
+            exchange.problem(Problem.of(bad.status(), bad.type(), bad.detail()));
+        } else {
+            exchange.problem(Problem.of(404, "no-such-route", "settings belong to buckets, not to keys"));
+        }
+    }
+
+    private void one(HttpExchange exchange, byte[] bucket) {
+        switch (exchange.method().name()) {
+            case "GET", "HEAD" ->
+                exchange.json(200, document(bucket, services.buckets().settings(bucket)));
+            case "PUT" -> change(exchange, bucket, false);
+            case "PATCH" -> change(exchange, bucket, true);
+            case "DELETE" -> editor.reset(bucket, exchange.safely(edited -> deleted(exchange, edited)));
+            default -> exchange.methodNotAllowed("GET, HEAD, PUT, PATCH, DELETE");
+        }
+    }
+
+    private void list(HttpExchange exchange) {
+        ObjectNode json = Json.object();
+        ArrayNode buckets = json.putArray("buckets");
+        editor.list().stream()
+                .filter(entry -> exchange.grant().allows(Permission.READ, entry.bucket()))
+                .forEach(entry -> buckets.add(document(entry.bucket(), entry.settings())));
+        exchange.json(200, json);
+    }
+
+    /** @param patch whether settings that the body omits keep their values */
+    private void change(HttpExchange exchange, byte[] bucket, boolean patch) {
+        exchange.body(MAX_DOCUMENT_BYTES, body -> {
+            JsonNode json = Json.parse(body);
+            if (json == null || !json.isObject()) {
+                exchange.problem(Problem.of(400, "invalid-parameter", "the body is not a JSON object"));
+                return;
+            }
+            if (json.has("n") && json.path("n").asInt() != replicas()) {
+                exchange.problem(Problem.invalidParameter("n is fixed for the whole cluster at bootstrap: it is "
+                        + replicas() + ", not " + json.path("n")));
+                return;
+            }
+            int replicas = replicas();
+            BucketDocument document = BucketDocument.apply(BucketSettings.NONE, json, replicas);
+            if (document.problem() != null) {
+                exchange.problem(Problem.invalidParameter(document.problem()));
+                return;
+            }
+            editor.change(
+                    bucket,
+                    before ->
+                            patch ? BucketDocument.apply(before, json, replicas).settings() : document.settings(),
+                    exchange.safely(edited -> changed(exchange, bucket, edited)));
+        });
+    }
+
+    private int replicas() {
+        Ring ring = services.views().current().ring();
+        return ring == null ? Key.MAX_BUCKET_BYTES : ring.shape().replicas();
+    }
+
+    private void changed(HttpExchange exchange, byte[] bucket, Edited edited) {
+        if (edited instanceof BucketEditor.Saved saved) {
+            ObjectNode json = document(bucket, saved.settings());
+            ArrayNode pending = json.putArray("pendingNodes");
+            saved.pending().forEach(pending::add);
+            tellPending(exchange, saved);
+            exchange.json(saved.created() ? 201 : 200, json);
+        } else {
+            exchange.problem(problem(edited));
+        }
+    }
+
+    private void deleted(HttpExchange exchange, Edited edited) {
+        if (edited instanceof BucketEditor.Saved saved) {
+            tellPending(exchange, saved);
+            exchange.empty(204);
+        } else {
+            exchange.problem(problem(edited));
+        }
+    }
+
+    private static Problem problem(Edited edited) {
+        return edited instanceof BucketEditor.Refused refused
+                ? Problem.of(409, "conflict", refused.reason())
+                : Problem.of(
+                        507,
+                        "disk-full",
+                        "this node's disk is full: the change is pending and takes effect once space is available");
+    }
+
+    private static void tellPending(HttpExchange exchange, BucketEditor.Saved saved) {
+        if (!saved.pending().isEmpty()) {
+            exchange.put(PENDING_NODES, String.join(", ", saved.pending()));
+        }
+    }
+
+    private ObjectNode document(byte[] bucket, BucketSettings settings) {
+        ObjectNode json = Json.object();
+        Json.putBytes(json, "bucket", bucket);
+        BucketDocument.write(json, settings);
+        Ring ring = services.views().current().ring();
+        if (ring != null) {
+            json.put("n", ring.shape().replicas());
+        }
+        return json;
+    }
+}

@@ -1,0 +1,130 @@
+package io.gramme.node.api.http.data;
+
+import io.gramme.common.stream.Frame;
+import io.gramme.node.api.http.audit.AuditTrail;
+import io.gramme.node.api.http.exchange.Access;
+import io.gramme.node.api.http.exchange.Call;
+import io.gramme.node.api.http.exchange.Headers;
+import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.api.http.exchange.HttpSettings;
+import io.gramme.node.api.http.exchange.HttpText;
+import io.gramme.node.api.http.exchange.KvPath;
+import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.api.http.exchange.RequestHead;
+import io.gramme.node.api.http.exchange.RequestIds;
+import io.gramme.node.base.metrics.HttpMetrics;
+import io.vertx.core.http.HttpServerRequest;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Dispatches the data port's requests, such as {@code /v1/kv}. Paths are matched directly against the raw request
+ * target, because a router would normalise {@code .} and {@code ..}, which are valid keys. Confined to one shard's
+ * event loop.
+ */
+public final class DataApi {
+    private final DataServices services;
+    private final HttpMetrics metrics;
+    private final RequestIds requestIds;
+    private final KvRoutes values;
+    private final RingRoutes ring;
+    private final BucketRoutes buckets;
+    private final BatchRoutes batches;
+    private final Access access;
+    private final AuditTrail trail;
+    private Consumer<HttpExchange> streams = DataApi::nothingHere;
+
+    /** @param trail records requests that change settings */
+    public DataApi(DataServices services, BucketRoutes buckets, HttpMetrics metrics, Access access, AuditTrail trail) {
+        this.services = services;
+        this.metrics = metrics;
+        this.requestIds = new RequestIds(services.randomness());
+        this.values = new KvRoutes(services);
+        this.ring = new RingRoutes(services);
+        this.buckets = buckets;
+        this.batches = new BatchRoutes(services);
+        this.access = access;
+        this.trail = trail;
+    }
+
+    /** Sets the handler that upgrades connections to client streams. */
+    public void opensStreams(Consumer<HttpExchange> opener) {
+        streams = opener;
+    }
+
+    private HttpExchange exchange(Call call) {
+        HttpExchange exchange = new HttpExchange(call, requestIds.next(), metrics, services.clock());
+        exchange.epoch(services.views().current().epoch());
+        exchange.timed().remember(services.recent());
+        if (services.tracer().isOn()) {
+            exchange.timed().trace(services.tracer().begin(exchange.header(Headers.TRACEPARENT)));
+        }
+        return exchange;
+    }
+
+    /** Rejects a request without routing it. */
+    public void refuse(Call call, Problem problem) {
+        exchange(call).problem(problem);
+    }
+
+    /** Serves one request. */
+    public void handle(Call call) {
+        HttpExchange exchange = exchange(call);
+        String path = exchange.path();
+        if (path.startsWith(BucketRoutes.ALL + "/")) {
+            trail.follow(exchange, BucketRoutes.ALL + "/");
+        }
+        if (!access.enter(exchange)) {
+            return;
+        }
+        if (path.startsWith(KvPath.VALUES)) {
+            values.handle(exchange);
+        } else if (path.equals(RingRoutes.RING)) {
+            ring.ring(exchange);
+        } else if (path.equals(BatchRoutes.PATH)) {
+            batches.handle(exchange);
+        } else if (path.startsWith(RingRoutes.LOCATE)) {
+            ring.locate(exchange);
+        } else if (path.equals(BucketRoutes.ALL) || path.startsWith(BucketRoutes.ALL + "/")) {
+            buckets.handle(exchange);
+        } else if (path.equals(Frame.PATH)) {
+            streams.accept(exchange);
+        } else {
+            nothingHere(exchange);
+        }
+    }
+
+    private static void nothingHere(HttpExchange exchange) {
+        exchange.problem(
+                Problem.of(404, "no-such-route", "no route matches this path; see /openapi.yaml on the admin port"));
+    }
+
+    /** Responds to a request that could not be decoded or has an invalid head. */
+    public static void invalid(HttpServerRequest request, String requestId) {
+        Throwable cause = request.decoderResult().cause();
+        if (cause instanceof RequestHead.Refused refused) {
+            HttpExchange.bare(request, refused.problem(), requestId);
+            return;
+        }
+        String name = cause == null ? "" : cause.getClass().getSimpleName();
+        Problem problem = name.equals("TooLongHttpLineException")
+                ? Problem.of(
+                        414, "key-too-long", "the request line has more than " + HttpSettings.MAX_LINE_BYTES + " bytes")
+                : name.equals("TooLongHttpHeaderException")
+                        ? Problem.of(
+                                431,
+                                "headers-too-large",
+                                "the request headers have more than " + HttpSettings.MAX_HEADER_BYTES + " bytes")
+                        : Problem.of(400, "malformed-request", "this is not a valid HTTP/1.1 request" + reason(cause));
+        HttpExchange.bare(request, problem, requestId);
+    }
+
+    /** Returns the decoder's error message, if it is short and safe to show. */
+    private static String reason(@Nullable Throwable cause) {
+        String message = cause == null ? null : cause.getMessage();
+        if (message == null || message.length() > 200 || message.contains("Exception")) {
+            return "";
+        }
+        return HttpText.isHeaderValue(message) ? ": " + message : "";
+    }
+}

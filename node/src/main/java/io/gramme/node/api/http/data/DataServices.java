@@ -1,0 +1,78 @@
+package io.gramme.node.api.http.data;
+
+import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.api.http.exchange.HttpSettings;
+import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.base.requests.RecentRequests;
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.base.traces.Tracer;
+import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.cluster.buckets.BucketViews;
+import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.node.replication.coordinator.Coordinator;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.ring.Key;
+import io.vertx.core.http.HttpHeaders;
+import java.util.List;
+
+/**
+ * The dependencies of the data routes on one event loop.
+ *
+ * @param coordinator executes reads and writes
+ * @param views this loop's cluster views
+ * @param buckets this loop's view of the bucket settings
+ * @param shown renders values and contexts for clients
+ * @param contextKeys the cluster's keys for encoded contexts and cursors, newest first
+ * @param clock the wall clock for expiry and dates
+ * @param timers this loop's timers
+ * @param randomness the source of generated keys and request ids
+ * @param recent this loop's record of slow requests
+ * @param tracer starts traces on this loop
+ */
+public record DataServices(
+        Coordinator coordinator,
+        ClusterViews views,
+        BucketViews buckets,
+        ValueResponses shown,
+        List<byte[]> contextKeys,
+        HttpSettings settings,
+        Clock clock,
+        Timers timers,
+        Randomness randomness,
+        RecentRequests recent,
+        Tracer tracer) {
+    /** Creates the services with tracing disabled. */
+    public DataServices(
+            Coordinator coordinator,
+            ClusterViews views,
+            BucketViews buckets,
+            ValueResponses shown,
+            List<byte[]> contextKeys,
+            HttpSettings settings,
+            Clock clock,
+            Timers timers,
+            Randomness randomness,
+            RecentRequests recent) {
+        this(coordinator, views, buckets, shown, contextKeys, settings, clock, timers, randomness, recent, Tracer.OFF);
+    }
+
+    /** Returns the maximum value size for a bucket. */
+    int maxValueBytes(BucketSettings bucket) {
+        Integer own = bucket.maxValueBytes();
+        return Math.min(own == null ? settings.maxValueBytes() : own, HttpSettings.HARD_VALUE_BYTES);
+    }
+
+    /** Responds with a failure, including its context and the current ETag if it has them. */
+    void fail(HttpExchange exchange, Key key, RequestFailure failure) {
+        exchange.epoch(failure.epoch());
+        if (failure.context() != null) {
+            shown.context(exchange, key, failure.context());
+        }
+        if (failure.etag() != null) {
+            exchange.put(HttpHeaders.ETAG, '"' + failure.etag() + '"');
+        }
+        exchange.problem(Problem.of(failure));
+    }
+}

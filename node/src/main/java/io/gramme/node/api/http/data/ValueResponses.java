@@ -1,0 +1,195 @@
+package io.gramme.node.api.http.data;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.node.api.http.exchange.Headers;
+import io.gramme.node.api.http.exchange.HttpDate;
+import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.api.http.exchange.HttpText;
+import io.gramme.node.api.http.exchange.Json;
+import io.gramme.node.replication.coordinator.AchievedQuorum;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.Content;
+import io.gramme.node.store.causality.EncodedContexts;
+import io.gramme.node.store.causality.LiveView;
+import io.gramme.node.store.causality.Sibling;
+import io.gramme.node.store.causality.SiblingTag;
+import io.gramme.ring.Key;
+import io.vertx.core.http.HttpHeaders;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Renders values, siblings and quorum results as response headers and bodies. Confined to one event loop, because the
+ * context codec is not thread-safe.
+ */
+public final class ValueResponses {
+    private final EncodedContexts tokens;
+    private final HttpDate dates = new HttpDate();
+
+    public ValueResponses(EncodedContexts tokens) {
+        this.tokens = tokens;
+    }
+
+    EncodedContexts tokens() {
+        return tokens;
+    }
+
+    /** Sets the headers that report how many replicas a read or write reached. */
+    void achieved(HttpExchange exchange, AchievedQuorum achieved, boolean write) {
+        exchange.epoch(achieved.epoch());
+        exchange.put(Headers.REPLIES, achieved.replies() + "/" + achieved.asked());
+        if (write) {
+            exchange.put(
+                    Headers.DURABLE,
+                    achieved.durable() + "; owners=" + achieved.owners() + "; hinted=" + achieved.hinted());
+        }
+    }
+
+    void context(HttpExchange exchange, Key key, CausalContext context) {
+        exchange.put(Headers.CONTEXT, tokens.encode(key, context));
+    }
+
+    /**
+     * Responds with a key's live versions. One value is sent raw or as a document (200). Several are sent as a document
+     * (300, or 200 if the client accepts only the document).
+     */
+    void view(HttpExchange exchange, Key key, LiveView view, Accepted accepted) {
+        exchange.put(HttpHeaders.VARY, Headers.VARY_ACCEPT);
+        exchange.put(Headers.SIBLINGS, Integer.toString(view.siblings().size()));
+        context(exchange, key, view.context());
+        boolean document = accepted == Accepted.DOCUMENT || view.siblings().size() > 1;
+        exchange.put(HttpHeaders.ETAG, etag(view, document));
+        exchange.put(HttpHeaders.LAST_MODIFIED, lastModified(view));
+        if (document) {
+            int status = accepted == Accepted.DOCUMENT ? 200 : 300;
+            exchange.json(status, Headers.SIBLINGS_JSON, document(key, view));
+        } else {
+            Sibling only = view.siblings().get(0);
+            raw(exchange, only);
+        }
+    }
+
+    /** Responds with a single sibling, whose context covers only its own dot. */
+    void sibling(HttpExchange exchange, Key key, LiveView view, Sibling sibling) {
+        exchange.put(Headers.SIBLINGS, Integer.toString(view.siblings().size()));
+        context(exchange, key, LiveView.contextOf(sibling));
+        exchange.put(HttpHeaders.ETAG, '"' + SiblingTag.encode(sibling.dot()) + '"');
+        exchange.put(HttpHeaders.LAST_MODIFIED, dates.text(sibling.content().lastModifiedMillis()));
+        raw(exchange, sibling);
+    }
+
+    private static void raw(HttpExchange exchange, Sibling sibling) {
+        Content content = sibling.content();
+        if (content.expiryMillis() > 0) {
+            exchange.put(Headers.EXPIRES, instant(content.expiryMillis()));
+        }
+        if (!content.contentType().isEmpty()) {
+            exchange.putStored(HttpHeaders.CONTENT_TYPE, content.contentType());
+        }
+        content.metadata().forEach((name, value) -> {
+            if (HttpText.isToken(name)) {
+                exchange.putStored("Gramme-Meta-" + name, value);
+            }
+        });
+        exchange.send(200, content.value().toByteArray());
+    }
+
+    private static String instant(long millis) {
+        return Instant.ofEpochMilli(millis).toString();
+    }
+
+    /** Returns the quoted ETag. The document's ETag differs from the raw value's, as RFC 9110 requires. */
+    static String etag(LiveView view, boolean document) {
+        return '"' + view.etag() + (document ? ";j\"" : "\"");
+    }
+
+    private String lastModified(LiveView view) {
+        long newest = 0;
+        for (Sibling sibling : view.siblings()) {
+            newest = Math.max(newest, sibling.content().lastModifiedMillis());
+        }
+        return dates.text(newest);
+    }
+
+    /** Builds the siblings document. */
+    ObjectNode document(Key key, LiveView view) {
+        ObjectNode json = Json.object();
+        Json.putBytes(json, "bucket", key.bucket());
+        Json.putBytes(json, "key", key.name());
+        json.put("context", tokens.encode(key, view.context()));
+        var siblings = json.putArray("siblings");
+        for (Sibling sibling : view.siblings()) {
+            Content content = sibling.content();
+            ObjectNode one = siblings.addObject();
+            one.put("tag", SiblingTag.encode(sibling.dot()));
+            if (!content.contentType().isEmpty()) {
+                one.put("contentType", content.contentType());
+            }
+            one.put(
+                    "lastModified",
+                    Instant.ofEpochMilli(content.lastModifiedMillis())
+                            .truncatedTo(ChronoUnit.SECONDS)
+                            .toString());
+            if (content.expiryMillis() > 0) {
+                one.put("expires", instant(content.expiryMillis()));
+            }
+            one.put("size", content.value().length());
+            if (!content.metadata().isEmpty()) {
+                ObjectNode metadata = one.putObject("metadata");
+                content.metadata().forEach(metadata::put);
+            }
+            Json.putValue(one, content.contentType(), content.value().toByteArray());
+        }
+        return json;
+    }
+
+    /** The representation that the client accepts. */
+    enum Accepted {
+        /** Any: a single value is sent raw, and several as a document with status 300. */
+        ANY,
+        /** Only the siblings document, even for a single value. */
+        DOCUMENT,
+        /** None of the available representations. */
+        NONE;
+
+        /** Negotiates the response to a write, which has already happened and cannot be rejected with 406. */
+        static Accepted afterWrite(HttpExchange exchange) {
+            Accepted accepted = of(exchange.header(HttpHeaders.ACCEPT), "");
+            return accepted == DOCUMENT ? DOCUMENT : ANY;
+        }
+
+        /** Parses an {@code Accept} header for a value of the given type. */
+        static Accepted of(@Nullable String accept, @Nullable String valueType) {
+            if (accept == null || accept.equals("*/*") || accept.isBlank()) {
+                return ANY;
+            }
+            if (accept.equals(Headers.SIBLINGS_JSON)) {
+                return DOCUMENT;
+            }
+            boolean document = false;
+            for (String range : accept.toLowerCase(Locale.ROOT).split(",", -1)) {
+                String type = range.split(";", -1)[0].strip();
+                if (range.replace(" ", "").contains(";q=0")
+                        && !range.replace(" ", "").contains(";q=0.")) {
+                    continue;
+                }
+                document |= type.equals(Headers.SIBLINGS_JSON);
+                if (type.equals("*/*") || matches(type, valueType)) {
+                    return ANY;
+                }
+            }
+            return document ? DOCUMENT : NONE;
+        }
+
+        private static boolean matches(String range, @Nullable String valueType) {
+            if (valueType == null || valueType.isEmpty()) {
+                return range.equals("application/octet-stream") || range.equals("application/*");
+            }
+            String type = valueType.toLowerCase(Locale.ROOT).split(";", -1)[0].strip();
+            return range.equals(type)
+                    || (range.endsWith("/*") && type.startsWith(range.substring(0, range.length() - 1)));
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package io.gramme.node.api.http.data;
+
+import io.gramme.node.api.http.exchange.Access;
+import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.Timers;
+import java.util.Locale;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks requests that wait for a key to change ({@code Prefer: wait=n}, RFC 7240). Confined to one event loop.
+ *
+ * <p>A watch polls its key with quorum R, at intervals that grow to one second. It therefore sees the same data as any
+ * read, regardless of which nodes took the write, and reports a change within one second plus one read. Faster
+ * notification would require every replica to track the watchers; one read per second per watch is cheaper and is
+ * bounded.
+ */
+public final class Watches {
+    /** The maximum number of concurrent watches per event loop. Further requests are served as plain reads. */
+    static final int MOST = 1_024;
+    /** The longest wait; shorter than the idle timeout of connections. */
+    public static final int LONGEST_SECONDS = 60;
+
+    private static final int FIRST_MILLIS = 50;
+    private static final int LAST_MILLIS = 1_000;
+
+    private final Timers timers;
+    private final Clock clock;
+    private int waiting;
+
+    Watches(Timers timers, Clock clock) {
+        this.timers = timers;
+        this.clock = clock;
+    }
+
+    /** Returns the wait that a {@code Prefer} header requests, capped at the maximum; 0 for none. */
+    public static int seconds(@Nullable String prefer) {
+        if (prefer == null) {
+            return 0;
+        }
+        for (String preference : prefer.toLowerCase(Locale.ROOT).split(",", -1)) {
+            String[] parts = preference.split(";", 2)[0].split("=", 2);
+            if (parts.length == 2 && parts[0].strip().equals("wait")) {
+                String number = parts[1].strip().replace("\"", "");
+                return number.matches("\\d{1,9}") ? Math.min(LONGEST_SECONDS, Integer.parseInt(number)) : 0;
+            }
+        }
+        return 0;
+    }
+
+    /** Registers a watch, or returns {@code null} if the limit has been reached. */
+    @Nullable
+    Watch enter(HttpExchange exchange, int seconds) {
+        if (waiting >= MOST) {
+            return null;
+        }
+        waiting++;
+        exchange.put("Preference-Applied", "wait=" + seconds);
+        return new Watch(exchange, clock.monotonicNanos() + seconds * 1_000_000_000L);
+    }
+
+    /** Returns the number of active watches. */
+    int waiting() {
+        return waiting;
+    }
+
+    /** One waiting request. */
+    final class Watch {
+        private final HttpExchange exchange;
+        private final long endNanos;
+        private int intervalMillis = FIRST_MILLIS;
+        private boolean left;
+
+        Watch(HttpExchange exchange, long endNanos) {
+            this.exchange = exchange;
+            this.endNanos = endNanos;
+        }
+
+        /** Schedules the next poll. Returns {@code false} if the wait has expired and the caller must respond. */
+        boolean again(Consumer<Watch> task) {
+            long millisLeft = (endNanos - clock.monotonicNanos()) / 1_000_000;
+            if (millisLeft <= 0) {
+                return false;
+            }
+            timers.schedule(Math.min(millisLeft, intervalMillis), () -> {
+                if (exchange.isOver() || !Access.goesOn(exchange)) {
+                    leave();
+                } else {
+                    task.accept(this);
+                }
+            });
+            intervalMillis = Math.min(LAST_MILLIS, intervalMillis * 2);
+            return true;
+        }
+
+        /** Unregisters the watch. Idempotent. */
+        void leave() {
+            if (!left) {
+                left = true;
+                waiting--;
+            }
+        }
+    }
+}

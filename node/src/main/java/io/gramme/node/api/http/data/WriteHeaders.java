@@ -1,0 +1,60 @@
+package io.gramme.node.api.http.data;
+
+import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.api.http.exchange.Problem;
+import io.vertx.core.http.HttpHeaders;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Rejects unsupported headers that would change the meaning of a write. Ignoring them would store the wrong thing: a
+ * range as the whole value, compressed bytes as plain ones, or a value instead of a delete.
+ */
+final class WriteHeaders {
+    private static final String TYPE = "unsupported-header";
+    private static final List<String> OVERRIDES =
+            List.of("X-HTTP-Method-Override", "X-HTTP-Method", "X-Method-Override");
+
+    private WriteHeaders() {}
+
+    /** Checks the headers of a put. Returns the error, or {@code null} if they are acceptable. */
+    static @Nullable Problem judge(HttpExchange exchange) {
+        if (exchange.header(HttpHeaders.CONTENT_RANGE) != null) {
+            return refused("Content-Range: a write stores a whole value, never a part of one");
+        }
+        String encoding = exchange.header(HttpHeaders.CONTENT_ENCODING);
+        if (encoding != null && !encoding.isBlank() && !encoding.strip().equalsIgnoreCase("identity")) {
+            return Problem.of(
+                    415,
+                    TYPE,
+                    "Content-Encoding is not stored with a value: send it uncompressed, or use a matching Content-Type"
+                            + " (application/gzip)");
+        }
+        return judgeMeaning(exchange);
+    }
+
+    /** Checks the headers that apply to every write, including a delete. */
+    static @Nullable Problem judgeMeaning(HttpExchange exchange) {
+        for (String name : OVERRIDES) {
+            String other = exchange.header(name);
+            if (other != null
+                    && !other.strip().equalsIgnoreCase(exchange.method().name())) {
+                return refused(name + ": method overrides are not supported; use the method itself");
+            }
+        }
+        if (exchange.header("If-Unmodified-Since") != null && exchange.header(HttpHeaders.IF_MATCH) == null) {
+            return refused(
+                    "If-Unmodified-Since is not supported because node clocks differ; use If-Match with the ETag");
+        }
+        String trailer = exchange.header("Trailer");
+        if (trailer != null && trailer.toLowerCase(Locale.ROOT).contains("gramme-")) {
+            return refused("Trailer: Gramme-* headers must be sent before the body");
+        }
+        return null;
+    }
+
+    private static Problem refused(String detail) {
+        return Problem.of(400, TYPE, detail);
+    }
+}

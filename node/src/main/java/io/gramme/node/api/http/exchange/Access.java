@@ -1,0 +1,207 @@
+package io.gramme.node.api.http.exchange;
+
+import io.gramme.node.base.config.GrammeConfig.Permission;
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.cluster.access.AccessTokenHash;
+import io.gramme.node.cluster.access.AccessTokenState;
+import io.gramme.node.cluster.access.AccessTokenTable;
+import io.gramme.node.cluster.access.AccessTokenTable.AccessTokenStatus;
+import io.gramme.node.cluster.access.AccessTokenTable.Verdict;
+import io.gramme.node.cluster.access.Grant;
+import io.vertx.core.http.HttpHeaders;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Authenticates requests by bearer token (RFC 6750) and enforces permissions and rate limits. A cluster that has never
+ * had an access token allows every request. Confined to one event loop.
+ */
+public final class Access {
+    private static final Logger LOG = LoggerFactory.getLogger("io.gramme.http");
+    private static final String SCHEME = "bearer ";
+    private static final String CHALLENGE = "Bearer realm=\"gramme\"";
+    private static final int LINES_A_MINUTE = 10;
+    private static final long SECOND = 1_000_000_000L;
+
+    private final Supplier<AccessTokenTable> books;
+    private final Clock clock;
+    private final LogThrottle lines;
+    private @Nullable String lastHeader;
+    private @Nullable AccessTokenHash lastHash;
+    private final AuthenticatedCaller anyone = new AuthenticatedCaller() {
+        @Override
+        public Grant grant() {
+            return Grant.EVERYTHING;
+        }
+
+        @Override
+        public @Nullable String who() {
+            return null;
+        }
+
+        @Override
+        public boolean isGood() {
+            return books.get().isOpen();
+        }
+    };
+
+    /** @param books supplies this loop's current view of the access tokens */
+    public Access(Supplier<AccessTokenTable> books, Clock clock) {
+        this.books = books;
+        this.clock = clock;
+        this.lines = new LogThrottle(clock, LINES_A_MINUTE);
+    }
+
+    private final class ByToken implements AuthenticatedCaller {
+        private final AccessTokenHash hash;
+        private final AccessTokenState token;
+
+        ByToken(AccessTokenHash hash, AccessTokenState token) {
+            this.hash = hash;
+            this.token = token;
+        }
+
+        @Override
+        public Grant grant() {
+            return token.grant();
+        }
+
+        @Override
+        public String who() {
+            return token.name();
+        }
+
+        @Override
+        public boolean isGood() {
+            AccessTokenStatus now = books.get().judge(hash, clock.wallMillis()).standing();
+            return now == AccessTokenStatus.GOOD || now == AccessTokenStatus.NOT_YET_KNOWN;
+        }
+
+        @Override
+        public void charge(long bytes) {
+            if (token.countsBytes()) {
+                token.charge(clock.monotonicNanos(), bytes);
+            }
+        }
+    }
+
+    /**
+     * Authenticates a request and records its permissions. Returns {@code false} after responding with 401, 429 or 503.
+     */
+    public boolean enter(HttpExchange exchange) {
+        AccessTokenTable book = books.get();
+        if (book.isOpen()) {
+            exchange.pass(anyone);
+            return true;
+        }
+        String header = exchange.header(HttpHeaders.AUTHORIZATION);
+        String sent = header != null && header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
+                ? header.substring(SCHEME.length()).strip()
+                : null;
+        if (sent == null && !book.isBehind()) {
+            refuse(exchange, header == null ? CHALLENGE : CHALLENGE + ", error=\"invalid_token\"", NO_TOKEN);
+            return false;
+        }
+        AccessTokenHash hash = hash(header, sent == null ? "" : sent);
+        Verdict verdict = book.judge(hash, clock.wallMillis());
+        AccessTokenState token = verdict.token();
+        if (token != null && verdict.standing() == AccessTokenStatus.GOOD) {
+            exchange.pass(new ByToken(hash, token));
+            return hasRoom(exchange, token);
+        }
+        if (verdict.standing() == AccessTokenStatus.NOT_YET_KNOWN) {
+            exchange.problem(Problem.of(
+                    503,
+                    "starting",
+                    "this node has just started and is still fetching the access tokens from its peers"));
+        } else {
+            refuse(exchange, CHALLENGE + ", error=\"invalid_token\"", why(verdict.standing(), token));
+        }
+        return false;
+    }
+
+    /** Caches the last hash, because all requests of a client stream share one header object. */
+    @SuppressWarnings("ReferenceEquality") // equals() would leak the length of a common prefix through its timing
+    private AccessTokenHash hash(@Nullable String header, String token) {
+        AccessTokenHash known = lastHash;
+        if (known == null || header == null || header != lastHeader) {
+            known = AccessTokenHash.of(token);
+            lastHeader = header;
+            lastHash = known;
+        }
+        return known;
+    }
+
+    private static final String NO_TOKEN = "this cluster requires an access token: Authorization: Bearer ...";
+
+    private static String why(AccessTokenStatus standing, @Nullable AccessTokenState token) {
+        String name = token == null ? "" : " " + token.name();
+        return switch (standing) {
+            case REVOKED -> "the token" + name + " was revoked";
+            case EXPIRED -> "the token" + name + " has expired";
+            case REPLACED -> "a different token" + name + " is configured on this node";
+            case GOOD, UNKNOWN, NOT_YET_KNOWN -> "the token is unknown to this node";
+        };
+    }
+
+    private void refuse(HttpExchange exchange, String challenge, String why) {
+        if (lines.takes()) {
+            long more = lines.leftOut();
+            LOG.warn(
+                    "rejected request {} from {}: {}{}",
+                    exchange.requestId(),
+                    exchange.from(),
+                    why,
+                    more == 0 ? "" : "; " + more + " more were rejected since the last such message");
+        }
+        exchange.put("WWW-Authenticate", challenge);
+        exchange.problem(Problem.of(401, "unauthorized", why));
+    }
+
+    private boolean hasRoom(HttpExchange exchange, AccessTokenState token) {
+        long wait = token.enter(clock.monotonicNanos(), clock.wallMillis());
+        if (wait == 0) {
+            return true;
+        }
+        long seconds = (wait + SECOND - 1) / SECOND;
+        exchange.put(HttpHeaders.RETRY_AFTER, Long.toString(seconds));
+        exchange.problem(Problem.of(
+                429,
+                "rate-limited",
+                "the token " + token.name() + " exceeded its rate limit on this node; retry in " + seconds + " s"));
+        return false;
+    }
+
+    /** Checks a permission. Returns {@code false} after responding with 403. */
+    public static boolean permits(HttpExchange exchange, Permission permission, byte @Nullable [] bucket) {
+        if (exchange.grant().allows(permission, bucket)) {
+            return true;
+        }
+        exchange.problem(forbidden(permission, bucket));
+        return false;
+    }
+
+    /**
+     * Checks that a long-running request's access token is still valid; called at least once per second. Returns
+     * {@code false} after responding with 401.
+     */
+    public static boolean goesOn(HttpExchange exchange) {
+        if (exchange.pass().isGood()) {
+            return true;
+        }
+        exchange.put("WWW-Authenticate", CHALLENGE + ", error=\"invalid_token\"");
+        exchange.problem(Problem.of(401, "unauthorized", "the token was revoked or expired during the request"));
+        return false;
+    }
+
+    public static Problem forbidden(Permission permission, byte @Nullable [] bucket) {
+        String what = permission.text();
+        return Problem.of(
+                403,
+                "forbidden",
+                "the token has no permission to " + (permission == Permission.ADMIN ? "administer" : what)
+                        + (bucket == null ? " the cluster" : " this bucket"));
+    }
+}

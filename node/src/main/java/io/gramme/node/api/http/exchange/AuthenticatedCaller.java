@@ -1,0 +1,34 @@
+package io.gramme.node.api.http.exchange;
+
+import io.gramme.node.cluster.access.Grant;
+import org.jspecify.annotations.Nullable;
+
+/** The result of authenticating a request: the caller and its permissions. Confined to the connection's event loop. */
+public interface AuthenticatedCaller {
+    /** Used for requests that need no authentication. */
+    AuthenticatedCaller ANYONE = new AuthenticatedCaller() {
+        @Override
+        public Grant grant() {
+            return Grant.EVERYTHING;
+        }
+
+        @Override
+        public @Nullable String who() {
+            return null;
+        }
+    };
+
+    Grant grant();
+
+    /** The name of the access token, or {@code null} if there is none. */
+    @Nullable
+    String who();
+
+    /** Whether the credentials are still valid. Long-running requests check this at least once per second. */
+    default boolean isGood() {
+        return true;
+    }
+
+    /** Charges received or sent body bytes to the rate limit. */
+    default void charge(long bytes) {}
+}

@@ -1,0 +1,81 @@
+package io.gramme.node.api.http.exchange;
+
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request and its response channel, independent of the transport. The request arrived by HTTP ({@link HttpCall}), was
+ * forwarded by another node ({@code ForwardedCall}), or is a frame of a client stream ({@code StreamCall}). The routes
+ * treat all three alike. Confined to one event loop.
+ */
+public interface Call {
+    HttpMethod method();
+
+    /** The raw path, never normalised. */
+    String path();
+
+    /** The raw query, or {@code null} if there is none. */
+    @Nullable
+    String query();
+
+    @Nullable
+    String header(CharSequence name);
+
+    void eachHeader(BiConsumer<String, String> reader);
+
+    /** The connection's remote address, or {@code null} for a forwarded request. */
+    default @Nullable String from() {
+        return null;
+    }
+
+    /** Whether the response can be streamed. */
+    default boolean takesPieces() {
+        return false;
+    }
+
+    /** The subject of the client certificate in RFC 2253 form, or {@code null} if there is none. */
+    default @Nullable String certificate() {
+        return null;
+    }
+
+    /** Whether the client is waiting for 100 Continue and has declared a body larger than {@code bytes}. */
+    boolean waitsWithMoreThan(long bytes);
+
+    /** Reads the body. The reader is notified once, of either its end or a failure. */
+    void read(BodyReader reader);
+
+    /** Receives a request body. */
+    interface BodyReader {
+        void onChunk(Buffer chunk);
+
+        void onEnd();
+
+        /** Receives the entire body, instead of {@link #onChunk} and {@link #onEnd}. */
+        void onWhole(byte[] body);
+
+        void onBroken();
+    }
+
+    /** Stops reading the body after a delay. Closing immediately would cause a reset and lose the response. */
+    void hangUp();
+
+    /** Registers a callback that runs once if the client stops waiting for the response. */
+    void onGone(Runnable gone);
+
+    /** Whether it is too late to send a response. */
+    boolean isOver();
+
+    void put(CharSequence name, CharSequence value);
+
+    /**
+     * Sends the response with the headers set so far.
+     *
+     * @param body the body, which the call now owns, or {@code null} for none
+     */
+    void answer(int status, byte @Nullable [] body);
+
+    /** Responds with an internal error after a handler has thrown, which is a bug. */
+    void broken(RuntimeException fault);
+}

@@ -1,0 +1,34 @@
+package io.gramme.node.api.http.exchange;
+
+import io.vertx.core.http.HttpHeaders;
+
+/** Pre-encoded header names and constant values. */
+public final class Headers {
+    public static final CharSequence CONTEXT = HttpHeaders.createOptimized("Gramme-Context");
+    public static final CharSequence REQUEST_ID = HttpHeaders.createOptimized("Gramme-Request-Id");
+    /** The name of the responding node. */
+    public static final CharSequence ANSWERED_BY = HttpHeaders.createOptimized("Gramme-Node");
+
+    static final CharSequence RING_EPOCH = HttpHeaders.createOptimized("Gramme-Ring-Epoch");
+    public static final CharSequence REPLIES = HttpHeaders.createOptimized("Gramme-Replies");
+    public static final CharSequence DURABLE = HttpHeaders.createOptimized("Gramme-Durable");
+    public static final CharSequence SIBLINGS = HttpHeaders.createOptimized("Gramme-Siblings");
+    public static final CharSequence EXPIRES = HttpHeaders.createOptimized("Gramme-Expires");
+    public static final CharSequence READ_AFTER = HttpHeaders.createOptimized("Gramme-Read-After");
+    /** Requests a {@code Server-Timing} header in the response. Its value is ignored. */
+    static final CharSequence TIMING = HttpHeaders.createOptimized("Gramme-Timing");
+
+    /** W3C Trace Context. */
+    public static final CharSequence TRACEPARENT = HttpHeaders.createOptimized("traceparent");
+
+    static final CharSequence SERVER_TIMING = HttpHeaders.createOptimized("Server-Timing");
+    public static final CharSequence IDEMPOTENCY_KEY = HttpHeaders.createOptimized("Idempotency-Key");
+    public static final String META_PREFIX = "gramme-meta-";
+
+    public static final CharSequence PROBLEM_JSON = HttpHeaders.createOptimized("application/problem+json");
+    public static final CharSequence JSON = HttpHeaders.createOptimized("application/json");
+    public static final String SIBLINGS_JSON = "application/vnd.gramme.siblings+json";
+    public static final CharSequence VARY_ACCEPT = HttpHeaders.createOptimized("Accept");
+
+    private Headers() {}
+}

@@ -1,0 +1,137 @@
+package io.gramme.node.api.http.exchange;
+
+import io.netty.buffer.Unpooled;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.internal.buffer.BufferInternal;
+import io.vertx.core.net.SocketAddress;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+
+/** A request that arrived on one of this node's HTTP connections. */
+public record HttpCall(HttpServerRequest request) implements Call {
+    /** How long an oversized body is still read after the response has been sent. */
+    private static final long LINGER_MILLIS = 2_000;
+
+    private HttpServerResponse response() {
+        return request.response();
+    }
+
+    @Override
+    public HttpMethod method() {
+        return request.method();
+    }
+
+    @Override
+    public String path() {
+        String path = request.path();
+        return path == null ? "" : path;
+    }
+
+    @Override
+    public @Nullable String query() {
+        return request.query();
+    }
+
+    @Override
+    public @Nullable String header(CharSequence name) {
+        return request.getHeader(name);
+    }
+
+    @Override
+    public void eachHeader(BiConsumer<String, String> reader) {
+        for (Map.Entry<String, String> header : request.headers()) {
+            reader.accept(header.getKey(), header.getValue());
+        }
+    }
+
+    @Override
+    public @Nullable String from() {
+        SocketAddress remote = request.remoteAddress();
+        return remote == null ? null : remote.hostAddress();
+    }
+
+    @Override
+    public boolean takesPieces() {
+        return true;
+    }
+
+    @Override
+    public @Nullable String certificate() {
+        return certificate(request);
+    }
+
+    /** Returns the subject of the connection's client certificate, or {@code null} if there is none. */
+    public static @Nullable String certificate(HttpServerRequest request) {
+        SSLSession session = request.sslSession();
+        try {
+            return session == null ? null : session.getPeerPrincipal().getName();
+        } catch (SSLPeerUnverifiedException none) {
+            return null;
+        }
+    }
+
+    private boolean waits() {
+        return request.headers().contains(HttpHeaders.EXPECT);
+    }
+
+    @Override
+    public boolean waitsWithMoreThan(long bytes) {
+        String length = waits() ? request.getHeader(HttpHeaders.CONTENT_LENGTH) : null;
+        return length != null && Long.parseLong(length) > bytes;
+    }
+
+    @Override
+    public void read(BodyReader reader) {
+        if (waits()) {
+            response().writeContinue();
+        }
+        request.handler(reader::onChunk);
+        request.endHandler(end -> reader.onEnd());
+        request.exceptionHandler(broken -> reader.onBroken());
+    }
+
+    @Override
+    public void hangUp() {
+        Vertx.currentContext()
+                .owner()
+                .setTimer(LINGER_MILLIS, over -> request.connection().close());
+    }
+
+    @Override
+    public void onGone(Runnable gone) {
+        response().exceptionHandler(fault -> gone.run());
+        response().closeHandler(closed -> gone.run());
+    }
+
+    @Override
+    public boolean isOver() {
+        return response().ended() || response().closed();
+    }
+
+    @Override
+    public void put(CharSequence name, CharSequence value) {
+        response().putHeader(name, value);
+    }
+
+    @Override
+    public void answer(int status, byte @Nullable [] body) {
+        response().setStatusCode(status);
+        if (body == null) {
+            response().end();
+        } else {
+            response().end(BufferInternal.buffer(Unpooled.wrappedBuffer(body)));
+        }
+    }
+
+    @Override
+    public void broken(RuntimeException fault) {
+        HttpExchange.broken(request, fault);
+    }
+}

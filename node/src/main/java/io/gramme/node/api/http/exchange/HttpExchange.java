@@ -1,0 +1,486 @@
+package io.gramme.node.api.http.exchange;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.node.base.background.Task;
+import io.gramme.node.base.metrics.HttpMetrics;
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.base.traces.TraceContext;
+import io.gramme.node.cluster.access.Grant;
+import io.gramme.ring.Epoch;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import java.util.Locale;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One HTTP request and its response. Responding after the connection has closed does nothing. Confined to the
+ * connection's event loop.
+ */
+public final class HttpExchange {
+    private static final Logger LOG = LoggerFactory.getLogger("io.gramme.http");
+    private static final int SWITCHED = 101;
+    private static final int TOO_LARGE = 413;
+
+    private final Call call;
+    private final String requestId;
+    private final HttpMetrics metrics;
+    private final Clock clock;
+    private final long startNanos;
+    private String route = "other";
+    private @Nullable String operation;
+    private AuthenticatedCaller pass = AuthenticatedCaller.ANYONE;
+    private @Nullable String from;
+    private ExchangeObserver follower = NOBODY;
+    private Epoch epoch = Epoch.NONE;
+    private @Nullable String query;
+    private boolean answered;
+    private final TimedRequest timed;
+
+    public HttpExchange(HttpServerRequest request, String requestId, HttpMetrics metrics, Clock clock) {
+        this(new HttpCall(request), requestId, metrics, clock);
+    }
+
+    public HttpExchange(Call call, String requestId, HttpMetrics metrics, Clock clock) {
+        this.call = call;
+        this.requestId = requestId;
+        this.metrics = metrics;
+        this.clock = clock;
+        this.startNanos = clock.monotonicNanos();
+        this.timed = new TimedRequest(clock, startNanos);
+        this.query = call.query();
+        call.put(Headers.REQUEST_ID, requestId);
+        call.onGone(() -> answered = true);
+    }
+
+    /** Rejects a request that has no exchange, and closes its connection. */
+    public static void bare(HttpServerRequest request, Problem problem, String requestId) {
+        if (problem.status() == 503) {
+            request.response().putHeader(HttpHeaders.RETRY_AFTER, "1");
+        }
+        request.response()
+                .setStatusCode(problem.status())
+                .putHeader(Headers.REQUEST_ID, requestId)
+                .putHeader(HttpHeaders.CONTENT_TYPE, Headers.PROBLEM_JSON)
+                .putHeader(HttpHeaders.CONNECTION, "close")
+                .end(Buffer.buffer(Json.bytes(problem.document("request", "", requestId))))
+                .onComplete(done -> request.connection().close());
+    }
+
+    /** Formats the request's trace id for a log message; empty if it has none. */
+    public static String ofTrace(@Nullable String traceparent) {
+        TraceContext context = TraceContext.of(traceparent);
+        return context == null ? "" : " (trace " + context.trace() + ")";
+    }
+
+    /** Handles an exception from a handler, which is a bug: logs the stack trace and responds with the request id. */
+    public static void broken(HttpServerRequest request, RuntimeException fault) {
+        String id = String.valueOf(request.response().headers().get(Headers.REQUEST_ID));
+        LOG.error(
+                "request {} {} failed unexpectedly{}",
+                id,
+                request.method().name(),
+                ofTrace(request.getHeader(Headers.TRACEPARENT)),
+                fault);
+        if (!request.response().headWritten()) {
+            bare(
+                    request,
+                    Problem.of(
+                            500, "internal-error", "this is a bug in Gramme; search the node's log for request " + id),
+                    id);
+        }
+    }
+
+    /**
+     * Wraps a callback that responds to this exchange. If it throws, the client receives an internal error and the
+     * event loop continues, unless the exception is a broken invariant.
+     */
+    public <T extends @Nullable Object> Consumer<T> safely(Consumer<T> then) {
+        return result -> {
+            try {
+                then.accept(result);
+            } catch (Invariants.BrokenInvariant invariant) {
+                throw invariant;
+            } catch (RuntimeException fault) {
+                call.broken(fault);
+            }
+        };
+    }
+
+    /** Observes a request and its outcome. */
+    public interface ExchangeObserver {
+        default void onBody(byte[] body) {}
+
+        /** Receives details that only the route knows. */
+        default void onFacts(String text) {}
+
+        /** Receives a task that continues after the response. */
+        default void onTask(Task task) {}
+
+        /** @param problem {@code null} on success */
+        void onAnswer(int status, @Nullable Problem problem);
+    }
+
+    /** The no-op observer. */
+    public static final ExchangeObserver NOBODY = (status, problem) -> {};
+
+    /** Sets the observer of this exchange, replacing any previous one. */
+    public void follow(ExchangeObserver who) {
+        follower = who;
+    }
+
+    /** Returns the current observer, which may be {@link #NOBODY}. */
+    public ExchangeObserver follower() {
+        return follower;
+    }
+
+    /** Returns the result of authentication. */
+    public AuthenticatedCaller pass() {
+        return pass;
+    }
+
+    public void pass(AuthenticatedCaller granted) {
+        pass = granted;
+    }
+
+    /** Returns the caller's identity: the access token's name, else the certificate's subject, else "anyone". */
+    public String who() {
+        String token = pass.who();
+        String certificate = token == null ? call.certificate() : null;
+        return token != null ? token : certificate != null ? certificate : "anyone";
+    }
+
+    /** Returns the request's permissions. */
+    public Grant grant() {
+        return pass.grant();
+    }
+
+    /** Returns the connection's remote address. Headers that claim another address are not trusted. */
+    public String from() {
+        if (from == null) {
+            String address = call.from();
+            from = address == null ? "-" : address;
+        }
+        return from;
+    }
+
+    /** @param address the client's address, as reported by the forwarding node */
+    public void from(String address) {
+        from = address;
+    }
+
+    /** Whether the response has been sent or the connection has closed. */
+    public boolean isOver() {
+        return answered;
+    }
+
+    /** Returns the underlying HTTP request, for features that only HTTP supports; see {@link #takesPieces}. */
+    public HttpServerRequest request() {
+        if (call instanceof HttpCall here) {
+            return here.request();
+        }
+        throw new IllegalStateException("this request did not come by HTTP");
+    }
+
+    /** Whether the response can be streamed. */
+    public boolean takesPieces() {
+        return call.takesPieces();
+    }
+
+    /** Returns the request's timing. */
+    public TimedRequest timed() {
+        return timed;
+    }
+
+    public String requestId() {
+        return requestId;
+    }
+
+    public HttpMethod method() {
+        return call.method();
+    }
+
+    public boolean isHead() {
+        return call.method().equals(HttpMethod.HEAD);
+    }
+
+    /** The raw path, never normalised. */
+    public String path() {
+        return call.path();
+    }
+
+    /** The raw query without an admin request's {@code node} parameter, or {@code null} if there is none. */
+    @Nullable
+    public String query() {
+        return query;
+    }
+
+    public void query(@Nullable String rest) {
+        query = rest;
+    }
+
+    @Nullable
+    public String header(CharSequence name) {
+        return call.header(name);
+    }
+
+    public void eachHeader(BiConsumer<String, String> reader) {
+        call.eachHeader(reader);
+    }
+
+    /** Names the route for metrics and the operation for problem documents. */
+    public void named(String pattern, String what) {
+        route = pattern;
+        operation = what;
+    }
+
+    public HttpExchange put(CharSequence name, CharSequence value) {
+        call.put(name, value);
+        return this;
+    }
+
+    /** Adds a header with a stored, client-supplied value, unless the value is not valid in a header. */
+    public void putStored(CharSequence name, String value) {
+        if (HttpText.isFieldValue(value)) {
+            call.put(name, value);
+        }
+    }
+
+    /** Sets the ring version reported in the response. By default it is the newest known version. */
+    public void epoch(Epoch version) {
+        if (!version.equals(Epoch.NONE)) {
+            epoch = version;
+        }
+    }
+
+    /** Formats an epoch as {@code number} in the first term, and as {@code term.number} after a recovery. */
+    public static String text(Epoch epoch) {
+        return epoch.term() <= 1 ? Long.toString(epoch.number()) : epoch.term() + "." + epoch.number();
+    }
+
+    /** @param allowed the methods, formatted for an {@code Allow} header */
+    public void methodNotAllowed(String allowed) {
+        methodNotAllowed(allowed, "");
+    }
+
+    /** @param meant a hint that is appended to the error message */
+    public void methodNotAllowed(String allowed, String meant) {
+        put(HttpHeaders.ALLOW, allowed);
+        if (method().name().equals("OPTIONS")) {
+            empty(204);
+            return;
+        }
+        String detail = method().name() + " is not allowed on this path; allowed: " + allowed + meant;
+        problem(Problem.of(405, "method-not-allowed", detail));
+    }
+
+    public void empty(int status) {
+        send(status, null);
+    }
+
+    public void json(int status, JsonNode body) {
+        json(status, Headers.JSON, body);
+    }
+
+    public void json(int status, CharSequence type, JsonNode body) {
+        call.put(HttpHeaders.CONTENT_TYPE, type);
+        send(status, Json.bytes(body));
+    }
+
+    public void problem(Problem problem) {
+        if (problem.failure() != null && problem.failure().retryAfterMillis() > 0) {
+            int seconds = (problem.failure().retryAfterMillis() + 999) / 1000;
+            call.put(HttpHeaders.RETRY_AFTER, Integer.toString(seconds));
+        } else if (problem.status() == 503) {
+            call.put(HttpHeaders.RETRY_AFTER, "1");
+        }
+        call.put(HttpHeaders.CONTENT_TYPE, Headers.PROBLEM_JSON);
+        send(problem.status(), Json.bytes(problem.document(operation(), path(), requestId)), problem);
+    }
+
+    /** @param body the body, which must not be modified afterwards, or {@code null} for none */
+    public void send(int status, byte @Nullable [] body) {
+        send(status, body, null);
+    }
+
+    private void send(int status, byte @Nullable [] body, @Nullable Problem problem) {
+        // Notify the observer even if the client has gone, because the request still took effect.
+        ExchangeObserver told = follower;
+        follower = NOBODY;
+        told.onAnswer(status, problem);
+        timed.served(status);
+        if (answered || call.isOver()) {
+            timed.traced(this, status, problem);
+            return;
+        }
+        answered = true;
+        putEpoch();
+        if (call.header(Headers.TIMING) != null) {
+            call.put(Headers.SERVER_TIMING, timed.text());
+        }
+        if (body == null || isHead()) {
+            if (status != 204 && status != 304) {
+                call.put(HttpHeaders.CONTENT_LENGTH, Integer.toString(body == null ? 0 : body.length));
+            }
+            call.answer(status, null);
+        } else {
+            pass.charge(body.length);
+            timed.moved(body.length);
+            call.answer(status, body);
+        }
+        long now = clock.monotonicNanos();
+        metrics.answered(route, methodName(), status, now - startNanos);
+        timed.answered(this, status, now);
+        timed.traced(this, status, problem);
+    }
+
+    /** Returns the route's label for metrics. */
+    String route() {
+        return route;
+    }
+
+    /** Whether the request arrived by HTTP rather than on a client stream. */
+    boolean isHttp() {
+        return call instanceof HttpCall;
+    }
+
+    String operation() {
+        return operation == null ? method().name().toLowerCase(Locale.ROOT) : operation;
+    }
+
+    /** Marks the exchange as complete after a protocol upgrade. */
+    public void switched() {
+        answered = true;
+        metrics.answered(route, methodName(), SWITCHED, clock.monotonicNanos() - startNanos);
+    }
+
+    /** Starts a streamed response; {@link #endStream} completes it. */
+    HttpServerResponse stream(int status) {
+        putEpoch();
+        return request().response().setStatusCode(status);
+    }
+
+    private void putEpoch() {
+        if (!epoch.equals(Epoch.NONE)) {
+            call.put(Headers.RING_EPOCH, text(epoch));
+        }
+    }
+
+    void endStream() {
+        if (!answered && !call.isOver()) {
+            answered = true;
+            HttpServerResponse response = request().response();
+            response.end();
+            metrics.answered(route, methodName(), response.getStatusCode(), clock.monotonicNanos() - startNanos);
+            timed.traced(this, response.getStatusCode(), null);
+        }
+    }
+
+    String methodName() {
+        return switch (call.method().name()) {
+            case "GET", "HEAD", "PUT", "POST", "DELETE", "PATCH", "OPTIONS" ->
+                call.method().name();
+            default -> "OTHER";
+        };
+    }
+
+    /**
+     * Reads the body. An oversized body is read and discarded, up to 64 MiB, and rejected with 413.
+     *
+     * @param limit the maximum size in bytes
+     */
+    public void body(int limit, Consumer<byte[]> onBody) {
+        new Body(limit, onBody).read();
+    }
+
+    /** Shared and never written to. */
+    private static final Buffer NOTHING = Buffer.buffer(0);
+
+    private final class Body implements Call.BodyReader {
+        private final int limit;
+        private final Consumer<byte[]> onBody;
+        private Buffer gathered = NOTHING;
+        private long length;
+
+        Body(int limit, Consumer<byte[]> onBody) {
+            this.limit = limit;
+            this.onBody = onBody;
+        }
+
+        void read() {
+            if (call.waitsWithMoreThan(limit)) {
+                // The client may still send the body, so the connection cannot be reused.
+                call.put(HttpHeaders.CONNECTION, "close");
+                tooLarge();
+                call.hangUp();
+            } else {
+                call.read(this);
+            }
+        }
+
+        @Override
+        public void onBroken() {
+            answered = true;
+        }
+
+        @Override
+        public void onChunk(Buffer chunk) {
+            length += chunk.length();
+            pass.charge(chunk.length());
+            if (length <= limit) {
+                gathered = length == chunk.length() ? chunk : gathered.appendBuffer(chunk);
+                return;
+            }
+            gathered = NOTHING;
+            if (length > HttpSettings.DISCARDED_BODY_BYTES && !answered) {
+                call.put(HttpHeaders.CONNECTION, "close");
+                tooLarge();
+                call.hangUp();
+            }
+        }
+
+        @Override
+        public void onEnd() {
+            if (answered) {
+                return;
+            }
+            if (length > limit) {
+                tooLarge();
+            } else {
+                give(gathered.getBytes());
+            }
+        }
+
+        @Override
+        public void onWhole(byte[] body) {
+            pass.charge(body.length);
+            if (body.length > limit) {
+                tooLarge();
+            } else {
+                give(body);
+            }
+        }
+
+        private void give(byte[] body) {
+            try {
+                timed.moved(body.length);
+                follower.onBody(body);
+                onBody.accept(body);
+            } catch (RuntimeException fault) {
+                call.broken(fault);
+            }
+        }
+
+        private void tooLarge() {
+            problem(Problem.of(
+                    TOO_LARGE, "value-too-large", "the body has more than the " + limit + " bytes allowed here"));
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package io.gramme.node.api.http.exchange;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.CodingErrorAction;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and writes the API's JSON. */
+public final class Json {
+    /** Deeper values are treated as bytes, so that embedding one cannot exceed the writer's nesting limit. */
+    private static final int MAX_DEPTH = 500;
+
+    private static final ObjectMapper MAPPER = new ObjectMapper(JsonFactory.builder()
+                    .streamReadConstraints(StreamReadConstraints.builder()
+                            .maxNestingDepth(MAX_DEPTH)
+                            .build())
+                    .build())
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
+
+    private static final ObjectReader PIECES = MAPPER.reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+    private Json() {}
+
+    public static ObjectNode object() {
+        return JsonNodeFactory.instance.objectNode();
+    }
+
+    public static ArrayNode array() {
+        return JsonNodeFactory.instance.arrayNode();
+    }
+
+    public static byte[] bytes(JsonNode node) {
+        try {
+            return MAPPER.writeValueAsBytes(node);
+        } catch (JsonProcessingException impossible) {
+            throw new IllegalStateException("a JSON tree is always serializable", impossible);
+        }
+    }
+
+    /** Returns a streaming parser whose offsets count characters. */
+    static JsonParser parser(String text) throws IOException {
+        return MAPPER.getFactory().createParser(text.toCharArray());
+    }
+
+    /** Reads the value at the parser's current token and leaves the parser at its end. */
+    static JsonNode tree(JsonParser parser) throws IOException {
+        return PIECES.readTree(parser);
+    }
+
+    /** Parses a document; returns {@code null} if the bytes are not valid JSON. */
+    public static @Nullable JsonNode parse(byte[] bytes) {
+        try {
+            JsonNode node = MAPPER.readTree(bytes);
+            return node == null || node.isMissingNode() ? null : node;
+        } catch (IOException notJson) {
+            return null;
+        }
+    }
+
+    /** Decodes UTF-8; returns {@code null} if the bytes are not valid UTF-8. */
+    public static @Nullable String text(byte[] bytes) {
+        try {
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .onMalformedInput(CodingErrorAction.REPORT)
+                    .onUnmappableCharacter(CodingErrorAction.REPORT)
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString();
+        } catch (CharacterCodingException notText) {
+            return null;
+        }
+    }
+
+    /** Adds bytes as {@code name} if they are valid UTF-8, otherwise as {@code nameBase64}. */
+    public static void putBytes(ObjectNode json, String name, byte[] bytes) {
+        String text = text(bytes);
+        if (text != null) {
+            json.put(name, text);
+        } else {
+            json.put(name + "Base64", Base64.getEncoder().encodeToString(bytes));
+        }
+    }
+
+    /**
+     * Adds a stored value: JSON inline, UTF-8 text as {@code text}, and anything else as {@code base64}. Inline JSON is
+     * copied verbatim, except for line breaks and surrounding whitespace. A value that has those also gets its exact
+     * bytes as {@code valueBase64}.
+     */
+    public static void putValue(ObjectNode json, String contentType, byte[] bytes) {
+        String text = text(bytes);
+        if (text != null && isJson(contentType) && isDocument(text)) {
+            String line = text.replace('\n', ' ').replace('\r', ' ').strip();
+            json.putRawValue("value", new RawValue(line));
+            if (!line.equals(text)) {
+                json.put("valueBase64", Base64.getEncoder().encodeToString(bytes));
+            }
+            return;
+        }
+        if (text != null && isText(contentType)) {
+            json.put("text", text);
+        } else {
+            json.put("base64", Base64.getEncoder().encodeToString(bytes));
+        }
+    }
+
+    private static boolean isDocument(String text) {
+        try {
+            JsonNode node = MAPPER.readTree(text);
+            return node != null && !node.isMissingNode();
+        } catch (IOException notJson) {
+            return false;
+        }
+    }
+
+    private static boolean isJson(String contentType) {
+        String type = type(contentType);
+        return type.equals("application/json") || type.endsWith("+json");
+    }
+
+    /** Whether the type is human-readable. Form data counts because it is curl's default content type. */
+    private static boolean isText(String contentType) {
+        String type = type(contentType);
+        return type.startsWith("text/")
+                || type.equals("application/x-www-form-urlencoded")
+                || type.equals("application/xml")
+                || type.endsWith("+xml");
+    }
+
+    private static String type(String contentType) {
+        int parameters = contentType.indexOf(';');
+        return (parameters < 0 ? contentType : contentType.substring(0, parameters)).strip();
+    }
+}

@@ -1,0 +1,63 @@
+package io.gramme.node.api.http.exchange;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.HttpVersion;
+
+/** A streamed response with one JSON document per line, paced by the client's reads. */
+public final class JsonLines {
+    public static final String TYPE = "application/x-ndjson";
+
+    private final HttpExchange exchange;
+    private final HttpServerResponse response;
+    /** HTTP/1.0 has no chunked encoding, so closing the connection ends the response, even with keep-alive. */
+    private final boolean endsWithConnection;
+
+    public JsonLines(HttpExchange exchange) {
+        this.exchange = exchange;
+        this.response = exchange.stream(200);
+        response.putHeader(HttpHeaders.CONTENT_TYPE, TYPE);
+        endsWithConnection = exchange.request().version() == HttpVersion.HTTP_1_0;
+        if (endsWithConnection) {
+            response.putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
+        }
+        response.setChunked(true);
+    }
+
+    public static Buffer line(JsonNode document) {
+        return Buffer.buffer(Json.bytes(document)).appendString("\n");
+    }
+
+    public void write(JsonNode document) {
+        if (!exchange.isOver()) {
+            Buffer line = line(document);
+            exchange.pass().charge(line.length());
+            response.write(line);
+        }
+    }
+
+    /** Runs a task once the client has consumed the output so far. It never runs if the client has gone. */
+    public void whenTaken(Runnable task) {
+        if (exchange.isOver()) {
+            return;
+        }
+        if (response.writeQueueFull()) {
+            response.drainHandler(drained -> {
+                response.drainHandler(null);
+                task.run();
+            });
+        } else {
+            task.run();
+        }
+    }
+
+    public void end(CharSequence trailer, String value) {
+        response.putTrailer(trailer, value);
+        exchange.endStream();
+        if (endsWithConnection) {
+            exchange.request().connection().close();
+        }
+    }
+}

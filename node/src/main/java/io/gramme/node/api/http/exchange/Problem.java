@@ -1,0 +1,102 @@
+package io.gramme.node.api.http.exchange;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.node.replication.coordinator.Outcome;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.RequestFailure.FailedNode;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An error response in RFC 9457 format, extended with quorum details.
+ *
+ * @param status the HTTP status
+ * @param type the suffix of the problem's URI; each type has a page in the documentation
+ * @param detail a human-readable sentence
+ * @param failure the coordinator's failure, or {@code null} if the request never reached the coordinator
+ */
+public record Problem(
+        int status, String type, String detail, @Nullable RequestFailure failure) {
+    /** The prefix of every problem type's URI. */
+    public static final String TYPE_BASE = "https://gramme.io/problems/";
+
+    public static Problem of(int status, String type, String detail) {
+        return new Problem(status, type, detail, null);
+    }
+
+    /** Returns the error for requests that arrive before the node has a ring. */
+    public static Problem noRing() {
+        return of(503, "starting", "this node has no ring yet: it is still bootstrapping or joining the cluster");
+    }
+
+    public static Problem invalidParameter(String detail) {
+        return of(400, "invalid-parameter", detail);
+    }
+
+    /** Converts a coordinator's failure. */
+    public static Problem of(RequestFailure failure) {
+        String type = failure.reason().text();
+        return new Problem(status(failure.reason()), type, failure.detail(), failure);
+    }
+
+    /** Returns this problem with the outcome {@code unknown}, for a change that may have taken effect. */
+    public Problem unsure() {
+        return new Problem(
+                status, type, detail, RequestFailure.of(RequestFailure.Reason.QUORUM_TIMEOUT, Outcome.UNKNOWN, detail));
+    }
+
+    private static int status(RequestFailure.Reason reason) {
+        return switch (reason) {
+            case NOT_ENOUGH_REPLICAS, QUORUM_FAILED, PRIMARIES_UNAVAILABLE, OVERLOADED, STARTING, DRAINING, STALE ->
+                503;
+            case QUORUM_TIMEOUT -> 504;
+            case DISK_FULL -> 507;
+            case PRECONDITION_FAILED -> 412;
+            case CONTEXT_REQUIRED -> 428;
+            case CONFLICT, TOO_MANY_SIBLINGS -> 409;
+            case INVALID_CONTEXT, INVALID_PARAMETER -> 400;
+            case VALUE_TOO_LARGE -> 413;
+        };
+    }
+
+    /** Whether the request can be retried unchanged. */
+    boolean retryable() {
+        return status == 429 || status == 503 || status == 504 || status == 507;
+    }
+
+    /**
+     * Builds the JSON document.
+     *
+     * @param operation the requested operation, such as get, put or delete
+     * @param instance the raw request path
+     */
+    public ObjectNode document(String operation, String instance, String requestId) {
+        ObjectNode json = Json.object();
+        json.put("type", TYPE_BASE + type);
+        json.put("title", title());
+        json.put("status", status);
+        json.put("detail", detail);
+        json.put("instance", instance);
+        json.put("op", operation);
+        RequestFailure known = failure;
+        if (known != null && known.needed() > 0) {
+            json.put("required", known.needed());
+            json.put("received", known.got());
+        }
+        List<FailedNode> failed = known == null ? List.of() : known.failed();
+        if (!failed.isEmpty()) {
+            var array = json.putArray("failed");
+            failed.forEach(node -> array.addObject().put("node", node.node()).put("reason", node.reason()));
+        }
+        Outcome outcome = known == null ? Outcome.NONE : known.outcome();
+        json.put("outcome", outcome.text());
+        json.put("retryable", retryable());
+        json.put("requestId", requestId);
+        return json;
+    }
+
+    private String title() {
+        String words = type.replace('-', ' ');
+        return Character.toUpperCase(words.charAt(0)) + words.substring(1);
+    }
+}

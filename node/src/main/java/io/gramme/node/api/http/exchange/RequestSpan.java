@@ -1,0 +1,38 @@
+package io.gramme.node.api.http.exchange;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Names and describes the span of a client request, following OpenTelemetry's conventions for HTTP servers. It records
+ * the route instead of the path, because the path may contain a key.
+ */
+final class RequestSpan {
+    private static final String VALUES = "/v1/kv";
+    /** Client errors (4xx) do not mark the span as failed. */
+    private static final int FAILED = 500;
+
+    private RequestSpan() {}
+
+    static String name(HttpExchange exchange) {
+        return exchange.methodName() + " " + route(exchange);
+    }
+
+    private static String route(HttpExchange exchange) {
+        return exchange.route().equals(VALUES) ? "/v1/kv/{bucket}/{key}" : exchange.route();
+    }
+
+    static Map<String, Object> attributes(HttpExchange exchange, int status, @Nullable Problem problem) {
+        Map<String, Object> attributes = new LinkedHashMap<>();
+        attributes.put("http.request.method", exchange.methodName());
+        attributes.put("http.route", route(exchange));
+        attributes.put("http.response.status_code", (long) status);
+        if (problem != null && status >= FAILED) {
+            attributes.put("error.type", problem.type());
+        }
+        attributes.put("network.protocol.name", exchange.isHttp() ? "http" : "gramme");
+        attributes.put("gramme.request.id", exchange.requestId());
+        return attributes;
+    }
+}

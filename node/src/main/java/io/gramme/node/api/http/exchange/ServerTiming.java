@@ -1,0 +1,51 @@
+package io.gramme.node.api.http.exchange;
+
+import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.Phases.Replica;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Formats a request's phases, in milliseconds, as a W3C Server Timing (§2) header: {@code queue;dur=0.1,
+ * replicas;dur=3.2, write;desc="n1";dur=0.9, write;desc="n2";dur=3.1, total;dur=3.4}.
+ */
+final class ServerTiming {
+    private final StringBuilder text = new StringBuilder(160);
+
+    private ServerTiming() {}
+
+    /** @param phases {@code null} if the request never reached the coordinator */
+    static String of(long arrivedNanos, @Nullable Phases phases, long nowNanos) {
+        ServerTiming timing = new ServerTiming();
+        if (phases != null && phases.reachedNanos() != Phases.NOT_YET) {
+            timing.add("receive", null, phases.givenNanos() - phases.arrivedNanos());
+            timing.add("queue", null, phases.begunNanos() - phases.givenNanos());
+            timing.add("replicas", null, phases.reachedNanos() - phases.begunNanos());
+            for (Replica replica : phases.replicas()) {
+                timing.add(replica, phases.reachedNanos());
+            }
+            timing.add("answer", null, nowNanos - phases.reachedNanos());
+        }
+        timing.add("total", null, nowNanos - arrivedNanos);
+        return timing.text.toString();
+    }
+
+    private void add(Replica replica, long reachedNanos) {
+        boolean silent = replica.answeredNanos() == Phases.NOT_YET;
+        String how = silent ? ": no answer yet" : replica.failure() == null ? "" : ": " + replica.failure();
+        long end = silent ? reachedNanos : replica.answeredNanos();
+        add(replica.deed().text(), replica.node() + how, end - replica.askedNanos());
+    }
+
+    private void add(String name, @Nullable String what, long nanos) {
+        text.append(text.isEmpty() ? "" : ", ").append(name);
+        if (what != null) {
+            text.append(";desc=\"");
+            what.chars()
+                    .forEach(c ->
+                            text.append(c == '"' || c == '\\' ? "\\" : "").append(c < ' ' || c > '~' ? '?' : (char) c));
+            text.append('"');
+        }
+        text.append(";dur=").append(String.format(Locale.ROOT, "%.3f", Math.max(0, nanos) / 1e6));
+    }
+}

@@ -1,0 +1,168 @@
+package io.gramme.node.api.http.stream;
+
+import io.gramme.common.stream.Fields;
+import io.gramme.common.stream.Frame;
+import io.gramme.node.api.http.exchange.Call;
+import io.gramme.node.api.http.exchange.Headers;
+import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.api.http.exchange.Json;
+import io.gramme.node.api.http.exchange.Problem;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A request that arrived as a frame of a client stream. */
+final class StreamCall implements Call {
+    private static final Logger LOG = LoggerFactory.getLogger("io.gramme.http");
+    private static final byte[] NOTHING = {};
+
+    private final StreamSession session;
+    private final Frame.Request request;
+    private final HttpMethod method;
+    private final String path;
+    private final @Nullable String query;
+    private final Fields answered = new Fields();
+    private Runnable onGone = () -> {};
+    private boolean over;
+    /** The index of this call in its session's list of requests in flight. */
+    int place;
+
+    StreamCall(StreamSession session, Frame.Request request) {
+        this.session = session;
+        this.request = request;
+        this.method = HttpMethod.valueOf(request.method());
+        String target = request.target();
+        int mark = target.indexOf('?');
+        this.path = mark < 0 ? target : target.substring(0, mark);
+        this.query = mark < 0 ? null : target.substring(mark + 1);
+    }
+
+    int id() {
+        return request.id();
+    }
+
+    /** Marks the request as abandoned by the client. */
+    void gone() {
+        over = true;
+        onGone.run();
+    }
+
+    @Override
+    public HttpMethod method() {
+        return method;
+    }
+
+    @Override
+    public String path() {
+        return path;
+    }
+
+    @Override
+    public @Nullable String query() {
+        return query;
+    }
+
+    @Override
+    public @Nullable String header(CharSequence name) {
+        return request.fields().get(name);
+    }
+
+    @Override
+    public void eachHeader(BiConsumer<String, String> reader) {
+        request.fields().forEach(reader);
+    }
+
+    @Override
+    public @Nullable String certificate() {
+        return session.client().certificate();
+    }
+
+    @Override
+    public @Nullable String from() {
+        return session.client().from();
+    }
+
+    @Override
+    public boolean waitsWithMoreThan(long bytes) {
+        return false;
+    }
+
+    @Override
+    public void read(BodyReader reader) {
+        reader.onWhole(request.body());
+    }
+
+    @Override
+    public void hangUp() {
+        // The body arrived in full.
+    }
+
+    @Override
+    public void onGone(Runnable gone) {
+        onGone = gone;
+    }
+
+    @Override
+    public boolean isOver() {
+        return over;
+    }
+
+    /** Omits Content-Length, because a frame carries its body's length. Responses to HEAD keep the header. */
+    @Override
+    @SuppressWarnings("ReferenceEquality") // the header name is a constant
+    public void put(CharSequence name, CharSequence value) {
+        if (name != HttpHeaders.CONTENT_LENGTH || method.equals(HttpMethod.HEAD)) {
+            answered.set(name.toString(), value.toString());
+        }
+    }
+
+    @Override
+    public void answer(int status, byte @Nullable [] body) {
+        byte[] bytes = body == null ? NOTHING : body;
+        if (bytes.length > 0 && session.isFull()) {
+            instead(Problem.of(503, "overloaded", "the client has not read the earlier responses on this stream yet"));
+            return;
+        }
+        try {
+            send(status, answered, bytes);
+        } catch (IllegalArgumentException unfit) {
+            instead(Problem.of(
+                    406,
+                    "not-acceptable",
+                    "the response does not fit in a frame; use HTTP instead: " + unfit.getMessage()));
+        }
+    }
+
+    private void send(int status, Fields fields, byte[] body) {
+        session.answer(this, new Frame.Response(request.id(), status, fields, body));
+        over = true;
+    }
+
+    /** Sends an error instead of a response that cannot be sent. The request itself has been executed. */
+    private void instead(Problem problem) {
+        boolean read = method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD);
+        Problem told = read ? problem : problem.unsure();
+        String id = String.valueOf(answered.get(Headers.REQUEST_ID));
+        Fields fields = new Fields()
+                .add(Headers.REQUEST_ID.toString(), id)
+                .add("content-type", Headers.PROBLEM_JSON.toString());
+        if (told.status() == 503) {
+            fields.add("retry-after", "1");
+        }
+        send(told.status(), fields, Json.bytes(told.document("request", path, id)));
+    }
+
+    @Override
+    public void broken(RuntimeException fault) {
+        String id = String.valueOf(answered.get(Headers.REQUEST_ID));
+        String trace = HttpExchange.ofTrace(header(Headers.TRACEPARENT));
+        LOG.error("request {} {} on a client stream failed unexpectedly{}", id, request.method(), trace, fault);
+        if (!over) {
+            instead(Problem.of(
+                    500, "internal-error", "this is a bug in Gramme; search the node's log for request " + id));
+        }
+    }
+}

@@ -1,0 +1,279 @@
+package io.gramme.node.api.http.stream;
+
+import io.gramme.common.stream.Fields;
+import io.gramme.common.stream.Frame;
+import io.gramme.common.stream.FrameReader;
+import io.gramme.common.stream.FrameWriter;
+import io.gramme.node.api.http.exchange.Problem;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One client stream: decodes request frames and writes response frames to its port. Confined to the connection's event
+ * loop.
+ *
+ * <p>The memory used by a client that does not read its responses is bounded. Once {@link #FULL_BYTES} are buffered,
+ * the session stops reading requests. Requests already in flight may fill the buffer up to {@link #MOST_UNREAD_BYTES};
+ * beyond that, responses with a body are replaced by errors. That happens sooner if the total for all clients is high.
+ */
+public final class StreamSession {
+    private static final Logger LOG = LoggerFactory.getLogger("io.gramme.http");
+    /** Reading pauses when the buffered output exceeds this size. */
+    public static final int FULL_BYTES = 1 << 20;
+    /** Reading resumes when the buffered output falls below this size. */
+    public static final int ROOM_BYTES = 1 << 18;
+    /** Responses with a body are rejected when the buffered output exceeds this size. */
+    static final long MOST_UNREAD_BYTES = 64L << 20;
+
+    /** The grace period on shutdown, so that requests already sent get an error instead of a closed connection. */
+    private static final long FAREWELL_MILLIS = 500;
+
+    private final Streams streams;
+    private final StreamClient client;
+    private final StreamPort port;
+    private final FrameReader in = new FrameReader(Streams.LIMITS.bytes());
+    private final List<StreamCall> underWay = new ArrayList<>(0);
+    /** The output of the current event loop iteration, or {@code null} if there is none. */
+    private @Nullable FrameWriter out;
+
+    /** The {@link Streams} ticks of the last input and of the last progress of the output. */
+    private int heardAt;
+
+    private int movedAt;
+    private long unsent;
+    private boolean held;
+    /** Whether the node is stopping and new requests are rejected. */
+    private boolean leaving;
+    /** Whether the grace period has ended; the stream then closes once no request is in flight. */
+    private boolean farewell;
+    /** Whether the stream closes after the next flush. */
+    private boolean ends;
+
+    private boolean over;
+
+    StreamSession(Streams streams, StreamClient client, StreamPort port) {
+        this.streams = streams;
+        this.client = client;
+        this.port = port;
+        this.heardAt = streams.looks();
+    }
+
+    StreamClient client() {
+        return client;
+    }
+
+    /** Whether too much output is buffered to add another body. */
+    boolean isFull() {
+        long unread = port.unsent() + (out == null ? 0 : out.length());
+        return unread > (streams.isFull() ? FULL_BYTES : MOST_UNREAD_BYTES);
+    }
+
+    /** Updates the amount of buffered output, and records progress if it has changed. */
+    private void count(long waiting) {
+        if (waiting != unsent) {
+            streams.unsent(waiting - unsent);
+            unsent = waiting;
+            movedAt = streams.looks();
+        }
+    }
+
+    /** Processes received bytes. The caller may reuse the array after the call. */
+    public void onBytes(byte[] chunk, int length) {
+        if (ends || over) {
+            return;
+        }
+        heardAt = streams.looks();
+        try {
+            in.feed(chunk, length);
+            for (Frame frame = in.next(); frame != null && !ends; frame = in.next()) {
+                on(frame);
+            }
+        } catch (RuntimeException defect) {
+            // The rest of the chunk is lost, because the buffer is shared with other connections.
+            over = true;
+            port.close();
+            throw defect;
+        }
+    }
+
+    private void on(Frame frame) {
+        if (frame instanceof Frame.Request request) {
+            onRequest(request);
+        } else if (frame instanceof Frame.Cancel cancel) {
+            onCancel(cancel.id());
+        } else if (frame instanceof Frame.Ping ping) {
+            send(new Frame.Pong(ping.id()));
+        } else if (frame instanceof Frame.Malformed malformed) {
+            onMalformed(malformed.why());
+        } else if (!(frame instanceof Frame.Pong || frame instanceof Frame.Unknown)) {
+            onMalformed("only nodes may send this type of frame");
+        }
+    }
+
+    private void onRequest(Frame.Request request) {
+        String authorization = client.authorization();
+        if (authorization != null && request.fields().get("authorization") == null) {
+            request.fields().add("authorization", authorization);
+        }
+        StreamCall call = new StreamCall(this, request);
+        call.place = underWay.size();
+        underWay.add(call);
+        try {
+            Problem problem = underWay.size() > Streams.LIMITS.requests()
+                    ? Problem.of(
+                            503,
+                            "overloaded",
+                            Streams.LIMITS.requests()
+                                    + " requests are already in flight on this stream, which is the limit")
+                    : leaving
+                            ? Problem.of(503, "draining", "this node is stopping; use another node")
+                            : RequestFrame.judge(request);
+            if (problem == null) {
+                streams.api().handle(call);
+            } else {
+                streams.api().refuse(call, problem);
+            }
+        } catch (RuntimeException fault) {
+            call.broken(fault);
+        }
+    }
+
+    private void onCancel(int id) {
+        for (StreamCall call : underWay) {
+            if (call.id() == id) {
+                leave(call);
+                call.gone();
+                return;
+            }
+        }
+    }
+
+    private void onMalformed(String why) {
+        Frame.Request nothing = new Frame.Request(0, "GET", "", new Fields(), new byte[0]);
+        streams.api().refuse(new StreamCall(this, nothing), Problem.of(400, "malformed-request", why));
+        ends = true;
+    }
+
+    /** @throws IllegalArgumentException if the response does not fit in a frame */
+    void answer(StreamCall call, Frame.Response answer) {
+        send(answer);
+        leave(call);
+    }
+
+    /** Removes a call by moving the last one into its position. */
+    private void leave(StreamCall call) {
+        if (call.place < underWay.size() && underWay.get(call.place) == call) {
+            StreamCall last = underWay.remove(underWay.size() - 1);
+            if (last != call) {
+                underWay.set(call.place, last);
+                last.place = call.place;
+            }
+        }
+        endWhenIdle();
+    }
+
+    private void endWhenIdle() {
+        if (farewell && underWay.isEmpty()) {
+            ends = true;
+            writer();
+        }
+    }
+
+    /** Buffers a frame until the end of this event loop iteration. */
+    void send(Frame frame) {
+        writer().write(frame);
+    }
+
+    /** Returns the output buffer. Acquiring one schedules a flush. */
+    private FrameWriter writer() {
+        FrameWriter writer = out;
+        if (writer == null) {
+            writer = streams.writer(this);
+            out = writer;
+        }
+        return writer;
+    }
+
+    /** Writes the buffered frames. */
+    void flush() {
+        FrameWriter writer = out;
+        out = null;
+        if (writer != null) {
+            writer.lendTo((frames, length) -> {
+                if (!over && length > 0) {
+                    port.send(frames, length);
+                }
+            });
+            streams.takeBack(writer);
+        }
+        if (over) {
+            return;
+        }
+        count(port.unsent());
+        if (ends) {
+            over = true;
+            movedAt = streams.looks();
+            port.end();
+        } else if (!held && unsent > FULL_BYTES) {
+            held = true;
+            movedAt = streams.looks();
+            port.reads(false);
+        }
+    }
+
+    /** Closes the stream after a failed or partial write, because later frames could not be decoded. */
+    void onUnsendable(Throwable fault) {
+        LOG.warn("closing the client stream from {} because a write failed: {}", client.from(), fault.toString());
+        over = true;
+        port.close();
+    }
+
+    /** Resumes reading, because the client has consumed enough output. */
+    public void onRoom() {
+        count(port.unsent());
+        if (held && !over) {
+            held = false;
+            heardAt = streams.looks();
+            port.reads(true);
+        }
+    }
+
+    /** Periodic check: pings an idle client, and disconnects one that is unresponsive or does not read. */
+    void look() {
+        int now = streams.looks();
+        count(port.unsent());
+        // While reading is paused or the stream has ended, only output progress counts as activity.
+        boolean deaf = held || over;
+        int since = now - (deaf ? movedAt : heardAt);
+        if (since >= (deaf ? Streams.STUCK_LOOKS : Streams.GONE_LOOKS)) {
+            port.close();
+        } else if (!deaf && since == Streams.SILENT_LOOKS) {
+            send(new Frame.Ping(now));
+        }
+    }
+
+    /** Begins a graceful shutdown: requests in flight complete, and then the stream closes. */
+    public void leave() {
+        if (!leaving) {
+            leaving = true;
+            send(new Frame.Draining());
+            streams.later(FAREWELL_MILLIS, () -> {
+                farewell = true;
+                endWhenIdle();
+            });
+        }
+    }
+
+    /** Cleans up after either side has closed the connection. */
+    public void onClosed() {
+        over = true;
+        count(0);
+        streams.forget(this);
+        List<StreamCall> left = List.copyOf(underWay);
+        underWay.clear();
+        left.forEach(StreamCall::gone);
+    }
+}

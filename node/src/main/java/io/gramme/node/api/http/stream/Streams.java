@@ -1,0 +1,182 @@
+package io.gramme.node.api.http.stream;
+
+import io.gramme.common.stream.Frame;
+import io.gramme.common.stream.FrameWriter;
+import io.gramme.node.api.http.data.BatchRoutes;
+import io.gramme.node.api.http.data.DataApi;
+import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.base.runtime.SerialExecutor;
+import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.node.cluster.membership.Condition;
+import io.gramme.ring.Epoch;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Tracks the client streams of one event loop, holds their shared buffers and broadcasts notifications to them.
+ * Confined to that loop.
+ */
+public final class Streams {
+    /** The first frame of every stream. The size limit fits the largest batch plus its head. */
+    public static final Frame.Limits LIMITS = new Frame.Limits(1_024, BatchRoutes.MAX_BODY_BYTES + (1 << 20));
+
+    private static final long LOOK_MILLIS = 5_000;
+    /** An idle client is pinged after one minute and disconnected after two. */
+    static final int SILENT_LOOKS = 12;
+
+    static final int GONE_LOOKS = 24;
+    /** A client with a full output buffer is disconnected after one minute without progress. */
+    static final int STUCK_LOOKS = 12;
+
+    /** Limits ring change notifications to ten per second. */
+    private static final long TELL_MILLIS = 100;
+
+    /** Above this total of buffered output, clients with full buffers receive no more bodies. */
+    static final long MOST_UNSENT_BYTES = 128L << 20;
+
+    private static final int KEPT_WRITERS = 16;
+    private static final int KEPT_BYTES = 1 << 18;
+
+    private final Ports ports;
+    private final Set<StreamSession> sessions = new LinkedHashSet<>();
+    private final List<StreamSession> speaking = new ArrayList<>();
+    private final Deque<FrameWriter> writers = new ArrayDeque<>();
+    private Epoch told = Epoch.NONE;
+    private boolean draining;
+    private boolean telling;
+    private boolean looking;
+    private int looks;
+    /** The total buffered output, as of each session's last write or check. */
+    private long unsent;
+
+    /**
+     * The streams' dependencies.
+     *
+     * @param api this loop's routes
+     * @param loop runs a task after all work that is currently ready
+     */
+    public record Ports(DataApi api, ClusterViews views, Timers timers, SerialExecutor loop) {}
+
+    public Streams(Ports ports) {
+        this.ports = ports;
+        this.told = ports.views().current().epoch();
+        this.draining = isDraining(ports.views().current());
+        ports.views().onChange((before, after) -> onView(after));
+    }
+
+    /** Opens a stream and immediately sends the limits, the ring's epoch and the drain state. */
+    public StreamSession open(StreamClient client, StreamPort port) {
+        StreamSession session = new StreamSession(this, client, port);
+        sessions.add(session);
+        session.send(LIMITS);
+        if (!told.equals(Epoch.NONE)) {
+            session.send(new Frame.RingChanged(HttpExchange.text(told)));
+        }
+        if (draining) {
+            session.send(new Frame.Draining());
+        }
+        if (!looking) {
+            looking = true;
+            ports.timers().schedule(LOOK_MILLIS, this::look);
+        }
+        return session;
+    }
+
+    DataApi api() {
+        return ports.api();
+    }
+
+    /** Returns the number of periodic checks so far, which the sessions use as their clock. */
+    int looks() {
+        return looks;
+    }
+
+    void unsent(long more) {
+        unsent += more;
+    }
+
+    boolean isFull() {
+        return unsent > MOST_UNSENT_BYTES;
+    }
+
+    private void look() {
+        looks++;
+        List.copyOf(sessions).forEach(StreamSession::look);
+        looking = !sessions.isEmpty();
+        if (looking) {
+            ports.timers().schedule(LOOK_MILLIS, this::look);
+        }
+    }
+
+    private void onView(ClusterView view) {
+        boolean drains = isDraining(view);
+        if (drains != draining) {
+            draining = drains;
+            // After Draining, a Limits frame signals that the node is serving again.
+            tell(drains ? new Frame.Draining() : LIMITS);
+        }
+        if (!view.epoch().equals(told) && !telling) {
+            telling = true;
+            ports.timers().schedule(TELL_MILLIS, this::tellRing);
+        }
+    }
+
+    private void tellRing() {
+        telling = false;
+        told = ports.views().current().epoch();
+        tell(new Frame.RingChanged(HttpExchange.text(told)));
+    }
+
+    private void tell(Frame frame) {
+        sessions.forEach(session -> session.send(frame));
+    }
+
+    private static boolean isDraining(ClusterView view) {
+        return view.selfIndex() != ClusterView.NOT_JOINED
+                && view.peer(view.selfIndex()).conditions().contains(Condition.DRAINING);
+    }
+
+    /** Returns an output buffer and schedules the session's flush for the end of this event loop iteration. */
+    FrameWriter writer(StreamSession session) {
+        if (speaking.isEmpty()) {
+            ports.loop().execute(this::flush);
+        }
+        speaking.add(session);
+        FrameWriter kept = writers.poll();
+        return kept == null ? new FrameWriter(KEPT_BYTES) : kept;
+    }
+
+    void takeBack(FrameWriter writer) {
+        if (writers.size() < KEPT_WRITERS) {
+            writers.push(writer);
+        }
+    }
+
+    private void flush() {
+        // A send may close a connection and make other sessions write; those are appended to the list.
+        for (int i = 0; i < speaking.size(); i++) {
+            StreamSession session = speaking.get(i);
+            try {
+                session.flush();
+            } catch (RuntimeException | OutOfMemoryError fault) {
+                // Direct memory may be exhausted. The other sessions must still be flushed.
+                session.onUnsendable(fault);
+            }
+        }
+        speaking.clear();
+    }
+
+    void later(long millis, Runnable task) {
+        ports.timers().schedule(millis, task);
+    }
+
+    void forget(StreamSession session) {
+        sessions.remove(session);
+    }
+}

@@ -1,0 +1,104 @@
+package io.gramme.node.base.admission;
+
+import io.gramme.node.base.metrics.AdmissionMetrics;
+import io.gramme.node.base.metrics.AdmissionMetrics.Kind;
+import io.gramme.node.base.metrics.AdmissionMetrics.Shed;
+import io.gramme.node.base.runtime.Invariants;
+
+/**
+ * Limits the number of requests in flight on one shard. Client requests and replica requests have separate limits: a
+ * replica request has already been admitted by its coordinator, so rejecting it wastes more work, and clients must not
+ * be able to starve it.
+ *
+ * <p>Confined to the shard's event loop.
+ */
+public final class AdmissionGate {
+    private static final int SHORTEST_RETRY_MILLIS = 50;
+    private static final int LONGEST_RETRY_MILLIS = 2_000;
+
+    private final int clientLimit;
+    private final int replicaLimit;
+    private final AdmissionMetrics metrics;
+    private int clients;
+    private int replicas;
+    private int shedInARow;
+    private boolean draining;
+
+    /**
+     * @param clientLimit maximum concurrent client requests on this shard, at least 1
+     * @param replicaLimit maximum concurrent replica requests on this shard, at least 1
+     */
+    public AdmissionGate(int clientLimit, int replicaLimit, AdmissionMetrics metrics) {
+        Invariants.check(clientLimit > 0 && replicaLimit > 0, "limits %d and %d", clientLimit, replicaLimit);
+        this.clientLimit = clientLimit;
+        this.replicaLimit = replicaLimit;
+        this.metrics = metrics;
+        metrics.limit(clientLimit);
+    }
+
+    /** Tries to admit a request. If it is admitted, the caller must call {@link #leave} exactly once. */
+    public boolean enter(Kind kind) {
+        boolean full = kind == Kind.CLIENT ? clients >= clientLimit : replicas >= replicaLimit;
+        if (draining && kind == Kind.CLIENT) {
+            metrics.shed(Shed.DRAINING);
+            return false;
+        }
+        if (full) {
+            shedInARow++;
+            metrics.shed(Shed.INFLIGHT);
+            return false;
+        }
+        shedInARow = 0;
+        if (kind == Kind.CLIENT) {
+            clients++;
+        } else {
+            replicas++;
+        }
+        metrics.admitted(kind);
+        return true;
+    }
+
+    /** Records that an admitted request has finished. */
+    public void leave(Kind kind) {
+        if (kind == Kind.CLIENT) {
+            clients--;
+        } else {
+            replicas--;
+        }
+        Invariants.check(clients >= 0 && replicas >= 0, "more %s requests finished than were admitted", kind);
+        metrics.ended(kind);
+    }
+
+    /** Whether the deadline passed before work began, so that the sender no longer waits for a response. */
+    public boolean isExpired(long deadlineNanos, long nowNanos) {
+        boolean expired = nowNanos - deadlineNanos >= 0;
+        if (expired) {
+            metrics.shed(Shed.DEADLINE);
+        }
+        return expired;
+    }
+
+    /** The retry delay for a rejected request. It grows with the number of consecutive rejections. */
+    public int retryAfterMillis() {
+        return Math.min(LONGEST_RETRY_MILLIS, SHORTEST_RETRY_MILLIS + shedInARow);
+    }
+
+    /** Starts rejecting new client requests. The transport rejects replica requests separately. */
+    public void drain() {
+        draining = true;
+    }
+
+    /** Starts or stops rejecting new client requests; see {@link #drain}. */
+    public void rest(boolean resting) {
+        draining = resting;
+    }
+
+    public boolean isDraining() {
+        return draining;
+    }
+
+    /** The number of client requests in flight. */
+    public int clients() {
+        return clients;
+    }
+}

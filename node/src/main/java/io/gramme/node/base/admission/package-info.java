@@ -1,0 +1,12 @@
+/**
+ * Admission control. Limits the requests in flight, so that an overloaded shard rejects some requests early instead of
+ * serving all of them late.
+ *
+ * <p>Invariant: every admitted request is released exactly once.
+ *
+ * <p>Thread rule: each shard has one {@link io.gramme.node.base.admission.AdmissionGate}, confined to its event loop.
+ */
+@NullMarked
+package io.gramme.node.base.admission;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,35 @@
+package io.gramme.node.base.background;
+
+import io.gramme.node.base.metrics.BackgroundMetrics.Task;
+import io.gramme.node.base.runtime.SerialExecutor;
+
+/** One event loop's handle on the background budget. Confined to that loop. */
+public interface Background {
+    /**
+     * Requests permission to send, store or rewrite a number of bytes. Callers request each step separately, so that
+     * other tasks can interleave their work.
+     *
+     * @param bytes at least 0; 16 KiB to 1 MiB is a good step size
+     * @param onGranted called once on this loop, never from inside this call; not called if the node stops first
+     * @return {@code false} if this task already has too many queued requests; the callback is then not called, and the
+     *     caller should retry later
+     */
+    boolean request(Task task, long bytes, Runnable onGranted);
+
+    /** Charges bytes that could not wait for permission. Later requests wait correspondingly longer. */
+    void took(Task task, long bytes);
+
+    /** A budget that grants every request on the loop's next iteration. */
+    static Background unlimited(SerialExecutor loop) {
+        return new Background() {
+            @Override
+            public boolean request(Task task, long bytes, Runnable onGranted) {
+                loop.execute(onGranted);
+                return true;
+            }
+
+            @Override
+            public void took(Task task, long bytes) {}
+        };
+    }
+}

@@ -1,0 +1,57 @@
+package io.gramme.node.base.background;
+
+/**
+ * A histogram of client request latencies in one window. Buckets grow by a quarter of an octave (19 %), which is
+ * precise enough to detect a doubled p99. Recording and merging do not allocate.
+ */
+final class LatencyWindow {
+    private static final int PER_OCTAVE = 4;
+    private static final int BUCKETS = 40 * PER_OCTAVE;
+    /** Latencies below about a microsecond fall into the first bucket. */
+    private static final int LEAST_NANOS_LOG = 10;
+
+    private final int[] counts = new int[BUCKETS];
+    private long total;
+
+    void add(long nanos) {
+        counts[bucket(nanos)]++;
+        total++;
+    }
+
+    void add(LatencyWindow other) {
+        for (int i = 0; i < BUCKETS; i++) {
+            counts[i] += other.counts[i];
+        }
+        total += other.total;
+    }
+
+    long total() {
+        return total;
+    }
+
+    /** The upper bound of the bucket that contains the 99th percentile, in nanoseconds; 0 if empty. */
+    long p99Nanos() {
+        long above = total / 100;
+        for (int i = BUCKETS - 1; i >= 0; i--) {
+            above -= counts[i];
+            if (above < 0) {
+                return edge(i);
+            }
+        }
+        return 0;
+    }
+
+    private static int bucket(long nanos) {
+        if (nanos < 1L << LEAST_NANOS_LOG) {
+            return 0;
+        }
+        int octave = 63 - Long.numberOfLeadingZeros(nanos);
+        int quarter = (int) (nanos >>> (octave - 2)) & (PER_OCTAVE - 1);
+        return Math.min(BUCKETS - 1, (octave - LEAST_NANOS_LOG) * PER_OCTAVE + quarter);
+    }
+
+    private static long edge(int bucket) {
+        int octave = bucket / PER_OCTAVE + LEAST_NANOS_LOG;
+        return (1L << octave) + (long) (bucket % PER_OCTAVE + 1) * (1L << (octave - 2));
+    }
+}

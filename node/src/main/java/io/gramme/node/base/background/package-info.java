@@ -1,0 +1,13 @@
+/**
+ * Background work: long-running tasks that operators monitor, and the I/O budget shared by hint delivery, repair,
+ * transfers, compaction and purges. The budget adapts to client latency.
+ *
+ * <p>Invariants: no task starves another, every queue is bounded, and the rate never falls to zero.
+ *
+ * <p>Thread rule: the budget and the tasks are confined to the control loop, which is the event loop of shard 0. Each
+ * shard requests budget through its own port and receives the grants on its own loop.
+ */
+@NullMarked
+package io.gramme.node.base.background;
+
+import org.jspecify.annotations.NullMarked;

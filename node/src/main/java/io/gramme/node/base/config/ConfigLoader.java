@@ -1,0 +1,128 @@
+package io.gramme.node.base.config;
+
+import io.gramme.common.text.FileErrors;
+import io.gramme.node.base.config.ConfigResult.Loaded;
+import io.gramme.node.base.config.ConfigResult.Rejected;
+import io.gramme.node.base.config.ConfigSources.TextFiles;
+import io.gramme.node.base.config.GrammeConfig.Tls;
+import io.gramme.node.base.config.GrammeConfig.Token;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.nodes.Node;
+
+/** Loads a configuration from all of its sources and validates it as a whole. */
+public final class ConfigLoader {
+    private static final String NO_FILE = "configuration";
+
+    private final List<Fault> faults = new ArrayList<>();
+    private final TextFiles files;
+    private final YamlFile yaml;
+    private final Layers layers = new Layers(faults);
+
+    private ConfigLoader(ConfigSources sources) {
+        this.files = sources.files();
+        this.yaml =
+                new YamlFile(sources.file().map(ConfigSources.TextFile::name).orElse(NO_FILE), faults);
+    }
+
+    /** Returns the configuration, or all errors in this order: file, environment, flags, values, cross-checks. */
+    public static ConfigResult load(ConfigSources sources) {
+        return new ConfigLoader(sources).result(sources);
+    }
+
+    private ConfigResult result(ConfigSources sources) {
+        sources.file().ifPresent(file -> layers.file(yaml, file.text()));
+        layers.environment(sources.environment());
+        layers.flags(sources.flags());
+        Values values = new Values(layers.values(), faults);
+        Optional<Secret> secret = secret(values, Schema.SECRET, Schema.SECRET_FILE);
+        Optional<Secret> previous = secret(values, Schema.PREVIOUS_SECRET, Schema.PREVIOUS_SECRET_FILE);
+        List<Token> tokens = tokens(values, layers.tokens());
+        List<String> warnings = new ArrayList<>(new CrossChecks(values, !tokens.isEmpty()).run());
+        warnings.addAll(tls(values, sources.now()));
+        if (!faults.isEmpty()) {
+            sources.file().ifPresent(file -> yaml.tellOfHiddenCharacters(file.text()));
+            return new Rejected(List.copyOf(faults));
+        }
+        GrammeConfig config = new ConfigBuilder(values).config(secret, previous, tokens);
+        return new Loaded(config, shown(values, tokens), List.copyOf(warnings));
+    }
+
+    private Optional<Secret> secret(
+            Values values, Setting<Optional<Secret>> direct, Setting<Optional<String>> fileSetting) {
+        Optional<String> path = values.get(fileSetting);
+        if (path.isEmpty()) {
+            return values.get(direct);
+        }
+        if (values.isSet(direct)) {
+            values.refuse(fileSetting, "is set together with " + direct.key() + "; set only one of them");
+            return Optional.empty();
+        }
+        String text = read(values, fileSetting, path.get()).strip();
+        try {
+            Optional<Secret> secret = direct.type().read().apply(text);
+            // The previous secret's file may be empty: emptying it ends a rotation.
+            boolean needed = fileSetting.key().equals(Schema.SECRET_FILE.key());
+            if (secret.isEmpty() && needed && values.readable(fileSetting)) {
+                values.refuse(fileSetting, "names an empty file");
+            }
+            return secret;
+        } catch (IllegalArgumentException wrong) {
+            values.refuse(fileSetting, "must contain " + direct.type().expected() + "; " + wrong.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private List<Token> tokens(Values values, @Nullable Node inFile) {
+        Optional<String> path = values.get(Schema.TOKENS_FILE);
+        if (path.isEmpty()) {
+            return inFile == null ? List.of() : new Tokens(yaml, faults).read(inFile);
+        }
+        if (inFile != null) {
+            values.refuse(Schema.TOKENS_FILE, "is set together with auth.tokens; set only one of them");
+            return List.of();
+        }
+        YamlFile tokensFile = new YamlFile(path.get(), faults);
+        Node root = tokensFile.root(read(values, Schema.TOKENS_FILE, path.get()));
+        return root == null ? List.of() : new Tokens(tokensFile, faults).read(root);
+    }
+
+    /** Validates the TLS files and returns warnings about certificates that clients may reject. */
+    private List<String> tls(Values values, Optional<Instant> now) {
+        Tls tls = new ConfigBuilder(values).tls();
+        if (!tls.isOn()) {
+            return List.of();
+        }
+        Address data = values.get(Schema.DATA);
+        Optional<String> host =
+                values.get(Schema.ADVERTISE).or(() -> data.isWildcard() ? Optional.empty() : Optional.of(data.host()));
+        return TlsFiles.read(tls, files, values::refuse)
+                .map(read -> read.warnings(now.orElse(read.credentials().begin()), host))
+                .orElse(List.of());
+    }
+
+    private String read(Values values, Setting<?> setting, String path) {
+        try {
+            return files.read(path);
+        } catch (IOException unreadable) {
+            values.refuse(setting, "cannot be read: " + FileErrors.words(path, unreadable));
+            return "";
+        }
+    }
+
+    private List<ConfigResult.EffectiveSetting> shown(Values values, List<Token> tokens) {
+        List<ConfigResult.EffectiveSetting> shown = new ArrayList<>(values.shown());
+        Node node = layers.tokens();
+        if (node != null) {
+            String names = String.join(",", tokens.stream().map(Token::name).toList());
+            shown.add(
+                    Schema.keys().indexOf(Schema.TOKENS),
+                    new ConfigResult.EffectiveSetting(Schema.TOKENS, "names " + names, yaml.at(node)));
+        }
+        return List.copyOf(shown);
+    }
+}

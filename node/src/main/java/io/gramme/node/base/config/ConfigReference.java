@@ -1,0 +1,71 @@
+package io.gramme.node.base.config;
+
+import java.util.Locale;
+
+/** Generates {@code docs/reference/configuration.md} from the schema. A test checks that the file is current. */
+public final class ConfigReference {
+    private static final String HEAD = """
+            # Configuration
+
+            This page is generated from the code (`ConfigReference`); do not edit it by hand.
+
+            Each setting has a default. `gramme.yaml` overrides it, the environment overrides the file, and a flag overrides
+            the environment:
+
+            | source | form |
+            |---|---|
+            | `gramme.yaml` | `replication: {n: 3}` |
+            | environment | `GRAMME_REPLICATION_N=3` |
+            | flag | `--replication.n 3` or `--replication.n=3` |
+
+            Durations, sizes and booleans accept the [common notations](units.md), such as `2 h`, `64KB` and `Yes`.
+            Keywords are case-insensitive. In environment variables and flags, lists are separated by commas.
+
+            A node does not start if its configuration is invalid or has an unknown key. It reports all errors together,
+            each with the value, its origin and the allowed values. `gramme config check` runs the same checks without
+            starting a node, and `gramme config print --show-origin` shows the effective settings.
+            """;
+    private static final String TOKENS = """
+
+            `auth.tokens` lists at most 1000 access tokens, either in `gramme.yaml` or in `auth.tokensFile`:
+
+            | field | values | meaning |
+            |---|---|---|
+            | `name` | 1 to 64 letters, digits, '.', '_' or '-' | Unique name of the client, shown in logs. |
+            | `hash` | `sha256:` and 64 hex digits | SHA-256 of the token; the token itself is not stored. |
+            | `allow` | list of `read`, `write`, `admin` | The token's permissions. |
+            | `buckets` | list of names | Buckets that the token may access; all if omitted. |
+            | `requests` | a rate, such as `100/s` | Maximum requests per second on this node; unlimited if omitted. |
+            | `bytes` | a rate, such as `10MiB/s` | Maximum body bytes per second on this node, both ways; unlimited if omitted. |
+            """;
+
+    private ConfigReference() {}
+
+    /** The page, as Markdown. */
+    public static String markdown() {
+        StringBuilder out = new StringBuilder(HEAD);
+        String section = "";
+        for (Setting<?> setting : Schema.ALL) {
+            if (!setting.section().equals(section)) {
+                section = setting.section();
+                out.append("\n## ").append(section).append("\n\n");
+                out.append("| key | default | values | meaning |\n|---|---|---|---|\n");
+            }
+            out.append(row(setting));
+        }
+        int log = out.indexOf("\n## log\n");
+        return out.insert(log, TOKENS).toString();
+    }
+
+    private static String row(Setting<?> setting) {
+        String standard = setting.standard().isEmpty() ? "empty" : "`" + setting.standard() + "`";
+        return String.format(
+                Locale.ROOT,
+                "| `%s`<br>`%s` | %s | %s | %s |\n",
+                setting.key(),
+                setting.environment(),
+                standard,
+                setting.type().expected(),
+                setting.meaning());
+    }
+}

@@ -1,0 +1,223 @@
+package io.gramme.node.base.config;
+
+import io.gramme.node.base.config.GrammeConfig.Sync;
+import io.gramme.node.base.config.GrammeConfig.TlsMode;
+import io.gramme.node.base.config.GrammeConfig.TraceExporter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Validation rules that involve several settings. A rule is skipped if one of its settings is itself invalid. */
+final class CrossChecks {
+    private final Values values;
+    private final boolean tokens;
+    private final List<String> warnings = new ArrayList<>();
+
+    /** @param tokens whether at least one access token is configured */
+    CrossChecks(Values values, boolean tokens) {
+        this.values = values;
+        this.tokens = tokens;
+    }
+
+    /** Runs every rule and returns the warnings. */
+    List<String> run() {
+        quorums();
+        durability();
+        times();
+        founding();
+        ports();
+        tls();
+        exposure();
+        traces();
+        withoutEffect();
+        return List.copyOf(warnings);
+    }
+
+    private void traces() {
+        if (values.readable(Schema.TRACES_EXPORTER)
+                && values.get(Schema.TRACES_EXPORTER) == TraceExporter.NONE
+                && !values.isSet(Schema.TRACES_EXPORTER)
+                && (values.isSet(Schema.TRACES_ENDPOINT) || values.isSet(Schema.TRACES_RATIO))) {
+            warnings.add("traces.exporter is not set, so nothing is traced; set it to otlp or zipkin");
+        }
+    }
+
+    private void withoutEffect() {
+        new TreeMap<>(Schema.WITHOUT_EFFECT).forEach((key, reason) -> {
+            if (values.isSet(key)) {
+                warnings.add(key + " no longer has any effect and can be removed: " + reason);
+            }
+        });
+    }
+
+    private void quorums() {
+        if (!values.readable(Schema.N)) {
+            return;
+        }
+        int n = values.get(Schema.N);
+        quorum(Schema.R, values.get(Schema.R).orElse(1));
+        quorum(Schema.W, values.get(Schema.W).orElse(1));
+        quorum(Schema.PR, values.get(Schema.PR));
+        quorum(Schema.PW, values.get(Schema.PW));
+        boolean chosen =
+                values.get(Schema.R).isPresent() || values.get(Schema.W).isPresent();
+        int majority = ConfigBuilder.majority(n);
+        if (chosen
+                && values.get(Schema.R).orElse(majority) + values.get(Schema.W).orElse(majority) <= n) {
+            warnings.add("replication.r + replication.w is not above replication.n:"
+                    + " a read may miss the newest acknowledged write");
+        }
+    }
+
+    private void quorum(Setting<?> setting, int copies) {
+        if (values.readable(setting) && copies > values.get(Schema.N)) {
+            values.refuse(setting, "must be at most replication.n, which is " + values.get(Schema.N));
+        }
+    }
+
+    private void durability() {
+        if (values.get(Schema.SYNC) == Sync.INTERVAL) {
+            warnings.add("storage.sync is interval: a crash of a node may lose writes it acknowledged in the last "
+                    + values.get(Schema.SYNC_INTERVAL).toMillis() + " ms");
+        }
+    }
+
+    private void times() {
+        if (values.readable(Schema.REQUEST_TIMEOUT, Schema.REPLICA_TIMEOUT)
+                && values.get(Schema.REPLICA_TIMEOUT).compareTo(values.get(Schema.REQUEST_TIMEOUT)) >= 0) {
+            values.refuse(
+                    Schema.REPLICA_TIMEOUT,
+                    "must be shorter than timeouts.request, which is "
+                            + values.get(Schema.REQUEST_TIMEOUT).toMillis() + "ms");
+        }
+        if (values.readable(Schema.PROBE_INTERVAL, Schema.PROBE_TIMEOUT)
+                && values.get(Schema.PROBE_TIMEOUT).compareTo(values.get(Schema.PROBE_INTERVAL)) >= 0) {
+            values.refuse(
+                    Schema.PROBE_TIMEOUT,
+                    "must be shorter than gossip.probeInterval, which is "
+                            + values.get(Schema.PROBE_INTERVAL).toMillis() + "ms");
+        }
+    }
+
+    /** Bootstrap needs a majority of one seed list. A seed that bootstraps alone could create a second cluster. */
+    private void founding() {
+        if (!values.readable(Schema.SEEDS, Schema.BOOTSTRAP_EXPECT)) {
+            return;
+        }
+        int seeds = Math.max(1, values.get(Schema.SEEDS).size());
+        int expect = values.get(Schema.BOOTSTRAP_EXPECT).orElse(seeds);
+        if (expect > seeds) {
+            values.refuse(Schema.BOOTSTRAP_EXPECT, "must be at most the number of cluster.seeds, which is " + seeds);
+        } else if (expect == 1 && seeds > 1) {
+            values.refuse(Schema.BOOTSTRAP_EXPECT, "may be 1 only when there is no other seed; there are " + seeds);
+        }
+        if (values.get(Schema.SEEDS).stream().anyMatch(seed -> seed.port() == 0 || seed.isWildcard())) {
+            values.refuse(Schema.SEEDS, "must name hosts and ports that can be reached");
+        }
+    }
+
+    private void ports() {
+        List<Setting<Address>> listeners = List.of(Schema.DATA, Schema.ADMIN, Schema.PEER);
+        for (int i = 0; i < listeners.size(); i++) {
+            for (Setting<Address> other : listeners.subList(0, i)) {
+                Address address = values.get(listeners.get(i));
+                boolean samePort = address.port() != 0
+                        && address.port() == values.get(other).port();
+                boolean sameHost = address.host().equals(values.get(other).host())
+                        || address.isWildcard()
+                        || values.get(other).isWildcard();
+                if (samePort && sameHost && values.readable(listeners.get(i), other)) {
+                    values.refuse(listeners.get(i), "is the same port as " + other.key());
+                }
+            }
+        }
+        if (values.readable(Schema.PEER, Schema.ADVERTISE)
+                && values.get(Schema.PEER).isWildcard()
+                && values.get(Schema.ADVERTISE).isEmpty()) {
+            values.refuse(
+                    Schema.PEER,
+                    "binds all addresses, so listen.advertise must be set to a host that others can reach");
+        }
+    }
+
+    private void tls() {
+        for (Setting<?> setting : List.of(Schema.TLS_KEY, Schema.TLS_CLIENT_CA)) {
+            if (values.isSet(setting) && !values.isSet(Schema.TLS_CERT)) {
+                values.refuse(setting, "is set without tls.cert, this node's certificate");
+            }
+        }
+        if (!values.readable(Schema.TLS_MODE)
+                || values.get(Schema.TLS_MODE) != TlsMode.OPTIONAL
+                || !values.isSet(Schema.TLS_CERT)) {
+            return;
+        }
+        warnings.add(
+                "tls.mode is optional, so plain HTTP is also accepted; set it to on once every client uses https://");
+        if (values.isSet(Schema.TLS_CLIENT_CA)) {
+            warnings.add("tls.clientCa is set, so plain HTTP requests are still rejected:"
+                    + " they have no client certificate");
+        }
+    }
+
+    /** A listener that other machines can reach needs authentication and encryption, or an explicit opt-out. */
+    private void exposure() {
+        if (values.readable(Schema.INSECURE, Schema.TLS_MODE, Schema.TLS_CERT, Schema.TLS_CLIENT_CA)) {
+            expose(Schema.DATA, clientsNeed());
+            expose(Schema.ADMIN, clientsNeed());
+        }
+        if (values.readable(Schema.INSECURE, Schema.SECRET, Schema.SECRET_FILE)) {
+            expose(Schema.PEER, peersNeed());
+        }
+        if (values.get(Schema.ALLOWED_ORIGINS).contains("*")) {
+            warnings.add(
+                    "listen.allowedOrigins is *: any web page opened in a browser that can reach this node can use it"
+                            + " (with auth.tokens, only a page that has a token)");
+        }
+    }
+
+    /** The protection that an exposed listener lacks, and the consequence. */
+    private record Need(String what, String meaning) {}
+
+    private Optional<Need> clientsNeed() {
+        boolean off = values.get(Schema.TLS_MODE) == TlsMode.OFF;
+        boolean tls = !off && values.isSet(Schema.TLS_CERT);
+        boolean known = tokens || (tls && values.isSet(Schema.TLS_CLIENT_CA));
+        if (!tls && !off) {
+            return Optional.of(new Need(
+                    "TLS (tls.cert, tls.key)" + (known ? "" : " and auth.tokens")
+                            + "; gramme init creates certificates and a token."
+                            + " Behind a mesh or proxy that encrypts, set tls: off",
+                    "without TLS" + (known ? "" : " and tokens")));
+        }
+        return known
+                ? Optional.empty()
+                : Optional.of(new Need(
+                        "auth.tokens" + (off ? "" : ", or client certificates (tls.clientCa)")
+                                + "; gramme init creates a token",
+                        "without tokens: every client has full access"));
+    }
+
+    private Optional<Need> peersNeed() {
+        return values.isSet(Schema.SECRET) || values.isSet(Schema.SECRET_FILE)
+                ? Optional.empty()
+                : Optional.of(new Need(
+                        "cluster.secret, the same on all nodes; gramme init creates one",
+                        "without cluster.secret: any host that can reach it can join the cluster"));
+    }
+
+    private void expose(Setting<Address> listener, Optional<Need> need) {
+        if (need.isEmpty() || !values.readable(listener) || values.get(listener).isLoopback()) {
+            return;
+        }
+        if (values.get(Schema.INSECURE)) {
+            warnings.add(listener.key() + " can be reached from other machines " + need.get().meaning
+                    + " (listen.insecure)");
+        } else {
+            values.refuse(
+                    listener,
+                    "can be reached from other machines, which requires " + need.get().what
+                            + ". On a trusted network, --insecure waives this requirement");
+        }
+    }
+}

@@ -1,0 +1,312 @@
+package io.gramme.node.base.config;
+
+import io.gramme.common.text.Units;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** A validated configuration. {@link Schema} and the generated reference describe each setting and its range. */
+public record GrammeConfig(
+        Cluster cluster,
+        Node node,
+        Listen listen,
+        Tls tls,
+        Replication replication,
+        Timeouts timeouts,
+        Storage storage,
+        Hints hints,
+        Repair repair,
+        Gossip gossip,
+        Upgrade upgrade,
+        Limits limits,
+        Objectives objectives,
+        Auth auth,
+        Log log,
+        Traces traces) {
+
+    /**
+     * The settings that all nodes of a cluster share.
+     *
+     * @param seeds distinct peer addresses; empty for a node that bootstraps alone
+     * @param bootstrapExpect how many initial members must be in contact to bootstrap; at most the number of seeds
+     * @param secret authenticates peers; without it, keys are derived from the cluster id
+     * @param previousSecret a second secret that is still accepted during a rotation
+     */
+    public record Cluster(
+            String name,
+            List<Address> seeds,
+            int bootstrapExpect,
+            Optional<Secret> secret,
+            Optional<Secret> previousSecret) {}
+
+    /**
+     * The settings of this node.
+     *
+     * @param shards the number of event loops, a power of two; empty to derive it from the number of cores
+     */
+    public record Node(String name, String zone, double weight, String dataDir, OptionalInt shards) {}
+
+    /**
+     * The node's listeners.
+     *
+     * @param advertise the host to advertise in place of the bound address
+     * @param insecure whether non-loopback addresses may be bound without access tokens and TLS
+     * @param allowedOrigins the web origins that may use both HTTP ports, or {@code *}; empty for none
+     */
+    public record Listen(
+            Address data,
+            Address admin,
+            Address peer,
+            Optional<String> advertise,
+            boolean insecure,
+            List<String> allowedOrigins) {}
+
+    /**
+     * The TLS settings of both HTTP ports. The files are in PEM format and are read at startup and whenever they
+     * change.
+     *
+     * @param cert the node's certificate chain; empty for no TLS
+     * @param key the certificate's private key; empty if {@code cert} contains it
+     * @param clientCa the CAs that may issue client certificates; empty if clients need none
+     */
+    public record Tls(TlsMode mode, Optional<String> cert, Optional<String> key, Optional<String> clientCa) {
+        /** Whether the ports use TLS. */
+        public boolean isOn() {
+            return mode != TlsMode.OFF && cert.isPresent();
+        }
+    }
+
+    /** The protocols that the HTTP ports accept once a certificate is configured. */
+    public enum TlsMode {
+        /** TLS only. */
+        ON("on"),
+        /** TLS and plain HTTP. */
+        OPTIONAL("optional"),
+        /** Plain HTTP only. */
+        OFF("off");
+
+        private final String text;
+
+        TlsMode(String text) {
+            this.text = text;
+        }
+
+        /** The name in the configuration. Must not change. */
+        public String text() {
+            return text;
+        }
+    }
+
+    /**
+     * The default service level objectives, for buckets that have none of their own.
+     *
+     * @param answered the availability target, in requests per 100,000
+     * @param latency the target for the 99th percentile
+     */
+    public record Objectives(int answered, Duration latency) {
+        /** Describes the values that {@link #answered(String)} accepts. */
+        public static final String ANSWERED = "a percentage from 95% to 99.999%";
+
+        /** Describes the values that {@link #latency(String)} accepts. */
+        public static final String LATENCY = "a duration from 1ms to 1m (ms, s, m)";
+
+        /** @throws IllegalArgumentException if the text does not match {@link #ANSWERED} */
+        public static int answered(String text) {
+            int answered = Units.thousandthsOfPercent(text);
+            if (answered < 95_000 || answered > 99_999) {
+                throw new IllegalArgumentException("");
+            }
+            return answered;
+        }
+
+        /** @throws IllegalArgumentException if the text does not match {@link #LATENCY} */
+        public static Duration latency(String text) {
+            long millis = Units.millis(text);
+            if (millis < 1 || millis > 60_000) {
+                throw new IllegalArgumentException("");
+            }
+            return Duration.ofMillis(millis);
+        }
+    }
+
+    /** Replication and quorums. Q, N and the hash function are fixed at bootstrap. */
+    public record Replication(int n, int r, int w, int pr, int pw, boolean sloppy, int partitions) {}
+
+    /** The timeouts for a whole request and for one replica's response. */
+    public record Timeouts(Duration request, Duration replica) {}
+
+    /**
+     * The storage engine's settings.
+     *
+     * @param segmentBytes the size of a log segment
+     * @param highWatermarkPercent the disk usage above which writes are rejected
+     */
+    public record Storage(Sync sync, Duration syncInterval, long segmentBytes, int highWatermarkPercent) {}
+
+    /** When a write counts as stored. */
+    public enum Sync {
+        /** After an fsync that many writes share. */
+        GROUP("group"),
+        /** Immediately, with an fsync within the interval. A crash may lose writes that this node acknowledged. */
+        INTERVAL("interval");
+
+        private final String text;
+
+        Sync(String text) {
+            this.text = text;
+        }
+
+        /** The name in the configuration. Must not change. */
+        public String text() {
+            return text;
+        }
+    }
+
+    /** The limits on hints stored for unreachable owners. */
+    public record Hints(Duration maxAge, long maxBytes) {}
+
+    /**
+     * The settings for anti-entropy, purge and cleanup.
+     *
+     * @param auditInterval the period of one complete scrub
+     * @param throttleBytesPerSecond the full rate of the background budget
+     */
+    public record Repair(
+            Duration interval,
+            Duration auditInterval,
+            Duration purgeAfter,
+            Duration ledgerKeep,
+            Duration cleanupAfter,
+            long throttleBytesPerSecond) {}
+
+    /** Failure detection. */
+    public record Gossip(Duration interval, Duration probeInterval, Duration probeTimeout, int suspicionMultiplier) {}
+
+    /** @param auto whether the cluster's feature level rises automatically */
+    public record Upgrade(boolean auto) {}
+
+    /** The limits on value size, connections and requests in flight. */
+    public record Limits(long maxValueBytes, int connections, int inflight) {}
+
+    /** Access control. Without access tokens, every client has full access. */
+    public record Auth(List<Token> tokens) {}
+
+    /**
+     * An access token.
+     *
+     * @param sha256 the token's hash, as 64 lower-case hex digits
+     * @param allow the permissions; sorted and not empty
+     * @param buckets the permitted buckets; empty for all
+     * @param requests the maximum requests per second on each node, or 0 for no limit
+     * @param bytes the maximum bytes per second on each node, or 0 for no limit
+     */
+    public record Token(
+            String name, String sha256, List<Permission> allow, List<String> buckets, long requests, long bytes) {
+        /** Creates a token without rate limits. */
+        public Token(String name, String sha256, List<Permission> allow, List<String> buckets) {
+            this(name, sha256, allow, buckets, 0, 0);
+        }
+    }
+
+    /** A permission that an access token grants. */
+    public enum Permission {
+        READ("read"),
+        WRITE("write"),
+        ADMIN("admin");
+
+        private final String text;
+
+        Permission(String text) {
+            this.text = text;
+        }
+
+        /** The name in the configuration. Must not change. */
+        public String text() {
+            return text;
+        }
+    }
+
+    public record Log(LogLevel level, LogFormat format) {}
+
+    /**
+     * The settings for request tracing.
+     *
+     * @param endpoint the collector's URL; empty for the exporter's default on localhost
+     * @param ratio the sampling ratio for requests without a {@code traceparent} header, 0 to 1
+     */
+    public record Traces(TraceExporter exporter, Optional<URI> endpoint, double ratio) {
+        /** Whether tracing is enabled. */
+        public boolean isOn() {
+            return exporter != TraceExporter.NONE;
+        }
+
+        /** The URL to which spans are sent. An endpoint without a path gets the exporter's default path. */
+        public URI url() {
+            URI usual = URI.create(exporter.usual);
+            URI given = endpoint.orElse(usual);
+            String path = given.getRawPath();
+            return path == null || path.isEmpty() || path.equals("/") ? given.resolve(usual.getRawPath()) : given;
+        }
+    }
+
+    /** The protocol in which spans are sent to the collector. */
+    public enum TraceExporter {
+        NONE("none", "http://localhost/"),
+        /** OpenTelemetry's protocol, over HTTP. */
+        OTLP("otlp", "http://localhost:4318/v1/traces"),
+        /** Zipkin's JSON. */
+        ZIPKIN("zipkin", "http://localhost:9411/api/v2/spans");
+
+        private final String text;
+        private final String usual;
+
+        TraceExporter(String text, String usual) {
+            this.text = text;
+            this.usual = usual;
+        }
+
+        /** The name in the configuration. Must not change. */
+        public String text() {
+            return text;
+        }
+    }
+
+    /** The least severe level that is written. */
+    public enum LogLevel {
+        ERROR("error"),
+        WARN("warn"),
+        INFO("info"),
+        DEBUG("debug"),
+        TRACE("trace");
+
+        private final String text;
+
+        LogLevel(String text) {
+            this.text = text;
+        }
+
+        /** The name in the configuration. Must not change. */
+        public String text() {
+            return text;
+        }
+    }
+
+    /** The format of log lines. Both formats use one line per event. */
+    public enum LogFormat {
+        TEXT("text"),
+        JSON("json");
+
+        private final String text;
+
+        LogFormat(String text) {
+            this.text = text;
+        }
+
+        /** The name in the configuration. Must not change. */
+        public String text() {
+            return text;
+        }
+    }
+}

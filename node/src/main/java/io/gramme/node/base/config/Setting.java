@@ -1,0 +1,33 @@
+package io.gramme.node.base.config;
+
+import java.util.Locale;
+
+/**
+ * The definition of one setting.
+ *
+ * @param key {@code section.name}
+ * @param type the parser for its value
+ * @param standard the default value, as text
+ * @param secret whether its value is always masked
+ * @param meaning its description in the reference
+ */
+record Setting<T>(String key, ValueType<T> type, String standard, boolean secret, String meaning) {
+    String section() {
+        return key.substring(0, key.indexOf('.'));
+    }
+
+    String name() {
+        return key.substring(key.indexOf('.') + 1);
+    }
+
+    /** The environment variable: {@code GRAMME_SECTION_NAME}, with {@code _} between the words of the name. */
+    String environment() {
+        return environment(key);
+    }
+
+    /** The environment variable for any key, including an obsolete one. */
+    static String environment(String key) {
+        return "GRAMME_"
+                + key.replace('.', '_').replaceAll("([a-z])([A-Z])", "$1_$2").toUpperCase(Locale.ROOT);
+    }
+}

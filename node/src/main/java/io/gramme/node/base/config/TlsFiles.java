@@ -1,0 +1,120 @@
+package io.gramme.node.base.config;
+
+import io.gramme.common.text.FileErrors;
+import io.gramme.node.base.config.ConfigSources.TextFiles;
+import io.gramme.node.base.config.GrammeConfig.Tls;
+import io.gramme.node.base.tls.Credentials;
+import io.gramme.node.base.tls.Pem;
+import io.gramme.node.base.tls.PemFault;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The contents of the TLS files.
+ *
+ * @param credentials the node's certificate chain and private key
+ * @param clientCa the CAs trusted for client certificates; empty if clients need none
+ */
+public record TlsFiles(Credentials credentials, List<X509Certificate> clientCa) {
+    /** How long before a certificate expires the warnings begin. Automatic issuers renew earlier than this. */
+    private static final Duration SOON = Duration.ofDays(14);
+    /** A short-lived certificate warns in the last quarter of its validity; renewal usually leaves a third. */
+    private static final int SOON_PART = 4;
+
+    /** Reads the files. On failure, returns empty and adds errors that each begin with the setting's key. */
+    public static Optional<TlsFiles> read(Tls tls, TextFiles files, List<String> faults) {
+        return read(tls, files, (setting, fault) -> faults.add(setting.key() + " " + fault));
+    }
+
+    /** @param refuse called with the setting and the problem for each invalid file */
+    static Optional<TlsFiles> read(Tls tls, TextFiles files, BiConsumer<Setting<?>, String> refuse) {
+        Reading reading = new Reading(files, refuse);
+        List<X509Certificate> chain = reading.parse(Schema.TLS_CERT, tls.cert(), Pem::certificates);
+        PrivateKey key = tls.key().isPresent()
+                ? reading.parse(Schema.TLS_KEY, tls.key(), Pem::key)
+                : chain == null ? null : reading.parse(Schema.TLS_CERT, tls.cert(), TlsFiles::keyBeside);
+        List<X509Certificate> clientCa = tls.clientCa().isEmpty()
+                ? List.of()
+                : reading.parse(Schema.TLS_CLIENT_CA, tls.clientCa(), Pem::certificates);
+        if (chain == null || key == null || clientCa == null) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new TlsFiles(Credentials.of(chain, key), clientCa));
+        } catch (PemFault apart) {
+            refuse.accept(Schema.TLS_CERT, apart.words());
+            return Optional.empty();
+        }
+    }
+
+    private static PrivateKey keyBeside(String certificates) throws PemFault {
+        if (!certificates.contains("PRIVATE KEY-----")) {
+            throw new PemFault("contains no private key; specify the key file in " + Schema.TLS_KEY.key());
+        }
+        return Pem.key(certificates);
+    }
+
+    private interface Parser<T> {
+        T parse(String text) throws PemFault;
+    }
+
+    private record Reading(TextFiles files, BiConsumer<Setting<?>, String> refuse) {
+        /** The parsed file, or {@code null} after reporting an error. */
+        <T> @Nullable T parse(Setting<?> setting, Optional<String> path, Parser<T> parser) {
+            String name = path.orElseThrow();
+            try {
+                return parser.parse(files.read(name));
+            } catch (PemFault unusable) {
+                refuse.accept(setting, unusable.words());
+            } catch (FileSystemException | FileNotFoundException unreadable) {
+                refuse.accept(setting, "cannot be read: " + FileErrors.words(name, unreadable));
+            } catch (IOException noText) {
+                refuse.accept(setting, Pem.NO_TEXT);
+            }
+            return null;
+        }
+    }
+
+    /** The time from which the node warns that the certificate is about to expire. */
+    public Instant ending() {
+        Duration part = Duration.between(credentials.begin(), credentials.end()).dividedBy(SOON_PART);
+        return credentials.end().minus(part.compareTo(SOON) < 0 ? part : SOON);
+    }
+
+    /**
+     * Returns the reasons why clients may reject the certificate. The node starts anyway, because its peers need it and
+     * do not use this certificate.
+     *
+     * @param host the host advertised to clients; empty if unknown
+     */
+    List<String> warnings(Instant now, Optional<String> host) {
+        List<String> warnings = new ArrayList<>();
+        if (credentials.end().isBefore(now)) {
+            warnings.add("tls.cert expired at " + credentials.end() + " and clients will reject it; renew it");
+        } else if (ending().isBefore(now)) {
+            warnings.add("tls.cert expires at " + credentials.end()
+                    + "; renew it, and the node will reload it automatically");
+        }
+        if (credentials.begin().isAfter(now)) {
+            warnings.add("tls.cert is not valid before " + credentials.begin()
+                    + ", and clients will reject it until then; check this machine's clock");
+        }
+        if (host.isPresent() && !credentials.isFor(host.get())) {
+            List<String> names = credentials.names();
+            warnings.add("tls.cert is not valid for " + host.get() + ", the host advertised to clients"
+                    + " (listen.advertise); it is valid for " + (names.isEmpty() ? "no host" : String.join(", ", names))
+                    + ", so clients will reject it");
+        }
+        return warnings;
+    }
+}

@@ -1,0 +1,231 @@
+package io.gramme.node.base.config;
+
+import io.gramme.common.text.Suggestions;
+import io.gramme.common.text.Units;
+import io.gramme.node.base.config.GrammeConfig.TlsMode;
+import java.math.BigDecimal;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Function;
+
+/** The types of setting values, each with its allowed range. */
+final class ValueTypes {
+    /** The mask that is displayed in place of a secret. */
+    static final String HIDDEN = "***";
+
+    private ValueTypes() {}
+
+    static ValueType<Duration> duration(String least, String most) {
+        long from = Units.millis(least);
+        long to = Units.millis(most);
+        String expected = "a duration from " + least + " to " + most + " (ms, s, m, h, d)";
+        return new ValueType<>(expected, text -> Duration.ofMillis(inRange(Units.millis(text), from, to)));
+    }
+
+    static ValueType<Long> size(String least, String most) {
+        long from = Units.bytes(least);
+        long to = Units.bytes(most);
+        String expected = "a size from " + least + " to " + most + " (B, KiB, MiB, GiB, TiB)";
+        return new ValueType<>(expected, text -> inRange(Units.bytes(text), from, to));
+    }
+
+    static ValueType<Long> rate(String least, String most) {
+        long from = Units.bytesPerSecond(least);
+        long to = Units.bytesPerSecond(most);
+        String expected = "a rate from " + least + " to " + most + " (B/s, KiB/s, MiB/s, GiB/s)";
+        return new ValueType<>(expected, text -> inRange(Units.bytesPerSecond(text), from, to));
+    }
+
+    /** A percentage, with or without the percent sign. */
+    static ValueType<Integer> percent(int least, int most) {
+        ValueType<Integer> number = whole(least, most);
+        String expected = "a percentage from " + least + "% to " + most + "%";
+        return new ValueType<>(expected, text -> number.read().apply(text.replaceFirst("\\s*%$", "")));
+    }
+
+    static ValueType<Integer> whole(int least, int most) {
+        return new ValueType<>("a whole number from " + least + " to " + most, text -> {
+            if (!text.matches("-?[0-9]{1,10}")) {
+                throw ValueType.wrong("");
+            }
+            return (int) inRange(Long.parseLong(text), least, most);
+        });
+    }
+
+    /** A number, or a keyword that requests a value derived elsewhere. */
+    static ValueType<OptionalInt> or(String word, ValueType<Integer> number) {
+        return new ValueType<>(
+                word + ", or " + number.expected(),
+                text -> text.equalsIgnoreCase(word)
+                        ? OptionalInt.empty()
+                        : OptionalInt.of(number.read().apply(text)));
+    }
+
+    static ValueType<Integer> powerOfTwo(int least, int most) {
+        return new ValueType<>("a power of two from " + least + " to " + most, text -> {
+            int number = whole(least, most).read().apply(text);
+            if (Integer.bitCount(number) != 1) {
+                throw ValueType.wrong("the nearest are " + Integer.highestOneBit(number) + " and "
+                        + Math.min(most, Integer.highestOneBit(number) * 2));
+            }
+            return number;
+        });
+    }
+
+    static ValueType<Double> decimal(String least, String most) {
+        return new ValueType<>("a number from " + least + " to " + most, text -> {
+            if (!text.matches("[0-9]{1,9}(\\.[0-9]{1,9})?")) {
+                throw ValueType.wrong("");
+            }
+            BigDecimal number = new BigDecimal(text);
+            if (number.compareTo(new BigDecimal(least)) < 0 || number.compareTo(new BigDecimal(most)) > 0) {
+                throw ValueType.wrong("");
+            }
+            return number.doubleValue();
+        });
+    }
+
+    static ValueType<Boolean> truth() {
+        return new ValueType<>("true or false", text -> {
+            try {
+                return Units.truth(text);
+            } catch (IllegalArgumentException neither) {
+                throw ValueType.wrong("");
+            }
+        });
+    }
+
+    static <E extends Enum<E>> ValueType<E> choice(Class<E> type, Function<E, String> text) {
+        Map<String, E> choices = new LinkedHashMap<>();
+        for (E choice : type.getEnumConstants()) {
+            choices.put(text.apply(choice), choice);
+        }
+        String expected = "one of " + String.join(", ", choices.keySet());
+        return new ValueType<>(expected, word -> {
+            E choice = choices.get(word.toLowerCase(Locale.ROOT));
+            if (choice == null) {
+                throw ValueType.wrong(Suggestions.didYouMean(word, choices.keySet()));
+            }
+            return choice;
+        });
+    }
+
+    /** Also accepts booleans, because YAML 1.1 tools rewrite {@code off} as {@code false}. */
+    static ValueType<TlsMode> tlsMode() {
+        ValueType<TlsMode> words = choice(TlsMode.class, TlsMode::text);
+        return new ValueType<>(words.expected(), text -> {
+            try {
+                return Units.truth(text) ? TlsMode.ON : TlsMode.OFF;
+            } catch (IllegalArgumentException word) {
+                return words.read().apply(text);
+            }
+        });
+    }
+
+    static ValueType<String> name() {
+        return new ValueType<>("1 to 64 letters, digits, '.', '_' or '-', beginning with a letter or digit", text -> {
+            if (!text.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
+                throw ValueType.wrong("");
+            }
+            return text;
+        });
+    }
+
+    static ValueType<String> path() {
+        return new ValueType<>("a path of 1 to 4096 characters", text -> {
+            if (text.isBlank() || text.length() > 4_096 || text.indexOf('\0') >= 0) {
+                throw ValueType.wrong("");
+            }
+            return text;
+        });
+    }
+
+    static ValueType<Address> address() {
+        return new ValueType<>("host:port", Address::parse);
+    }
+
+    static ValueType<Optional<String>> host() {
+        return new ValueType<>("a host name or address without port, or empty", text -> {
+            if (!text.isEmpty()) {
+                Address.checkHost(text);
+            }
+            return text.isEmpty() ? Optional.empty() : Optional.of(text);
+        });
+    }
+
+    static ValueType<Optional<URI>> url() {
+        return new ValueType<>("a URL such as http://collector:4318, or empty", text -> {
+            if (text.isEmpty()) {
+                return Optional.empty();
+            }
+            URI url = URI.create(text);
+            boolean http = "http".equalsIgnoreCase(url.getScheme()) || "https".equalsIgnoreCase(url.getScheme());
+            if (!http || url.getHost() == null) {
+                throw ValueType.wrong("it must begin with http:// or https:// and include a host");
+            }
+            if (url.getRawUserInfo() != null || url.getRawQuery() != null) {
+                throw ValueType.wrong("credentials or a query in the URL would be exposed in the settings and logs;"
+                        + " use your own collector to add them");
+            }
+            return Optional.of(url);
+        });
+    }
+
+    static ValueType<Optional<Secret>> secret(int leastLength) {
+        return new ValueType<>("a secret of at least " + leastLength + " characters, or empty", text -> {
+            if (text.equals(HIDDEN)) {
+                throw ValueType.wrong("this is only the mask that is displayed in place of a secret");
+            }
+            if (!text.isEmpty() && text.length() < leastLength) {
+                throw ValueType.wrong("it has " + text.length());
+            }
+            return text.isEmpty() ? Optional.empty() : Optional.of(new Secret(text));
+        });
+    }
+
+    static ValueType<Optional<String>> optionalPath() {
+        Function<String, String> path = path().read();
+        return new ValueType<>(
+                "a path, or empty", text -> text.isEmpty() ? Optional.empty() : Optional.of(path.apply(text)));
+    }
+
+    static <T> ValueType<List<T>> list(ValueType<T> element, int most) {
+        String expected = "a list of at most " + most + " distinct entries, each " + element.expected();
+        return new ValueType<>(expected, text -> {
+            List<T> values = new ArrayList<>();
+            for (String part : text.isBlank() ? new String[0] : text.split(",", -1)) {
+                T value = element(element, part.strip());
+                if (values.contains(value)) {
+                    throw ValueType.wrong("\"" + part.strip() + "\" is listed twice");
+                }
+                values.add(value);
+            }
+            if (values.size() > most) {
+                throw ValueType.wrong("there are " + values.size());
+            }
+            return List.copyOf(values);
+        });
+    }
+
+    private static <T> T element(ValueType<T> type, String text) {
+        try {
+            return type.read().apply(text);
+        } catch (IllegalArgumentException wrong) {
+            throw ValueType.wrong("\"" + text + "\" is invalid: " + wrong.getMessage());
+        }
+    }
+
+    private static long inRange(long value, long least, long most) {
+        if (value < least || value > most) {
+            throw ValueType.wrong("");
+        }
+        return value;
+    }
+}

@@ -1,0 +1,97 @@
+package io.gramme.node.base.config;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The parsed value of every setting. An invalid value is reported as an error and replaced by the default. */
+final class Values {
+    private final Map<String, RawValue> raw;
+    private final List<Fault> faults;
+    private final Map<String, Object> values = new HashMap<>();
+    private final Set<String> faulty = new HashSet<>();
+
+    Values(Map<String, RawValue> raw, List<Fault> faults) {
+        this.raw = raw;
+        this.faults = faults;
+        for (Setting<?> setting : Schema.ALL) {
+            values.put(setting.key(), read(setting));
+        }
+    }
+
+    private Object read(Setting<?> setting) {
+        RawValue given = raw.get(setting.key());
+        if (given != null) {
+            try {
+                return setting.type().read().apply(given.text().strip());
+            } catch (IllegalArgumentException | ArithmeticException wrong) {
+                String shown = setting.secret() ? "***" : "\"" + given.text() + "\"";
+                String more =
+                        wrong instanceof ArithmeticException || wrong.getMessage() == null ? "" : wrong.getMessage();
+                String problem = "must be " + setting.type().expected() + (more.isEmpty() ? "" : "; " + more);
+                fault(setting, shown, given.origin(), problem);
+            }
+        }
+        return setting.type().read().apply(setting.standard());
+    }
+
+    private void fault(Setting<?> setting, String shown, String origin, String problem) {
+        faulty.add(setting.key());
+        faults.add(new Fault(setting.key(), shown, origin, problem));
+    }
+
+    /** The value of a setting. The cast is safe because the setting's own type produced the value. */
+    @SuppressWarnings("unchecked")
+    <T> T get(Setting<T> setting) {
+        Object value = values.get(setting.key());
+        if (value == null) {
+            throw new IllegalStateException("setting " + setting.key() + " is not in the schema");
+        }
+        return (T) value;
+    }
+
+    /** Whether all of these settings are valid so far, so that a cross-check between them is meaningful. */
+    boolean readable(Setting<?>... settings) {
+        for (Setting<?> setting : settings) {
+            if (faulty.contains(setting.key())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    boolean isSet(Setting<?> setting) {
+        return isSet(setting.key());
+    }
+
+    boolean isSet(String key) {
+        RawValue given = raw.get(key);
+        return given != null && !given.text().isBlank();
+    }
+
+    /** Reports an error for a value that parsed but failed a later check. */
+    void refuse(Setting<?> setting, String problem) {
+        RawValue given = raw.get(setting.key());
+        String text = given == null ? setting.standard() : given.text();
+        fault(
+                setting,
+                setting.secret() ? "***" : "\"" + text + "\"",
+                given == null ? "default" : given.origin(),
+                problem);
+    }
+
+    /** Every setting with text and origin, in the schema's order. */
+    List<ConfigResult.EffectiveSetting> shown() {
+        List<ConfigResult.EffectiveSetting> shown = new ArrayList<>();
+        for (Setting<?> setting : Schema.ALL) {
+            RawValue given = raw.getOrDefault(setting.key(), new RawValue(setting.standard(), "default"));
+            boolean hide = setting.secret() && !given.text().isBlank();
+            shown.add(new ConfigResult.EffectiveSetting(
+                    setting.key(), hide ? "***" : given.text().strip(), given.origin()));
+        }
+        return shown;
+    }
+}

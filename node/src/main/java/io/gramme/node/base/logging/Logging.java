@@ -1,0 +1,121 @@
+package io.gramme.node.base.logging;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.encoder.JsonEncoder;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.OutputStreamAppender;
+import ch.qos.logback.core.encoder.Encoder;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import io.gramme.node.base.config.GrammeConfig.Log;
+import io.gramme.node.base.config.GrammeConfig.LogFormat;
+import io.gramme.node.base.config.GrammeConfig.LogLevel;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.slf4j.LoggerFactory;
+import org.slf4j.bridge.SLF4JBridgeHandler;
+
+/** Configures logging for the process: everything goes to standard error, one line of text or JSON per event. */
+public final class Logging {
+    private static final String OWN = "io.gramme";
+    private static final RecentLogLines NEWEST = new RecentLogLines();
+
+    private Logging() {}
+
+    /** Takes over all logging in the process, including that of libraries. May be called again with other settings. */
+    public static void install(Log log) {
+        SLF4JBridgeHandler.removeHandlersForRootLogger();
+        SLF4JBridgeHandler.install();
+        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        configure(context, log, System.err);
+        NEWEST.follow(context);
+    }
+
+    /** The most recent log lines at info level or above, oldest first. Always text, regardless of the log format. */
+    public static List<String> newest() {
+        return NEWEST.lines();
+    }
+
+    /**
+     * Changes a log level at runtime.
+     *
+     * @param logger the logger's name, {@code root} for all loggers, or empty for Gramme's own
+     */
+    public static void level(String logger, LogLevel level) {
+        String name =
+                logger.isEmpty() ? OWN : logger.equalsIgnoreCase("root") ? org.slf4j.Logger.ROOT_LOGGER_NAME : logger;
+        ((LoggerContext) LoggerFactory.getILoggerFactory()).getLogger(name).setLevel(logback(level));
+    }
+
+    /** Libraries use the configured level too, but never below info, because their debug lines expose traffic. */
+    static void configure(LoggerContext context, Log log, OutputStream out) {
+        context.reset();
+        OutputStreamAppender<ILoggingEvent> appender = new OutputStreamAppender<>();
+        appender.setContext(context);
+        appender.setName(log.format().text());
+        appender.setEncoder(encoder(context, log.format()));
+        appender.setOutputStream(new Kept(out));
+        appender.start();
+        Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
+        root.addAppender(appender);
+        root.setLevel(logback(log.level().compareTo(LogLevel.INFO) > 0 ? LogLevel.INFO : log.level()));
+        context.getLogger(OWN).setLevel(logback(log.level()));
+    }
+
+    /** Ignores close, so that the stream outlives its appender and can be reused after reconfiguration. */
+    private static final class Kept extends FilterOutputStream {
+        Kept(OutputStream out) {
+            super(out);
+        }
+
+        @Override
+        public void write(byte[] bytes, int from, int length) throws IOException {
+            out.write(bytes, from, length);
+        }
+
+        @Override
+        public void close() throws IOException {
+            flush();
+        }
+    }
+
+    private static Encoder<ILoggingEvent> encoder(LoggerContext context, LogFormat format) {
+        if (format == LogFormat.JSON) {
+            JsonEncoder json = new JsonEncoder();
+            json.setContext(context);
+            json.setWithSequenceNumber(false);
+            json.setWithContext(false);
+            json.setWithNanoseconds(false);
+            json.setWithMDC(false);
+            json.setWithMarkers(false);
+            json.setWithMessage(false);
+            json.setWithArguments(false);
+            json.setWithFormattedMessage(true);
+            json.start();
+            return json;
+        }
+        OneLineLayout layout = new OneLineLayout();
+        layout.setContext(context);
+        layout.start();
+        LayoutWrappingEncoder<ILoggingEvent> text = new LayoutWrappingEncoder<>();
+        text.setContext(context);
+        text.setCharset(StandardCharsets.UTF_8);
+        text.setLayout(layout);
+        text.start();
+        return text;
+    }
+
+    private static Level logback(LogLevel level) {
+        return switch (level) {
+            case ERROR -> Level.ERROR;
+            case WARN -> Level.WARN;
+            case INFO -> Level.INFO;
+            case DEBUG -> Level.DEBUG;
+            case TRACE -> Level.TRACE;
+        };
+    }
+}

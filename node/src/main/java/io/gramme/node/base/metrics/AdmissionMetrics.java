@@ -1,0 +1,55 @@
+package io.gramme.node.base.metrics;
+
+/** Metrics of admission control. */
+public interface AdmissionMetrics {
+    /** Records nothing. */
+    AdmissionMetrics NONE = new AdmissionMetrics() {};
+
+    /** A request was admitted; exactly one call to {@link #ended} follows. */
+    default void admitted(Kind kind) {}
+
+    /** An admitted request has completed. */
+    default void ended(Kind kind) {}
+
+    /** A request was rejected. */
+    default void shed(Shed reason) {}
+
+    /** Sets the current limit on concurrent requests per shard. */
+    default void limit(int requests) {}
+
+    /** The origin of a request. */
+    enum Kind implements Label {
+        CLIENT("client"),
+        REPLICA("replica");
+
+        private final String text;
+
+        Kind(String text) {
+            this.text = text;
+        }
+
+        @Override
+        public String text() {
+            return text;
+        }
+    }
+
+    /** The reason for rejecting a request. */
+    enum Shed implements Label {
+        INFLIGHT("inflight"),
+        QUEUE_DELAY("queue_delay"),
+        DEADLINE("deadline"),
+        DRAINING("draining");
+
+        private final String text;
+
+        Shed(String text) {
+            this.text = text;
+        }
+
+        @Override
+        public String text() {
+            return text;
+        }
+    }
+}

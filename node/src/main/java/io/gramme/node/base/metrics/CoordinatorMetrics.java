@@ -1,0 +1,105 @@
+package io.gramme.node.base.metrics;
+
+/** Metrics of read and write coordination. */
+public interface CoordinatorMetrics {
+    /** Records nothing. */
+    CoordinatorMetrics NONE = new CoordinatorMetrics() {};
+
+    /**
+     * A request has completed, successfully or not.
+     *
+     * @param nanos its total duration on the monotonic clock
+     */
+    default void finished(Operation operation, Result result, long nanos) {}
+
+    /** A request did not reach its quorum. */
+    default void quorumMissed(Operation operation, Miss miss) {}
+
+    /** A read returned this many siblings; 0 for a tombstone or a missing key. */
+    default void siblings(int count) {}
+
+    /** A read sent the merged record to this many stale replicas. */
+    default void readRepaired(int replicas) {}
+
+    /** A request was forwarded to an owner, because this node does not own the key. */
+    default void forwarded() {}
+
+    /** A fallback coordinated a request, because no owner was reachable. */
+    default void coordinatedByFallback() {}
+
+    /** A replica request encountered a different epoch. */
+    default void staleRing() {}
+
+    /**
+     * A retry created no new version, because the record already had its request id.
+     *
+     * @param live whether the original version still exists, rather than having been overwritten
+     */
+    default void retried(boolean live) {}
+
+    /** Incoming data revealed that this node had lost state for a key, so its actor marker was invalidated. */
+    default void markerEnded() {}
+
+    /** A last-writer-wins record dropped a concurrent version. */
+    default void concurrentVersionDropped() {}
+
+    /** The requested operation. */
+    enum Operation implements Label {
+        GET("get"),
+        PUT("put"),
+        DELETE("delete");
+
+        private final String text;
+
+        Operation(String text) {
+            this.text = text;
+        }
+
+        @Override
+        public String text() {
+            return text;
+        }
+    }
+
+    /** The result of a request. */
+    enum Result implements Label {
+        OK("ok"),
+        NOT_FOUND("not_found"),
+        CONFLICT("conflict"),
+        QUORUM_FAILED("quorum_failed"),
+        TIMED_OUT("timed_out"),
+        OVERLOADED("overloaded"),
+        REFUSED("refused");
+
+        private final String text;
+
+        Result(String text) {
+            this.text = text;
+        }
+
+        @Override
+        public String text() {
+            return text;
+        }
+    }
+
+    /** The reason for missing a quorum. */
+    enum Miss implements Label {
+        NOT_ENOUGH_REPLICAS("not_enough_replicas"),
+        QUORUM_FAILED("quorum_failed"),
+        TIMEOUT("timeout"),
+        PRIMARIES_UNAVAILABLE("primaries_unavailable"),
+        STALE("stale");
+
+        private final String text;
+
+        Miss(String text) {
+            this.text = text;
+        }
+
+        @Override
+        public String text() {
+            return text;
+        }
+    }
+}

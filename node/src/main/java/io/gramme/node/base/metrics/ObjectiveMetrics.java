@@ -1,0 +1,49 @@
+package io.gramme.node.base.metrics;
+
+/** Metrics of the buckets' service level objectives. Thread-safe. */
+public interface ObjectiveMetrics {
+    /** Records nothing. */
+    ObjectiveMetrics NONE = (name, own) -> new OfBucket() {};
+
+    /**
+     * Returns a bucket's metrics; repeated calls return the same ones. Only a limited number of buckets get their own
+     * series.
+     *
+     * @param name the bucket's display name; empty for the buckets that are counted together
+     * @param own whether the bucket has its own objectives
+     */
+    OfBucket bucket(String name, boolean own);
+
+    /** The metrics of one bucket. */
+    interface OfBucket {
+        /**
+         * Sets the bucket's objectives.
+         *
+         * @param answered the required share of requests that are served
+         * @param inTime the required share of served requests that take at most {@code seconds}
+         */
+        default void objectives(double answered, double inTime, double seconds) {}
+
+        /** Counts a request towards an objective. */
+        default void counted(Objective objective, boolean missed) {}
+    }
+
+    /** A kind of service level objective. */
+    enum Objective implements Label {
+        /** Requests are served without a server error. */
+        AVAILABILITY("availability"),
+        /** Responses arrive in time. */
+        LATENCY("latency");
+
+        private final String text;
+
+        Objective(String text) {
+            this.text = text;
+        }
+
+        @Override
+        public String text() {
+            return text;
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package io.gramme.node.base.metrics;
+
+/** Metrics of purging. */
+public interface PurgeMetrics {
+    /** Records nothing. */
+    PurgeMetrics NONE = new PurgeMetrics() {};
+
+    /** Dead records were removed from every owner. */
+    default void purged(long records) {}
+
+    /** The version vectors of records were trimmed on every owner. */
+    default void trimmed(long records) {}
+
+    /** Dead records were deferred to a later round; {@code block} is the first obstacle found. */
+    default void blocked(Block block, long records) {}
+
+    /** Expired entries were removed from the purge ledger. */
+    default void forgotten(long entries) {}
+
+    /** Records from a restored disk were quarantined, because their keys may have been purged. */
+    default void behindHorizon(long records) {}
+
+    /** The obstacle that prevented a purge. */
+    enum Block implements Label {
+        OWNER_SILENT("owner_silent"),
+        OWNER_DIFFERS("owner_differs"),
+        OWNER_NOT_NOW("owner_not_now"),
+        MEMBER_SILENT("member_silent"),
+        HINTS_KEPT("hints_kept"),
+        DATA_UNPUSHED("data_unpushed");
+
+        private final String text;
+
+        Block(String text) {
+            this.text = text;
+        }
+
+        @Override
+        public String text() {
+            return text;
+        }
+    }
+}

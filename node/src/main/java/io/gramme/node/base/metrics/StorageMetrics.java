@@ -1,0 +1,82 @@
+package io.gramme.node.base.metrics;
+
+/** Metrics of the storage engine. */
+public interface StorageMetrics {
+    /** Records nothing. */
+    StorageMetrics NONE = new StorageMetrics() {};
+
+    /**
+     * The log was fsynced.
+     *
+     * @param nanos the duration of the fsync
+     * @param records the number of records that it made durable
+     * @param bytes their size in the log
+     */
+    default void synced(long nanos, int records, long bytes) {}
+
+    /**
+     * A read accessed the log or the index.
+     *
+     * @param nanos its duration
+     */
+    default void read(long nanos) {}
+
+    /** Compaction has read and rewritten this many bytes. */
+    default void compacted(long bytesRead, long bytesWritten) {}
+
+    /** A flush or a merge built a sorted run with this many entries. */
+    default void runBuilt(long entries, long nanos) {}
+
+    /** A record or page could not be read. */
+    default void unreadable() {}
+
+    /** A write was refused. */
+    default void refused(Refusal refusal) {}
+
+    /** Sets whether the disk is too full for new values. */
+    default void full(boolean now) {}
+
+    /** Sets the current disk usage of one kind. */
+    default void stored(Kind kind, long bytes) {}
+
+    /** Sets the current number of keys in the index. */
+    default void keys(long keys) {}
+
+    /** The reason for refusing a write. */
+    enum Refusal implements Label {
+        DISK_FULL("disk_full"),
+        QUEUE_FULL("queue_full");
+
+        private final String text;
+
+        Refusal(String text) {
+            this.text = text;
+        }
+
+        @Override
+        public String text() {
+            return text;
+        }
+    }
+
+    /** A category of disk space. */
+    enum Kind implements Label {
+        /** Log segments that hold live records. */
+        LOG_LIVE("log_live"),
+        /** Space that compaction would free. */
+        LOG_DEAD("log_dead"),
+        INDEX("index"),
+        FREE("free");
+
+        private final String text;
+
+        Kind(String text) {
+            this.text = text;
+        }
+
+        @Override
+        public String text() {
+            return text;
+        }
+    }
+}

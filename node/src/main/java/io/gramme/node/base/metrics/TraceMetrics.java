@@ -1,0 +1,13 @@
+package io.gramme.node.base.metrics;
+
+/** Metrics of span export. Thread-safe. */
+public interface TraceMetrics {
+    /** Records nothing. */
+    TraceMetrics NONE = new TraceMetrics() {};
+
+    /** The collector accepted spans. */
+    default void sent(int spans) {}
+
+    /** Spans were dropped, because the queue was full or the export failed. */
+    default void dropped(int spans) {}
+}

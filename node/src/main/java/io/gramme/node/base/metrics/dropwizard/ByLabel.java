@@ -1,0 +1,26 @@
+package io.gramme.node.base.metrics.dropwizard;
+
+import io.gramme.node.base.metrics.Label;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.function.Function;
+
+/** Holds one metric for each value of a family's only label. */
+final class ByLabel<E extends Enum<E> & Label, M> {
+    private final Map<E, M> metrics;
+
+    ByLabel(Class<E> label, Function<String, M> make) {
+        this.metrics = new EnumMap<>(label);
+        for (E value : label.getEnumConstants()) {
+            metrics.put(value, make.apply(value.text()));
+        }
+    }
+
+    M of(E value) {
+        M metric = metrics.get(value);
+        if (metric == null) {
+            throw new IllegalStateException("no metric for " + value);
+        }
+        return metric;
+    }
+}

@@ -1,0 +1,279 @@
+package io.gramme.node.base.metrics.dropwizard;
+
+import java.util.List;
+
+/** Declares every metric of a node, in the order of the reference page. */
+final class Families {
+    static final Family BUILD =
+            Family.gauge("gramme_build_info", "Always 1; the labels identify the build.", "version", "commit");
+
+    static final Family HTTP_REQUESTS = Family.counter(
+            "gramme_http_requests_total",
+            "Completed requests; the code is 0 if no response was sent.",
+            "route",
+            "method",
+            "code");
+    static final Family HTTP_SECONDS = Family.seconds(
+            "gramme_http_request_duration_seconds",
+            "Time from the arrival of a request's headers to the end of its response.",
+            "route",
+            "method");
+    static final Family HTTP_CONNECTIONS =
+            Family.gauge("gramme_http_connections", "Open connections to the data and admin ports.");
+    static final Family CERTIFICATE = Family.gauge(
+            "gramme_tls_certificate_remaining_seconds",
+            "Time until the server certificate expires; present only with TLS.");
+
+    static final Family COORDINATOR_SECONDS =
+            Family.seconds("gramme_coordinator_seconds", "Time to coordinate a request.", "op", "result");
+    static final Family OBJECTIVE_REQUESTS = Family.counter(
+            "gramme_objective_requests_total",
+            "Requests that count towards a bucket's objective; for latency, only served single-key requests.",
+            "bucket",
+            "objective");
+    static final Family OBJECTIVE_MISSED = Family.counter(
+            "gramme_objective_missed_total",
+            "Requests that missed the objective: they failed (status 5xx) or exceeded the bucket's latency.",
+            "bucket",
+            "objective");
+    static final Family OBJECTIVE_RATIO = Family.gauge(
+            "gramme_objective_ratio", "Share of requests that must meet the objective.", "bucket", "objective");
+    static final Family OBJECTIVE_SECONDS =
+            Family.gauge("gramme_objective_seconds", "Latency threshold of the bucket's objective.", "bucket");
+
+    static final Family QUORUM_FAILURES =
+            Family.counter("gramme_quorum_failures_total", "Requests that missed their quorum.", "op", "reason");
+    static final Family SIBLINGS = Family.numbers("gramme_siblings", "Siblings returned by reads.");
+    static final Family READ_REPAIRS =
+            Family.counter("gramme_read_repairs_total", "Stale replicas updated by read repair.");
+    static final Family FORWARDS = Family.counter("gramme_forwards_total", "Requests forwarded to an owner.");
+    static final Family FALLBACK_COORDINATIONS = Family.counter(
+            "gramme_fallback_coordinations_total",
+            "Requests coordinated by a fallback because no owner was reachable.");
+    static final Family STALE_RING =
+            Family.counter("gramme_stale_ring_total", "Replica requests that encountered a different ring epoch.");
+    static final Family RETRIES = Family.counter(
+            "gramme_retries_total",
+            "Retried writes that created no new version, by whether the original version is still live.",
+            "version");
+    static final Family MARKERS_ENDED = Family.counter(
+            "gramme_markers_ended_total", "Actor markers invalidated because this node had lost state for the key.");
+    static final Family LWW_DROPPED =
+            Family.counter("gramme_lww_dropped_total", "Concurrent versions dropped by records with siblings=lww.");
+
+    static final Family INFLIGHT = Family.gauge("gramme_inflight", "Requests in flight.", "kind");
+    static final Family SHED = Family.counter("gramme_shed_total", "Requests rejected by admission control.", "reason");
+    static final Family INFLIGHT_LIMIT =
+            Family.gauge("gramme_inflight_limit", "Current limit on concurrent requests per shard.");
+
+    static final Family FSYNC_SECONDS = Family.seconds("gramme_log_fsync_seconds", "Duration of an fsync of the log.");
+    static final Family SYNCED_RECORDS =
+            Family.numbers("gramme_log_fsync_records", "Records that one fsync made durable.");
+    static final Family LOG_BYTES = Family.counter("gramme_log_written_bytes_total", "Bytes made durable in the log.");
+    static final Family READ_SECONDS =
+            Family.seconds("gramme_storage_read_seconds", "Duration of a read from the store.");
+    static final Family COMPACTION_BYTES =
+            Family.counter("gramme_compaction_bytes_total", "Bytes that compaction has read or written.", "direction");
+    static final Family RUN_SECONDS =
+            Family.seconds("gramme_index_run_build_seconds", "Time to build a sorted run of the index.");
+    static final Family RUN_ENTRIES =
+            Family.counter("gramme_index_run_entries_total", "Entries written to sorted runs of the index.");
+    static final Family STORAGE_ERRORS =
+            Family.counter("gramme_storage_errors_total", "Records and pages that could not be read.");
+    static final Family STORAGE_REFUSED =
+            Family.counter("gramme_storage_refused_total", "Writes the store refused.", "reason");
+    static final Family STORAGE_FULL =
+            Family.gauge("gramme_storage_full", "1 while the disk is too full for new values, otherwise 0.");
+
+    static final Family STORAGE_BYTES = Family.gauge("gramme_storage_bytes", "Disk space by kind.", "kind");
+    static final Family STORAGE_KEYS = Family.gauge("gramme_storage_keys", "Keys in the index.");
+
+    static final Family HINTS_PENDING = Family.gauge("gramme_hints_pending", "Hints awaiting delivery.");
+    static final Family HINTS_BYTES =
+            Family.gauge("gramme_hints_pending_bytes", "Size of the hints awaiting delivery.");
+    static final Family HINTS_OLDEST =
+            Family.gauge("gramme_hints_oldest_seconds", "Age of the oldest pending hint, accurate to a minute.");
+    static final Family HINTS_REPLAYED = Family.counter("gramme_hints_replayed_total", "Hints delivered.");
+    static final Family HINTS_DROPPED =
+            Family.counter("gramme_hints_dropped_total", "Hints dropped undelivered.", "reason");
+    static final Family HINTS_REFUSED = Family.counter(
+            "gramme_hints_refused_total", "Hints refused because the store is full of hints that must not be dropped.");
+
+    static final Family SPANS_SENT =
+            Family.counter("gramme_trace_spans_sent_total", "Spans accepted by the trace collector.");
+    static final Family SPANS_DROPPED = Family.counter(
+            "gramme_trace_spans_dropped_total", "Spans dropped because the export failed or the queue was full.");
+
+    static final Family EXCHANGE_SECONDS =
+            Family.seconds("gramme_antientropy_exchange_seconds", "Duration of an exchange with a peer.", "outcome");
+    static final Family KEYS_REPAIRED =
+            Family.counter("gramme_antientropy_keys_repaired_total", "Keys that differed and were merged.");
+    static final Family REPAIR_BYTES =
+            Family.counter("gramme_antientropy_sent_bytes_total", "Bytes sent to compare and repair.");
+    static final Family PARTITIONS_DUE = Family.gauge(
+            "gramme_antientropy_partitions_due",
+            "Partitions due for an exchange ahead of schedule, counted once per peer.");
+    static final Family TREE_DRIFT = Family.counter(
+            "gramme_antientropy_tree_drift_total",
+            "Merkle tree leaves that did not match the store, which indicates a bug.");
+    static final Family DAMAGED_RECORDS =
+            Family.counter("gramme_antientropy_damaged_records_total", "Records that a check found to be unreadable.");
+    static final Family RESCUED_RECORDS = Family.counter(
+            "gramme_antientropy_rescued_records_total", "Unreadable records restored from the other owners.");
+    static final Family UNTRUSTED = Family.gauge(
+            "gramme_antientropy_partitions_untrusted",
+            "Partitions that are untrusted on this node until they are repaired.");
+
+    static final Family PURGED =
+            Family.counter("gramme_purged_total", "Dead records that this node confirmed as purged from every owner.");
+    static final Family CLOCKS_TRIMMED = Family.counter(
+            "gramme_clocks_trimmed_total", "Version vectors that this node confirmed as trimmed on every owner.");
+    static final Family PURGES_BLOCKED = Family.counter(
+            "gramme_purges_blocked_total",
+            "Dead records deferred to a later purge round, by the first obstacle.",
+            "block");
+    static final Family LEDGER_FORGOTTEN =
+            Family.counter("gramme_purge_ledger_forgotten_total", "Expired entries removed from the purge ledger.");
+    static final Family FENCED = Family.counter(
+            "gramme_fenced_total", "Records from restored disks quarantined because they may have been purged.");
+
+    static final Family BACKGROUND_BYTES =
+            Family.counter("gramme_background_bytes_total", "Bytes granted by the background budget.", "task");
+    static final Family BACKGROUND_WAIT = Family.seconds(
+            "gramme_background_wait_seconds", "Time that background work waited for its budget.", "task");
+    static final Family BACKGROUND_BUDGET =
+            Family.gauge("gramme_background_budget_bytes_per_second", "Current budget for all background work.");
+
+    static final Family MEMBERS =
+            Family.gauge("gramme_gossip_members", "Members by state, including this node.", "state");
+    static final Family PARTITIONS = Family.gauge(
+            "gramme_ring_partitions",
+            "Partitions by whether all of their owners, a majority, or fewer are up.",
+            "state");
+    static final Family TROUBLES = Family.gauge(
+            "gramme_member_trouble",
+            "1 for each current problem that this node sees on a member; absent if the cluster is healthy.",
+            "member",
+            "reason");
+    static final Family PROBES_FAILED = Family.counter(
+            "gramme_gossip_probes_failed_total", "Probes that received neither a direct nor an indirect response.");
+    static final Family REFUTATIONS =
+            Family.counter("gramme_gossip_refutations_total", "Suspicions about this node that it refuted.");
+    static final Family PACKETS_REFUSED = Family.counter(
+            "gramme_gossip_packets_refused_total",
+            "Packets rejected as malformed, wrongly signed or from another cluster.");
+    static final Family HEALTH_SCORE =
+            Family.gauge("gramme_gossip_health_score", "Lifeguard's local health score; 0 is healthy.");
+    static final Family CLOCK_SKEW =
+            Family.gauge("gramme_clock_skew_seconds", "Largest clock difference to a live peer.");
+    static final Family EPOCH = Family.gauge("gramme_ring_epoch", "Newest decided ring version known to this node.");
+
+    static final Family PEER_CONNECTIONS = Family.gauge("gramme_peer_connections", "Open connections to peers.");
+    static final Family HELLOS_REFUSED =
+            Family.counter("gramme_peer_hellos_refused_total", "Peer handshakes that were refused.", "verdict");
+    static final Family PEER_FAULTS = Family.counter(
+            "gramme_peer_faults_total", "Broken streams, malformed messages and oversized datagrams.", "kind");
+    static final Family PEER_OVERLOADED =
+            Family.counter("gramme_peer_overloaded_total", "Requests not sent because the peer's queue was full.");
+    static final Family PEER_BYTES =
+            Family.counter("gramme_peer_bytes_total", "Bytes exchanged with peers.", "direction");
+    static final Family PEER_WRITES = Family.counter("gramme_peer_writes_total", "Writes of batched frames.");
+
+    static final Family JVM_MEMORY_USED = Family.gauge("jvm_memory_used_bytes", "Memory in use.", "area");
+    static final Family JVM_MEMORY_COMMITTED =
+            Family.gauge("jvm_memory_committed_bytes", "Memory obtained from the operating system.", "area");
+    static final Family JVM_MEMORY_MAX =
+            Family.gauge("jvm_memory_max_bytes", "Maximum memory; -1 if unbounded.", "area");
+    static final Family JVM_BUFFERS =
+            Family.gauge("jvm_buffer_pool_used_bytes", "Memory used by direct and mapped buffers.", "pool");
+    static final Family JVM_GC_COUNT = Family.counter("jvm_gc_collections_total", "Garbage collections.", "gc");
+    static final Family JVM_GC_SECONDS =
+            Family.counter("jvm_gc_seconds_total", "Time spent in garbage collection.", "gc");
+    static final Family JVM_THREADS = Family.gauge("jvm_threads", "Live threads.");
+    static final Family JVM_UPTIME = Family.gauge("jvm_uptime_seconds", "Time since the process started.");
+
+    static final List<Family> ALL = List.of(
+            BUILD,
+            HTTP_REQUESTS,
+            HTTP_SECONDS,
+            HTTP_CONNECTIONS,
+            CERTIFICATE,
+            COORDINATOR_SECONDS,
+            OBJECTIVE_REQUESTS,
+            OBJECTIVE_MISSED,
+            OBJECTIVE_RATIO,
+            OBJECTIVE_SECONDS,
+            QUORUM_FAILURES,
+            SIBLINGS,
+            READ_REPAIRS,
+            FORWARDS,
+            FALLBACK_COORDINATIONS,
+            STALE_RING,
+            RETRIES,
+            MARKERS_ENDED,
+            LWW_DROPPED,
+            INFLIGHT,
+            SHED,
+            INFLIGHT_LIMIT,
+            FSYNC_SECONDS,
+            SYNCED_RECORDS,
+            LOG_BYTES,
+            READ_SECONDS,
+            COMPACTION_BYTES,
+            RUN_SECONDS,
+            RUN_ENTRIES,
+            STORAGE_ERRORS,
+            STORAGE_REFUSED,
+            STORAGE_BYTES,
+            STORAGE_FULL,
+            STORAGE_KEYS,
+            HINTS_PENDING,
+            HINTS_BYTES,
+            HINTS_OLDEST,
+            HINTS_REPLAYED,
+            HINTS_DROPPED,
+            HINTS_REFUSED,
+            SPANS_SENT,
+            SPANS_DROPPED,
+            EXCHANGE_SECONDS,
+            KEYS_REPAIRED,
+            REPAIR_BYTES,
+            PARTITIONS_DUE,
+            TREE_DRIFT,
+            DAMAGED_RECORDS,
+            RESCUED_RECORDS,
+            UNTRUSTED,
+            PURGED,
+            CLOCKS_TRIMMED,
+            PURGES_BLOCKED,
+            LEDGER_FORGOTTEN,
+            FENCED,
+            BACKGROUND_BYTES,
+            BACKGROUND_WAIT,
+            BACKGROUND_BUDGET,
+            MEMBERS,
+            TROUBLES,
+            PARTITIONS,
+            PROBES_FAILED,
+            REFUTATIONS,
+            PACKETS_REFUSED,
+            HEALTH_SCORE,
+            CLOCK_SKEW,
+            EPOCH,
+            PEER_CONNECTIONS,
+            HELLOS_REFUSED,
+            PEER_FAULTS,
+            PEER_OVERLOADED,
+            PEER_BYTES,
+            PEER_WRITES,
+            JVM_MEMORY_USED,
+            JVM_MEMORY_COMMITTED,
+            JVM_MEMORY_MAX,
+            JVM_BUFFERS,
+            JVM_GC_COUNT,
+            JVM_GC_SECONDS,
+            JVM_THREADS,
+            JVM_UPTIME);
+
+    private Families() {}
+}

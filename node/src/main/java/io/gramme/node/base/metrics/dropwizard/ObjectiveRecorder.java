@@ -1,0 +1,70 @@
+package io.gramme.node.base.metrics.dropwizard;
+
+import com.codahale.metrics.Counter;
+import io.gramme.node.base.metrics.ObjectiveMetrics;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * Records objective metrics. The first {@link #MOST_BUCKETS} buckets used get their own series, as do that many more
+ * with their own objectives. The rest, and any bucket of that name, are counted as {@link #OTHERS}.
+ */
+final class ObjectiveRecorder implements ObjectiveMetrics {
+    static final int MOST_BUCKETS = 50;
+    static final String OTHERS = "other";
+
+    private final Instruments instruments;
+    private final Map<String, Series> series = new ConcurrentHashMap<>();
+
+    ObjectiveRecorder(Instruments instruments) {
+        this.instruments = instruments;
+    }
+
+    @Override
+    public OfBucket bucket(String name, boolean own) {
+        Series known = series.get(name);
+        if (known != null) {
+            return known;
+        }
+        int named = series.size() - (series.containsKey(OTHERS) ? 1 : 0);
+        boolean hasRoom = named < (own ? 2 * MOST_BUCKETS : MOST_BUCKETS);
+        return series.computeIfAbsent(name.isEmpty() || !hasRoom ? OTHERS : name, Series::new);
+    }
+
+    /** A bucket's objectives. */
+    private record ObjectiveTargets(double answered, double inTime, double seconds) {}
+
+    private final class Series implements OfBucket {
+        private final ByLabel<Objective, Counter> requests;
+        private final ByLabel<Objective, Counter> missed;
+        private volatile ObjectiveTargets asked = new ObjectiveTargets(0, 0, 0);
+
+        Series(String bucket) {
+            requests = new ByLabel<>(
+                    Objective.class, each -> instruments.counter(Families.OBJECTIVE_REQUESTS, bucket, each));
+            missed = new ByLabel<>(
+                    Objective.class, each -> instruments.counter(Families.OBJECTIVE_MISSED, bucket, each));
+            gauge(Families.OBJECTIVE_RATIO, ObjectiveTargets::answered, bucket, Objective.AVAILABILITY.text());
+            gauge(Families.OBJECTIVE_RATIO, ObjectiveTargets::inTime, bucket, Objective.LATENCY.text());
+            gauge(Families.OBJECTIVE_SECONDS, ObjectiveTargets::seconds, bucket);
+        }
+
+        private void gauge(Family family, ToDoubleFunction<ObjectiveTargets> figure, String... labels) {
+            instruments.gauge(family, () -> figure.applyAsDouble(asked), labels);
+        }
+
+        @Override
+        public void objectives(double answered, double inTime, double seconds) {
+            asked = new ObjectiveTargets(answered, inTime, seconds);
+        }
+
+        @Override
+        public void counted(Objective objective, boolean isMissed) {
+            requests.of(objective).inc();
+            if (isMissed) {
+                missed.of(objective).inc();
+            }
+        }
+    }
+}

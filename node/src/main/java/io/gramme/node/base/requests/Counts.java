@@ -1,0 +1,60 @@
+package io.gramme.node.base.requests;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Approximate request counts by item.
+ *
+ * @param items the items that are tracked individually
+ * @param total the number of requests for all items
+ * @param others an upper bound on the requests for any untracked item
+ */
+public record Counts<T>(Map<T, Count> items, long total, long others) {
+    /**
+     * The counts of one item since tracking began.
+     *
+     * @param error an upper bound on the requests before tracking began
+     * @param bytes the size of the values read and written
+     */
+    public record Count(long reads, long writes, long error, long bytes) {
+        public long requests() {
+            return reads + writes;
+        }
+
+        private Count and(Count other) {
+            return new Count(reads + other.reads, writes + other.writes, error + other.error, bytes + other.bytes);
+        }
+    }
+
+    static <T> Counts<T> none() {
+        return new Counts<>(Map.of(), 0, 0);
+    }
+
+    /** Merges counts that may overlap. If one side does not track an item, its bound is added to the error. */
+    Counts<T> and(Counts<T> other) {
+        Map<T, Count> all = new HashMap<>();
+        Count here = new Count(0, 0, others, 0);
+        Count there = new Count(0, 0, other.others, 0);
+        items.forEach((item, count) -> all.put(item, count.and(other.items.getOrDefault(item, there))));
+        other.items.forEach((item, count) -> all.computeIfAbsent(item, missing -> count.and(here)));
+        return new Counts<>(all, total + other.total, others + other.others);
+    }
+
+    /** Merges counts of disjoint sets of items. */
+    Counts<T> beside(Counts<T> other) {
+        Map<T, Count> all = new HashMap<>(items);
+        all.putAll(other.items);
+        return new Counts<>(all, total + other.total, Math.max(others, other.others));
+    }
+
+    /** Returns the first {@code limit} items in the given order. */
+    public List<Map.Entry<T, Count>> top(int limit, Comparator<Count> order) {
+        return items.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue(order))
+                .limit(limit)
+                .toList();
+    }
+}

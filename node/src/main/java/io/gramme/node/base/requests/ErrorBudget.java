@@ -1,0 +1,32 @@
+package io.gramme.node.base.requests;
+
+/**
+ * The error budget of one objective over the last 30 days and the last hour.
+ *
+ * @param allowed the share of requests that may miss the objective
+ */
+public record ErrorBudget(double allowed, long requests, long missed, long hourRequests, long hourMissed) {
+    /** Returns the remaining error budget: 1 if untouched, 0 if used up, negative if exceeded. */
+    public double left() {
+        return 1 - pace(requests, missed);
+    }
+
+    /** Returns the burn rate of the last hour. At 1, the budget lasts exactly its period. */
+    public double burnRate() {
+        return pace(hourRequests, hourMissed);
+    }
+
+    private double pace(long all, long bad) {
+        return bad == 0 ? 0 : bad / (all * allowed);
+    }
+
+    /** Combines the counts of two event loops. */
+    ErrorBudget and(ErrorBudget other) {
+        return new ErrorBudget(
+                allowed,
+                requests + other.requests,
+                missed + other.missed,
+                hourRequests + other.hourRequests,
+                hourMissed + other.hourMissed);
+    }
+}

@@ -1,0 +1,139 @@
+package io.gramme.node.base.requests;
+
+import io.gramme.node.base.metrics.ObjectiveMetrics;
+import io.gramme.node.base.metrics.ObjectiveMetrics.Objective;
+import io.gramme.node.base.requests.RecentRequests.Bucket;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Tracks one event loop's requests against each bucket's objectives. Confined to that loop. */
+public final class ObjectiveTracker {
+    /** The number of buckets tracked individually. Twice as many are allowed if they have their own objectives. */
+    static final int MOST = 50;
+    /** Stands for all remaining buckets; no real bucket has an empty name. */
+    static final Bucket OTHERS = new Bucket(new byte[0]);
+
+    private final ServiceLevels levels;
+    private final ObjectiveMetrics metrics;
+    private final Map<Bucket, Served> all = new HashMap<>();
+    private @Nullable Served latest;
+
+    ObjectiveTracker(ServiceLevels levels, ObjectiveMetrics metrics) {
+        this.levels = levels;
+        this.metrics = metrics;
+    }
+
+    /**
+     * One bucket's error budgets.
+     *
+     * @param level the bucket's latest objectives
+     */
+    public record BucketBudgets(ServiceLevel level, Map<Objective, ErrorBudget> budgets) {
+        BucketBudgets and(BucketBudgets other) {
+            Map<Objective, ErrorBudget> both = new EnumMap<>(budgets);
+            other.budgets.forEach((objective, budget) -> both.merge(objective, budget, ErrorBudget::and));
+            return new BucketBudgets(level, both);
+        }
+    }
+
+    /** The counts for one objective. */
+    private record ObjectiveWindows(Tally month, Tally hour) {
+        ObjectiveWindows() {
+            this(new Tally(TimeUnit.DAYS.toNanos(1), 30), new Tally(TimeUnit.MINUTES.toNanos(5), 12));
+        }
+
+        ErrorBudget budget(double allowed, long nowNanos) {
+            return new ErrorBudget(
+                    allowed,
+                    month.requests(nowNanos),
+                    month.missed(nowNanos),
+                    hour.requests(nowNanos),
+                    hour.missed(nowNanos));
+        }
+    }
+
+    private static final class Served {
+        final Bucket bucket;
+        final ObjectiveWindows answered = new ObjectiveWindows();
+        final ObjectiveWindows inTime = new ObjectiveWindows();
+
+        private ObjectiveMetrics.OfBucket metrics;
+        private @Nullable ServiceLevel level;
+
+        Served(Bucket bucket, ObjectiveMetrics.OfBucket metrics) {
+            this.bucket = bucket;
+            this.metrics = metrics;
+        }
+
+        void count(Objective objective, boolean missed, long nowNanos) {
+            ObjectiveWindows lately = objective == Objective.AVAILABILITY ? answered : inTime;
+            lately.month().count(missed, nowNanos);
+            lately.hour().count(missed, nowNanos);
+            metrics.counted(objective, missed);
+        }
+
+        BucketBudgets standing(ServiceLevel promised, long nowNanos) {
+            Map<Objective, ErrorBudget> budgets = new EnumMap<>(Objective.class);
+            budgets.put(Objective.AVAILABILITY, answered.budget(promised.allowed(Objective.AVAILABILITY), nowNanos));
+            budgets.put(Objective.LATENCY, inTime.budget(promised.allowed(Objective.LATENCY), nowNanos));
+            return new BucketBudgets(promised, budgets);
+        }
+    }
+
+    /** @param nanos the request's duration; negative if no latency objective applies */
+    void served(byte[] bucket, boolean answered, long nanos, long nowNanos) {
+        ServiceLevel level = levels.of(bucket);
+        Served served = latest;
+        if (served == null || !Arrays.equals(served.bucket.name(), bucket)) {
+            served = of(new Bucket(bucket), level);
+            latest = served;
+        }
+        promise(served, served.bucket.equals(OTHERS) ? levels.standard() : level);
+        served.count(Objective.AVAILABILITY, !answered, nowNanos);
+        if (answered && nanos >= 0) {
+            served.count(Objective.LATENCY, nanos > level.latencyNanos(), nowNanos);
+        }
+    }
+
+    private void promise(Served served, ServiceLevel now) {
+        if (!now.equals(served.level)) {
+            served.level = now;
+            // A bucket that has gained its own objectives may now get its own series.
+            served.metrics = metrics(served.bucket, now);
+            served.metrics.objectives(
+                    now.ratio(Objective.AVAILABILITY), now.ratio(Objective.LATENCY), now.latencyNanos() / 1e9);
+        }
+    }
+
+    private Served of(Bucket bucket, ServiceLevel level) {
+        Served known = all.get(bucket);
+        if (known != null) {
+            return known;
+        }
+        int named = all.size() - (all.containsKey(OTHERS) ? 1 : 0);
+        boolean hasRoom = named < (level.own() ? 2 * MOST : MOST);
+        return all.computeIfAbsent(hasRoom ? bucket : OTHERS, name -> new Served(name, metrics(name, level)));
+    }
+
+    private ObjectiveMetrics.OfBucket metrics(Bucket bucket, ServiceLevel level) {
+        String text = new String(bucket.name(), StandardCharsets.UTF_8);
+        boolean isText = text.indexOf('\uFFFD') < 0;
+        return metrics.bucket(isText ? text : "0x" + HexFormat.of().formatHex(bucket.name()), level.own());
+    }
+
+    /** Returns the results by bucket; untracked buckets are combined under {@link #OTHERS}. */
+    Map<Bucket, BucketBudgets> standings(long nowNanos) {
+        Map<Bucket, BucketBudgets> standings = new HashMap<>();
+        all.forEach((bucket, served) -> {
+            ServiceLevel level = bucket.equals(OTHERS) ? levels.standard() : levels.of(bucket.name());
+            standings.put(bucket, served.standing(level, nowNanos));
+        });
+        return standings;
+    }
+}

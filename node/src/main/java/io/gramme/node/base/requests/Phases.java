@@ -1,0 +1,204 @@
+package io.gramme.node.base.requests;
+
+import io.gramme.node.base.traces.OpenSpan;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The timeline of one single-key request. The receiver of the request creates it and passes it to the
+ * coordinator, which records its start time and each replica's request and response. The creator reads it once the
+ * result is back. Only one event loop uses it at a time, so it needs no lock; responses that arrive after the result
+ * do not change it.
+ *
+ * <pre>
+ * arrived ----- given ------ begun ---------------- reached ----- (answered)
+ *   | receiving   | queued for | replicas in parallel,  | returning to the original
+ *   | the body    | the key's  | each with a request    | event loop, and building
+ *   |             | event loop | and a response time    | the response
+ * </pre>
+ *
+ * <p>It costs about 60 bytes, plus 50 per replica, and some extra clock reads. All times are nanoseconds on this
+ * node's monotonic clock.
+ *
+ * <p>A traced request also has a span. Each replica request becomes a child span when its response arrives, even
+ * after the result.
+ */
+public final class Phases {
+    /** The time of an event that has not happened yet. */
+    public static final long NOT_YET = Long.MIN_VALUE;
+
+    private final long arrivedNanos;
+    private final long givenNanos;
+    private final @Nullable OpenSpan span;
+    private long begunNanos = NOT_YET;
+    private long reachedNanos = NOT_YET;
+    private @Nullable PendingReplicaRequest newest;
+
+    /**
+     * @param arrivedNanos when the request's headers arrived
+     * @param givenNanos when the complete request was handed to the coordinator
+     */
+    public Phases(long arrivedNanos, long givenNanos) {
+        this(arrivedNanos, givenNanos, null);
+    }
+
+    /** @param span the span of the coordination, or {@code null} if the request is not traced */
+    public Phases(long arrivedNanos, long givenNanos, @Nullable OpenSpan span) {
+        this.arrivedNanos = arrivedNanos;
+        this.givenNanos = givenNanos;
+        this.span = span;
+    }
+
+    /** Creates a timeline that is never read. */
+    public Phases() {
+        this(NOT_YET, NOT_YET);
+    }
+
+    /** The kind of request sent to a replica. */
+    public enum ReplicaAction {
+        /** A read from an owner. */
+        READ("read"),
+        /** A read of a fallback's hints, in place of an unresponsive or unreachable owner. */
+        READ_HINT("read-hint"),
+        /** A write to an owner, which acknowledges it after its fsync. */
+        WRITE("write"),
+        /** A write to a fallback, which stores it as a hint. */
+        WRITE_HINT("write-hint"),
+        /** A write forwarded to another coordinator, because this node cannot coordinate it. */
+        FORWARD("forward"),
+        /** A read repair of a stale owner. */
+        REPAIR("repair");
+
+        private final String text;
+
+        ReplicaAction(String text) {
+            this.text = text;
+        }
+
+        public String text() {
+            return text;
+        }
+    }
+
+    /**
+     * One replica request. This node's own copy is treated like any other replica.
+     *
+     * @param node the replica's name
+     * @param askedNanos when the request was sent
+     * @param answeredNanos when the response arrived, or {@link #NOT_YET} if none arrived before the result
+     * @param failure the reason for a failure in two or three words, or {@code null}
+     */
+    public record Replica(
+            ReplicaAction deed,
+            String node,
+            long askedNanos,
+            long answeredNanos,
+            @Nullable String failure) {}
+
+    /** Records that the coordinator has started, on the key's event loop. */
+    public void begun(long nowNanos) {
+        begunNanos = nowNanos;
+    }
+
+    /** Records that the coordinator has reached R or W, or has given up. */
+    public void reached(long nowNanos) {
+        reachedNanos = nowNanos;
+    }
+
+    /** Returns the span of the coordination, or {@code null} if the request is not traced. */
+    public @Nullable OpenSpan span() {
+        return span;
+    }
+
+    private boolean isOver() {
+        return reachedNanos != NOT_YET;
+    }
+
+    /** Records a replica request. The caller reports its outcome on the returned object. */
+    public PendingReplicaRequest ask(ReplicaAction deed, String node, long nowNanos) {
+        PendingReplicaRequest asked = new PendingReplicaRequest(this, deed, node, nowNanos);
+        if (!isOver()) {
+            asked.before = newest;
+            newest = asked;
+        }
+        return asked;
+    }
+
+    /** A pending replica request. Confined to the coordinator's event loop. */
+    public static final class PendingReplicaRequest {
+        private final Phases phases;
+        private final ReplicaAction deed;
+        private final String node;
+        private final long askedNanos;
+        private final @Nullable OpenSpan span;
+        private long answeredNanos = NOT_YET;
+        private @Nullable String failure;
+        private @Nullable PendingReplicaRequest before;
+
+        private PendingReplicaRequest(Phases phases, ReplicaAction deed, String node, long askedNanos) {
+            this.phases = phases;
+            this.deed = deed;
+            this.node = node;
+            this.askedNanos = askedNanos;
+            OpenSpan whole = phases.span;
+            this.span = whole == null ? null : whole.ask(node);
+        }
+
+        /** Returns the span of this replica request, or {@code null} if it is not traced. */
+        public @Nullable OpenSpan span() {
+            return span;
+        }
+
+        /** Records a successful response. */
+        public void answered(long nowNanos) {
+            end(nowNanos, null);
+        }
+
+        /** @param why the reason in two or three words */
+        public void failed(long nowNanos, String why) {
+            end(nowNanos, why);
+        }
+
+        private void end(long nowNanos, @Nullable String why) {
+            if (!phases.isOver()) {
+                answeredNanos = nowNanos;
+                failure = why;
+            }
+            OpenSpan own = span;
+            if (own != null) {
+                own.end(deed.text() + " " + node, askedNanos, nowNanos, Map.of("gramme.replica", node), why);
+            }
+        }
+    }
+
+    public long arrivedNanos() {
+        return arrivedNanos;
+    }
+
+    public long givenNanos() {
+        return givenNanos;
+    }
+
+    /** Returns {@link #NOT_YET} if no coordinator has started the request. */
+    public long begunNanos() {
+        return begunNanos;
+    }
+
+    /** Returns {@link #NOT_YET} until there is a result. */
+    public long reachedNanos() {
+        return reachedNanos;
+    }
+
+    /** Returns the replica requests that were sent before the result, in order. */
+    public List<Replica> replicas() {
+        List<Replica> replicas = new ArrayList<>();
+        for (PendingReplicaRequest one = newest; one != null; one = one.before) {
+            replicas.add(new Replica(one.deed, one.node, one.askedNanos, one.answeredNanos, one.failure));
+        }
+        Collections.reverse(replicas);
+        return replicas;
+    }
+}

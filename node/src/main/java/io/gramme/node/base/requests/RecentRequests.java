@@ -1,0 +1,107 @@
+package io.gramme.node.base.requests;
+
+import io.gramme.node.base.metrics.ObjectiveMetrics;
+import io.gramme.ring.Key;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+
+/** One shard's statistics of recent requests. Confined to the shard's event loop. */
+public final class RecentRequests {
+    private static final int KEYS = 256;
+    private static final int BUCKETS = 64;
+    private static final byte[] NOTHING = {};
+
+    private final Slowest<SlowRequest> slow = new Slowest<>();
+    private final TopList<Key> keys = new TopList<>(KEYS);
+    private final TopList<Bucket> buckets = new TopList<>(BUCKETS);
+    private final ObjectiveTracker served;
+    private Bucket latest = new Bucket(NOTHING);
+
+    /** @param levels the buckets' objectives */
+    public RecentRequests(ServiceLevels levels, ObjectiveMetrics metrics) {
+        served = new ObjectiveTracker(levels, metrics);
+    }
+
+    /** A bucket name that can be used as a map key. The array must not be modified. */
+    public static final class Bucket {
+        private final byte[] name;
+        private final int hash;
+
+        Bucket(byte[] name) {
+            this.name = name;
+            this.hash = Arrays.hashCode(name);
+        }
+
+        public byte[] name() {
+            return name;
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Bucket bucket && hash == bucket.hash && Arrays.equals(name, bucket.name);
+        }
+
+        @Override
+        public int hashCode() {
+            return hash;
+        }
+    }
+
+    /**
+     * Counts a client request for one of this shard's keys.
+     *
+     * @param bytes the size of the value
+     */
+    public void asked(Key key, boolean write, long bytes, long nowNanos) {
+        keys.count(key, write, bytes, nowNanos);
+        Bucket bucket = latest;
+        if (!Arrays.equals(bucket.name, key.bucket())) {
+            bucket = new Bucket(key.bucket());
+            latest = bucket;
+        }
+        buckets.count(bucket, write, bytes, nowNanos);
+    }
+
+    /**
+     * Counts a completed request on one of this loop's connections, even if the client has gone.
+     *
+     * @param answered whether the request succeeded or failed with a client error
+     * @param nanos the time since the request was fully received; negative if no latency objective applies
+     */
+    public void served(byte[] bucket, boolean answered, long nanos, long nowNanos) {
+        served.served(bucket, answered, nanos, nowNanos);
+    }
+
+    Map<Bucket, ObjectiveTracker.BucketBudgets> standings(long nowNanos) {
+        return served.standings(nowNanos);
+    }
+
+    /** Whether a request with this duration would be kept as a {@link SlowRequest}. */
+    public boolean isSlow(long nanos, long nowNanos) {
+        return slow.takes(nanos, nowNanos);
+    }
+
+    public void add(SlowRequest request) {
+        slow.add(request, request.nanos(), request.answeredNanos());
+    }
+
+    List<SlowRequest> slow(long nowNanos) {
+        return slow.list(nowNanos);
+    }
+
+    Top<Key> keys(long nowNanos) {
+        return new Top<>(keys.counts(nowNanos), keys.nanos(nowNanos));
+    }
+
+    Top<Bucket> buckets(long nowNanos) {
+        return new Top<>(buckets.counts(nowNanos), buckets.nanos(nowNanos));
+    }
+
+    /**
+     * The most requested items.
+     *
+     * @param nanos the period that the counts cover
+     */
+    public record Top<T>(Counts<T> counts, long nanos) {}
+}

@@ -1,0 +1,29 @@
+package io.gramme.node.base.requests;
+
+import io.gramme.node.base.metrics.ObjectiveMetrics.Objective;
+
+/**
+ * The service level objectives of a bucket.
+ *
+ * @param answered the availability target, in requests per 100,000: 99,900 is 99.9 %
+ * @param latencyNanos the 99th percentile latency target
+ * @param own whether the objectives were set for this specific bucket
+ */
+public record ServiceLevel(int answered, long latencyNanos, boolean own) {
+    private static final int ALL = 100_000;
+    private static final int IN_TIME = 99_000;
+
+    /** Returns the share of requests that must meet an objective. */
+    public double ratio(Objective objective) {
+        return (double) of(objective) / ALL;
+    }
+
+    /** Returns the share of requests that may miss an objective: the error budget. */
+    public double allowed(Objective objective) {
+        return (double) (ALL - of(objective)) / ALL;
+    }
+
+    private int of(Objective objective) {
+        return objective == Objective.AVAILABILITY ? answered : IN_TIME;
+    }
+}

@@ -1,0 +1,42 @@
+package io.gramme.node.base.requests;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request that was among the slowest of its minute.
+ *
+ * @param id the response's {@code Gramme-Request-Id}, which a forwarded write keeps
+ * @param operation the operation, such as {@code get} or {@code put}
+ * @param bucket the bucket's name; must not be modified
+ * @param key the key, or {@code null} for a list
+ * @param status the response's status, or 0 if another node responds to the client
+ * @param bytes the size of the request and response bodies
+ * @param who the access token's name, the certificate's subject, {@code anyone}, or the forwarding node
+ * @param passedOn whether another node received the request from the client
+ * @param trace the trace id, or {@code null}; spans exist only if the trace was sampled
+ * @param atMillis the wall clock time of the response
+ * @param answeredNanos the time of the response, on the same clock as the phases
+ */
+public record SlowRequest(
+        String id,
+        String operation,
+        byte[] bucket,
+        byte @Nullable [] key,
+        int status,
+        long bytes,
+        String who,
+        boolean passedOn,
+        @Nullable String trace,
+        long atMillis,
+        long answeredNanos,
+        Phases phases) {
+    /** Returns the time since the request was fully received, so a slow upload does not count. */
+    public long nanos() {
+        return answeredNanos - phases.givenNanos();
+    }
+
+    /** Returns the phase that took longest. */
+    public Bottleneck bottleneck() {
+        return Bottleneck.of(phases, answeredNanos);
+    }
+}

@@ -1,0 +1,122 @@
+package io.gramme.node.base.requests;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Finds the most frequent items in bounded memory with the Space-Saving algorithm (Metwally, Agrawal, El Abbadi:
+ * Efficient Computation of Frequent and Top-k Elements in Data Streams, 2005). A new item takes over the counter of the
+ * rarest one, whose count becomes its error bound. Every item with a share above 1/{@code capacity} therefore has a
+ * counter, and no count is off by more than its error.
+ *
+ * <p>As in the paper, an update takes constant time. Counters with equal counts are adjacent, so an incremented counter
+ * swaps places with the first of its group and then leaves the group.
+ */
+final class SpaceSaving<T> {
+    private final int capacity;
+    private final Map<T, Counter<T>> counters = new HashMap<>();
+    /** The counters, most frequent first. */
+    private final List<Counter<T>> order = new ArrayList<>();
+
+    private long total;
+
+    /** A group of adjacent counters with the same count. */
+    private static final class Level {
+        long count;
+        int first;
+        int last;
+
+        Level(long count, int place) {
+            this.count = count;
+            this.first = place;
+            this.last = place;
+        }
+    }
+
+    private static final class Counter<T> {
+        T item;
+        int place;
+        Level level;
+        long error;
+        long reads;
+        long writes;
+        long bytes;
+
+        Counter(T item, int place) {
+            this.item = item;
+            this.place = place;
+            this.level = new Level(0, place);
+        }
+    }
+
+    SpaceSaving(int capacity) {
+        this.capacity = capacity;
+    }
+
+    void count(T item, boolean write, long bytes) {
+        total++;
+        Counter<T> counter = counters.get(item);
+        if (counter == null) {
+            counter = order.size() < capacity ? added(item) : taken(item);
+            counters.put(item, counter);
+        }
+        if (write) {
+            counter.writes++;
+        } else {
+            counter.reads++;
+        }
+        counter.bytes += bytes;
+        rise(counter);
+    }
+
+    private Counter<T> added(T item) {
+        Counter<T> counter = new Counter<>(item, order.size());
+        order.add(counter);
+        return counter;
+    }
+
+    private Counter<T> taken(T item) {
+        Counter<T> rarest = order.get(order.size() - 1);
+        counters.remove(rarest.item);
+        rarest.item = item;
+        rarest.error = rarest.level.count;
+        rarest.reads = 0;
+        rarest.writes = 0;
+        rarest.bytes = 0;
+        return rarest;
+    }
+
+    /** Increments a counter, whose count is an upper bound on its item's frequency. */
+    private void rise(Counter<T> counter) {
+        Level left = counter.level;
+        int place = left.first;
+        Counter<T> first = order.get(place);
+        order.set(counter.place, first);
+        first.place = counter.place;
+        order.set(place, counter);
+        counter.place = place;
+        Level before = place == 0 ? null : order.get(place - 1).level;
+        if (before != null && before.count == left.count + 1) {
+            before.last = place;
+            left.first++;
+            counter.level = before;
+        } else if (left.first == left.last) {
+            left.count++;
+        } else {
+            left.first++;
+            counter.level = new Level(left.count + 1, place);
+        }
+    }
+
+    /** Returns the counts, unordered. */
+    Counts<T> counts() {
+        Map<T, Counts.Count> all = new HashMap<>();
+        for (Counter<T> one : order) {
+            all.put(one.item, new Counts.Count(one.reads, one.writes, one.error, one.bytes));
+        }
+        long others = order.size() < capacity ? 0 : order.get(order.size() - 1).level.count;
+        return new Counts<>(all, total, others);
+    }
+}

@@ -1,0 +1,54 @@
+package io.gramme.node.base.requests;
+
+import java.util.concurrent.TimeUnit;
+
+/** Tracks the most requested recent items in two time windows. When the newer one ends, the older is discarded. */
+final class TopList<T> {
+    /** The length of one window. The counts cover between one and two windows. */
+    static final long HALF = TimeUnit.SECONDS.toNanos(30);
+
+    private final int capacity;
+    private SpaceSaving<T> newer;
+    private SpaceSaving<T> older;
+    private long newerSince = Long.MIN_VALUE;
+    private long olderSince;
+
+    /** @param capacity the number of counters; any item with a share above 1/capacity is in the list */
+    TopList(int capacity) {
+        this.capacity = capacity;
+        this.newer = new SpaceSaving<>(capacity);
+        this.older = new SpaceSaving<>(capacity);
+    }
+
+    void count(T item, boolean write, long bytes, long nowNanos) {
+        turn(nowNanos);
+        newer.count(item, write, bytes);
+    }
+
+    private void turn(long nowNanos) {
+        if (newerSince == Long.MIN_VALUE) {
+            newerSince = nowNanos;
+            olderSince = nowNanos;
+        }
+        long age = nowNanos - newerSince;
+        if (age < HALF) {
+            return;
+        }
+        boolean idle = age >= 2 * HALF;
+        older = idle ? new SpaceSaving<>(capacity) : newer;
+        olderSince = idle ? nowNanos : newerSince;
+        newer = new SpaceSaving<>(capacity);
+        newerSince = nowNanos;
+    }
+
+    Counts<T> counts(long nowNanos) {
+        turn(nowNanos);
+        return newer.counts().and(older.counts());
+    }
+
+    /** Returns the period that the counts cover. */
+    long nanos(long nowNanos) {
+        turn(nowNanos);
+        return nowNanos - olderSince;
+    }
+}

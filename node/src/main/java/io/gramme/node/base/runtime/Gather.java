@@ -1,0 +1,67 @@
+package io.gramme.node.base.runtime;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Scatter-gather: queries several shards or peers concurrently and continues when all have responded. Each response
+ * must arrive exactly once, and all on the same event loop. A peer that may not respond needs a timeout, after which
+ * {@code null} can represent its response.
+ */
+public final class Gather {
+    private Gather() {}
+
+    /**
+     * Queries each target.
+     *
+     * @param ask receives a target and a callback for its response, which it may call immediately or later
+     * @param onAll receives the responses in the order of {@code asked}; called inside this call if there are no
+     *     targets
+     */
+    public static <T, A extends @Nullable Object> void each(
+            Collection<T> asked, BiConsumer<T, Consumer<A>> ask, Consumer<List<A>> onAll) {
+        int count = asked.size();
+        if (count == 0) {
+            onAll.accept(new ArrayList<>());
+            return;
+        }
+        SortedMap<Integer, A> answers = new TreeMap<>();
+        int next = 0;
+        for (T one : asked) {
+            int place = next++;
+            ask.accept(one, answer -> {
+                Invariants.check(!answers.containsKey(place), "received two responses to one request");
+                answers.put(place, answer);
+                if (answers.size() == count) {
+                    onAll.accept(new ArrayList<>(answers.values()));
+                }
+            });
+        }
+    }
+
+    /**
+     * Evaluates a function on each of several event loops, such as those of all shards.
+     *
+     * @param question runs on each loop with that loop's index
+     * @param home the loop on which {@code onAll} receives the results, in the order of {@code loops}
+     */
+    public static <A extends @Nullable Object> void onLoops(
+            List<SerialExecutor> loops, SerialExecutor home, IntFunction<A> question, Consumer<List<A>> onAll) {
+        List<Integer> indexes = IntStream.range(0, loops.size()).boxed().toList();
+        Gather.<Integer, A>each(
+                indexes,
+                (index, answer) -> loops.get(index).execute(() -> {
+                    A own = question.apply(index);
+                    home.execute(() -> answer.accept(own));
+                }),
+                onAll);
+    }
+}

@@ -1,0 +1,34 @@
+package io.gramme.node.base.runtime;
+
+import org.jspecify.annotations.Nullable;
+
+/** Assertions that are always enabled. A broken invariant is a bug and stops the node. */
+public final class Invariants {
+    private Invariants() {}
+
+    /** @throws BrokenInvariant with the formatted message when the condition is false */
+    public static void check(boolean condition, String message, Object... values) {
+        if (!condition) {
+            throw new BrokenInvariant(String.format(message, values));
+        }
+    }
+
+    /**
+     * Returns the value, which must not be null.
+     *
+     * @throws BrokenInvariant with the message if the value is {@code null}
+     */
+    public static <T> T present(@Nullable T value, String messageWhenAbsent) {
+        if (value == null) {
+            throw new BrokenInvariant(messageWhenAbsent);
+        }
+        return value;
+    }
+
+    /** Signals a bug. It is caught only to stop the node. */
+    public static final class BrokenInvariant extends IllegalStateException {
+        public BrokenInvariant(String message) {
+            super(message);
+        }
+    }
+}

@@ -1,0 +1,184 @@
+package io.gramme.node.base.runtime.nio;
+
+import io.gramme.node.base.runtime.Files;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.FileStore;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The files under one directory of a real disk with POSIX semantics (Linux and macOS). Thread-safe, but the calling
+ * threads must not be interrupted.
+ *
+ * <p>A directory is fsynced by opening it for reading and forcing it, which Java allows on POSIX systems.
+ */
+public final class NioFiles implements Files {
+    private final Path root;
+    /** Cached, because looking it up reads the mount table, whereas querying it opens no file. */
+    private final FileStore store;
+
+    private final ReservedDescriptors spares;
+
+    /** @param root the data directory, which is created with its parents if it is missing */
+    public NioFiles(Path root) throws IOException {
+        Directories.make(root);
+        this.root = root.toRealPath();
+        this.store = java.nio.file.Files.getFileStore(this.root);
+        this.spares = new ReservedDescriptors(this.root);
+    }
+
+    @Override
+    public AppendFile create(String path) throws IOException {
+        return new NioAppendFile(
+                path,
+                spares.opened(
+                        () -> FileChannel.open(at(path), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)));
+    }
+
+    @Override
+    public ReadFile open(String path) throws IOException {
+        return new NioReadFile(path, spares.opened(() -> FileChannel.open(at(path), StandardOpenOption.READ)));
+    }
+
+    @Override
+    public void rename(String from, String to) throws IOException {
+        if (!Files.parentOf(from).equals(Files.parentOf(to))) {
+            throw new UnsupportedOperationException("rename to another directory: " + from + " to " + to);
+        }
+        java.nio.file.Files.move(at(from), at(to), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    @Override
+    public void link(String existing, String link) throws IOException {
+        java.nio.file.Files.createLink(at(link), at(existing));
+    }
+
+    @Override
+    public void delete(String path) throws IOException {
+        java.nio.file.Files.delete(at(path));
+    }
+
+    @Override
+    public void truncate(String path, long length) throws IOException {
+        try (FileChannel channel = spares.opened(() -> FileChannel.open(at(path), StandardOpenOption.WRITE))) {
+            if (length < 0 || length > channel.size()) {
+                throw new IOException("cannot truncate " + channel.size() + " bytes to " + length);
+            }
+            channel.truncate(length);
+            channel.force(true);
+        } catch (NoSuchFileException missing) {
+            throw missing;
+        } catch (IOException fault) {
+            throw naming(path, fault);
+        }
+    }
+
+    /** Avoids {@code java.nio.file.Files.exists}, which also returns false if the check fails. */
+    @Override
+    public boolean exists(String path) throws IOException {
+        Path place = at(path);
+        try {
+            java.nio.file.Files.readAttributes(place, BasicFileAttributes.class);
+            return true;
+        } catch (NoSuchFileException missing) {
+            requireNoLink(path, place);
+            return false;
+        } catch (IOException fault) {
+            throw new IOException(path + ": cannot determine whether it exists: " + fault.getMessage(), fault);
+        }
+    }
+
+    /** A dangling symbolic link, such as one to an unmounted volume, must not count as a missing file. */
+    private static void requireNoLink(String path, Path place) throws IOException {
+        try {
+            java.nio.file.Files.readAttributes(place, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+        } catch (NoSuchFileException missing) {
+            return;
+        }
+        throw new IOException(path + ": is a symbolic link whose target is missing");
+    }
+
+    @Override
+    public long size(String path) throws IOException {
+        return java.nio.file.Files.size(at(path));
+    }
+
+    @Override
+    public List<String> list(String directory) throws IOException {
+        try (Stream<Path> entries = java.nio.file.Files.list(at(directory))) {
+            return entries.map(entry -> entry.getFileName().toString()).sorted().toList();
+        } catch (NoSuchFileException missing) {
+            requireNoLink(directory, at(directory));
+            return List.of();
+        } catch (UncheckedIOException fault) {
+            throw new IOException(directory + ": " + fault.getMessage(), fault);
+        }
+    }
+
+    @Override
+    public void createDirectories(String directory) throws IOException {
+        Directories.make(at(directory));
+    }
+
+    @Override
+    public void forceDirectory(String directory) throws IOException {
+        try {
+            spares.opened(() -> {
+                Directories.force(at(directory));
+                return true;
+            });
+        } catch (NoSuchFileException missing) {
+            throw missing;
+        } catch (IOException fault) {
+            throw naming(directory, fault);
+        }
+    }
+
+    @Override
+    public AutoCloseable lock(String path) throws IOException {
+        FileChannel channel = FileChannel.open(at(path), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileLock lock;
+        try {
+            lock = channel.tryLock();
+        } catch (OverlappingFileLockException heldHere) {
+            lock = null;
+        } catch (IOException fault) {
+            channel.close();
+            throw naming(path, fault);
+        }
+        if (lock == null) {
+            channel.close();
+            throw new IOException(path + ": locked by another process");
+        }
+        return channel;
+    }
+
+    @Override
+    public Space space() throws IOException {
+        return new Space(store.getUsableSpace(), store.getTotalSpace());
+    }
+
+    @Override
+    public long freeBytes() throws IOException {
+        return store.getUsableSpace();
+    }
+
+    private Path at(String path) {
+        return root.resolve(Files.requireRelative(path));
+    }
+
+    /** Wraps the exception, adding the path to its message. */
+    static IOException naming(String path, IOException fault) {
+        return new IOException(path + ": " + fault.getMessage(), fault);
+    }
+}

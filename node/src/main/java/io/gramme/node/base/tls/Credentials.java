@@ -1,0 +1,171 @@
+package io.gramme.node.base.tls;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.security.Signature;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * A server's TLS identity: its certificate chain and private key.
+ *
+ * @param chain the server's own certificate first, each certificate followed by its issuer's
+ */
+public record Credentials(List<X509Certificate> chain, PrivateKey key) {
+    private static final String FOR_SERVERS = "1.3.6.1.5.5.7.3.1";
+    private static final String FOR_ANYTHING = "2.5.29.37.0";
+    private static final int DNS_NAME = 2;
+    private static final int IP_ADDRESS = 7;
+
+    public Credentials {
+        chain = List.copyOf(chain);
+    }
+
+    /**
+     * Validates that a server can use this chain and key.
+     *
+     * @throws PemFault if they do not match; the message describes the certificate file
+     */
+    public static Credentials of(List<X509Certificate> chain, PrivateKey key) throws PemFault {
+        X509Certificate own = chain.get(0);
+        if (!belong(own, key)) {
+            for (int at = 1; at < chain.size(); at++) {
+                if (belong(chain.get(at), key)) {
+                    throw new PemFault(
+                            "has its certificates in the wrong order: the certificate for the node's key is number "
+                                    + (at + 1) + "; put it first, followed by its issuer's");
+                }
+            }
+            throw new PemFault("does not belong to the private key: it is the certificate of " + name(own)
+                    + ", which has a different key");
+        }
+        checkOrder(chain);
+        checkUse(own);
+        return new Credentials(chain, key);
+    }
+
+    private static void checkOrder(List<X509Certificate> chain) throws PemFault {
+        for (int at = 1; at < chain.size(); at++) {
+            X509Certificate below = chain.get(at - 1);
+            if (isIssuer(chain.get(at), below) || isIssuer(below, below)) {
+                continue;
+            }
+            for (X509Certificate other : chain) {
+                if (isIssuer(other, below)) {
+                    throw new PemFault("has its certificates in the wrong order: the certificate of " + name(below)
+                            + " must be followed by that of its issuer, " + name(other));
+                }
+            }
+        }
+    }
+
+    private static boolean isIssuer(X509Certificate issuer, X509Certificate of) {
+        return issuer.getSubjectX500Principal().equals(of.getIssuerX500Principal());
+    }
+
+    private static void checkUse(X509Certificate own) throws PemFault {
+        try {
+            List<String> uses = own.getExtendedKeyUsage();
+            if (uses != null && !uses.contains(FOR_SERVERS) && !uses.contains(FOR_ANYTHING)) {
+                throw new PemFault(
+                        "is a client certificate (" + name(own) + "); clients would reject it from a server");
+            }
+        } catch (CertificateParsingException broken) {
+            throw new PemFault("is malformed: " + broken.getMessage());
+        }
+    }
+
+    /** Whether the certificate verifies a signature made with the key. */
+    private static boolean belong(X509Certificate certificate, PrivateKey key) throws PemFault {
+        String algorithm = switch (key.getAlgorithm()) {
+            case "RSA" -> "SHA256withRSA";
+            case "EC" -> "SHA256withECDSA";
+            default -> key.getAlgorithm();
+        };
+        byte[] sample = "sample".getBytes(StandardCharsets.UTF_8);
+        byte[] signed;
+        try {
+            Signature signature = Signature.getInstance(algorithm);
+            signature.initSign(key);
+            signature.update(sample);
+            signed = signature.sign();
+        } catch (GeneralSecurityException unknown) {
+            throw new PemFault("has a private key that Java cannot sign with (" + unknown.getMessage()
+                    + "): use RSA, or EC with the curve P-256 or P-384");
+        }
+        try {
+            Signature signature = Signature.getInstance(algorithm);
+            signature.initVerify(certificate.getPublicKey());
+            signature.update(sample);
+            return signature.verify(signed);
+        } catch (GeneralSecurityException anotherKind) {
+            return false;
+        }
+    }
+
+    /** The certificate's subject, for messages. */
+    public static String name(X509Certificate certificate) {
+        return certificate.getSubjectX500Principal().getName();
+    }
+
+    /** The server's own certificate. */
+    public X509Certificate own() {
+        return chain.get(0);
+    }
+
+    /** The end of the certificate's validity. */
+    public Instant end() {
+        return own().getNotAfter().toInstant();
+    }
+
+    /** The start of the certificate's validity. */
+    public Instant begin() {
+        return own().getNotBefore().toInstant();
+    }
+
+    /** Whether the certificate is valid for this host name or address (RFC 6125). */
+    public boolean isFor(String host) {
+        return names().stream().anyMatch(name -> covers(name, host.toLowerCase(Locale.ROOT)));
+    }
+
+    /** The host names and addresses for which the certificate is valid. */
+    public List<String> names() {
+        List<String> names = new ArrayList<>();
+        try {
+            Collection<List<?>> alternatives = own().getSubjectAlternativeNames();
+            for (List<?> name : alternatives == null ? List.<List<?>>of() : alternatives) {
+                if (name.get(0).equals(DNS_NAME) || name.get(0).equals(IP_ADDRESS)) {
+                    names.add(String.valueOf(name.get(1)).toLowerCase(Locale.ROOT));
+                }
+            }
+        } catch (CertificateParsingException broken) {
+            return List.of();
+        }
+        return names;
+    }
+
+    private static boolean covers(String name, String host) {
+        if (name.startsWith("*.")) {
+            int dot = host.indexOf('.');
+            return dot > 0 && host.substring(dot).equals(name.substring(1));
+        }
+        return name.equals(host) || (host.indexOf(':') >= 0 && name.indexOf(':') >= 0 && sameAddress(name, host));
+    }
+
+    /** Compares two IPv6 literals, which have many spellings. No DNS lookup takes place. */
+    private static boolean sameAddress(String one, String other) {
+        try {
+            return InetAddress.getByName(one).equals(InetAddress.getByName(other));
+        } catch (UnknownHostException malformed) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,14 @@
+package io.gramme.node.base.tls;
+
+/** An unusable PEM file. The message gives the problem and the remedy, and is meant to follow the file's name. */
+public final class PemFault extends Exception {
+    private static final long serialVersionUID = 1;
+
+    public PemFault(String words) {
+        super(words, null, false, false);
+    }
+
+    public String words() {
+        return String.valueOf(getMessage());
+    }
+}

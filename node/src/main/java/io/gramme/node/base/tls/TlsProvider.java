@@ -1,0 +1,72 @@
+package io.gramme.node.base.tls;
+
+import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.SslProvider;
+import io.vertx.core.net.JdkSSLEngineOptions;
+import io.vertx.core.net.OpenSSLEngineOptions;
+import io.vertx.core.net.SSLEngineOptions;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The TLS implementation for all connections of this process: BoringSSL if its library loads, otherwise the JDK. The
+ * system property {@value #PROPERTY} ({@code native} or {@code jdk}) overrides the choice.
+ */
+public enum TlsProvider {
+    NATIVE,
+    JDK;
+
+    static final String PROPERTY = "gramme.tls.provider";
+    private static final Logger LOG = LoggerFactory.getLogger("io.gramme.tls");
+
+    /** Defers the choice to the first TLS connection, because loading the native library is slow. */
+    private static final class Chosen {
+        static final TlsProvider PROVIDER = choose(System.getProperty(PROPERTY));
+
+        private Chosen() {}
+    }
+
+    /** Returns this process's provider, and logs it on the first call. */
+    public static TlsProvider get() {
+        return Chosen.PROVIDER;
+    }
+
+    private static TlsProvider choose(@Nullable String wanted) {
+        TlsProvider provider = of(wanted, OpenSsl::isAvailable);
+        LOG.info("TLS is provided by {}", provider == NATIVE ? OpenSsl.versionString() : "the JDK");
+        return provider;
+    }
+
+    /**
+     * @param wanted the value of the system property
+     * @param loads whether the native library loads
+     */
+    static TlsProvider of(@Nullable String wanted, BooleanSupplier loads) {
+        if (wanted == null) {
+            return loads.getAsBoolean() ? NATIVE : JDK;
+        }
+        if (wanted.equals("jdk")) {
+            return JDK;
+        }
+        if (!wanted.equals("native")) {
+            throw new IllegalArgumentException(PROPERTY + " is " + wanted + "; it must be native or jdk");
+        }
+        if (!loads.getAsBoolean()) {
+            throw new IllegalStateException(
+                    PROPERTY + " is native, but BoringSSL does not load on this machine; unset the property");
+        }
+        return NATIVE;
+    }
+
+    /** The equivalent Netty provider. */
+    public SslProvider netty() {
+        return this == NATIVE ? SslProvider.OPENSSL : SslProvider.JDK;
+    }
+
+    /** The equivalent engine options for Vert.x servers and clients. */
+    public SSLEngineOptions vertx() {
+        return this == NATIVE ? new OpenSSLEngineOptions() : new JdkSSLEngineOptions();
+    }
+}

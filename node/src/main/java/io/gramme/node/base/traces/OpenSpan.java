@@ -1,0 +1,67 @@
+package io.gramme.node.base.traces;
+
+import io.gramme.node.base.traces.Span.Kind;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A span in progress. It moves with its request and is used by one event loop at a time. Its children may end after it.
+ * Times are on this node's monotonic clock.
+ */
+public final class OpenSpan {
+    private static final long GOLDEN = 0x9e3779b97f4a7c15L;
+
+    private final Tracer tracer;
+    private final TraceContext context;
+    private final long parent;
+    private final Kind kind;
+    /** The offset from the monotonic to the wall clock, fixed per request so that its spans stay in order. */
+    private final long epochNanos;
+
+    private int children;
+
+    OpenSpan(Tracer tracer, TraceContext context, long parent, Kind kind, long epochNanos) {
+        this.tracer = tracer;
+        this.context = context;
+        this.parent = parent;
+        this.kind = kind;
+        this.epochNanos = epochNanos;
+    }
+
+    /** Returns the trace context, which is propagated to other nodes. */
+    public TraceContext context() {
+        return context;
+    }
+
+    /** Starts a child span for a local step. */
+    public OpenSpan step() {
+        return child(Kind.INTERNAL);
+    }
+
+    /** Starts a child span for a request to a node, which may be this one. */
+    public OpenSpan ask(String node) {
+        return child(tracer.isOf(node) ? Kind.INTERNAL : Kind.CLIENT);
+    }
+
+    /** Derives the id from the parent's (SplitMix64 finalizer), so event loops share no random generator. */
+    private OpenSpan child(Kind its) {
+        long id = context.span() + GOLDEN * ++children;
+        id = (id ^ (id >>> 30)) * 0xbf58476d1ce4e5b9L;
+        id = (id ^ (id >>> 27)) * 0x94d049bb133111ebL;
+        id ^= id >>> 31;
+        TraceContext at = new TraceContext(context.high(), context.low(), id == 0 ? 1 : id, true);
+        return new OpenSpan(tracer, at, context.span(), its, epochNanos);
+    }
+
+    /**
+     * Ends the span.
+     *
+     * @param attributes must not be modified afterwards
+     * @param error the reason for a failure, or {@code null}
+     */
+    public void end(String name, long fromNanos, long toNanos, Map<String, Object> attributes, @Nullable String error) {
+        long start = epochNanos + fromNanos;
+        tracer.ended(
+                new Span(context, parent, kind, name, start, Math.max(start, epochNanos + toNanos), attributes, error));
+    }
+}

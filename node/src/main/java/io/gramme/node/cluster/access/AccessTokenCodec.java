@@ -1,0 +1,126 @@
+package io.gramme.node.cluster.access;
+
+import io.gramme.node.base.config.GrammeConfig.Permission;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Encodes access tokens for the disk and the wire. The format is big-endian: version (1 byte), count (4); then per
+ * token the hash (32), name, permissions (1: bits for read, write, admin), number of buckets (1) and their names,
+ * requests and bytes per second (8 each), creator, and the times of creation, expiry and revocation (8 each). A string
+ * is its length (1) followed by UTF-8.
+ */
+final class AccessTokenCodec {
+    private static final byte VERSION = 1;
+    private static final int MOST_TEXT = 255;
+
+    private AccessTokenCodec() {}
+
+    static byte[] encode(SortedMap<AccessTokenHash, AccessTokenEntry> entries) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            out.writeByte(VERSION);
+            out.writeInt(entries.size());
+            for (Map.Entry<AccessTokenHash, AccessTokenEntry> each : entries.entrySet()) {
+                out.write(each.getKey().bytes());
+                write(out, each.getValue());
+            }
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return bytes.toByteArray();
+    }
+
+    private static void write(DataOutputStream out, AccessTokenEntry entry) throws IOException {
+        AccessTokenSpec terms = entry.terms();
+        text(out, terms.name());
+        int mask = 0;
+        for (Permission permission : terms.allow()) {
+            mask |= bit(permission);
+        }
+        out.writeByte(mask);
+        out.writeByte(terms.buckets().size());
+        for (String bucket : terms.buckets()) {
+            text(out, bucket);
+        }
+        out.writeLong(terms.requests());
+        out.writeLong(terms.bytes());
+        text(out, entry.createdBy());
+        out.writeLong(entry.createdStamp());
+        out.writeLong(entry.expiresMillis());
+        out.writeLong(entry.revokedStamp());
+    }
+
+    private static void text(DataOutputStream out, String text) throws IOException {
+        byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
+        if (utf8.length > MOST_TEXT) {
+            throw new IllegalArgumentException("string too long: " + utf8.length + " bytes");
+        }
+        out.writeByte(utf8.length);
+        out.write(utf8);
+    }
+
+    private static int bit(Permission permission) {
+        return switch (permission) {
+            case READ -> 1;
+            case WRITE -> 2;
+            case ADMIN -> 4;
+        };
+    }
+
+    /** Throws {@link IllegalArgumentException} if the bytes are malformed. */
+    static SortedMap<AccessTokenHash, AccessTokenEntry> decode(byte[] bytes) {
+        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
+            int version = in.readUnsignedByte();
+            int count = in.readInt();
+            if (version != VERSION || count < 0 || count > AccessTokenRules.MOST) {
+                throw new IllegalArgumentException("cannot decode " + count + " tokens in format version " + version);
+            }
+            SortedMap<AccessTokenHash, AccessTokenEntry> entries = new TreeMap<>();
+            for (int i = 0; i < count; i++) {
+                entries.put(new AccessTokenHash(in.readNBytes(AccessTokenHash.BYTES)), read(in));
+            }
+            return entries;
+        } catch (IOException cut) {
+            throw new IllegalArgumentException("truncated token list", cut);
+        }
+    }
+
+    private static AccessTokenEntry read(DataInputStream in) throws IOException {
+        String name = text(in);
+        int mask = in.readUnsignedByte();
+        Set<Permission> allow = EnumSet.noneOf(Permission.class);
+        for (Permission permission : Permission.values()) {
+            if ((mask & bit(permission)) != 0) {
+                allow.add(permission);
+            }
+        }
+        List<String> buckets = new ArrayList<>();
+        for (int left = in.readUnsignedByte(); left > 0; left--) {
+            buckets.add(text(in));
+        }
+        AccessTokenSpec terms = new AccessTokenSpec(name, allow, buckets, in.readLong(), in.readLong());
+        return new AccessTokenEntry(terms, text(in), in.readLong(), in.readLong(), in.readLong());
+    }
+
+    private static String text(DataInputStream in) throws IOException {
+        int length = in.readUnsignedByte();
+        byte[] utf8 = in.readNBytes(length);
+        if (utf8.length < length) {
+            throw new IOException("truncated string");
+        }
+        return new String(utf8, StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,86 @@
+package io.gramme.node.cluster.access;
+
+import io.gramme.node.cluster.access.AccessTokenTable.AccessTokenStatus;
+import io.gramme.node.cluster.metadata.MetadataMap.ReplicationResult;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** Creates, lists and revokes access tokens. Confined to the control loop. */
+public interface AccessTokenEditor {
+    /** The result of an edit. */
+    sealed interface Edited {}
+
+    /**
+     * The edit is in effect on all nodes except those that {@code reach} lists as pending.
+     *
+     * @param expiresMillis wall clock time, or 0 for never
+     * @param first this is the first token; until now all requests were allowed
+     */
+    record Done(boolean first, long expiresMillis, ReplicationResult reach) implements Edited {}
+
+    /** Nothing was changed. */
+    record Refused(Reason reason, String text) implements Edited {}
+
+    /** The reason for a refusal. */
+    enum Reason {
+        /** The name is taken, or the token limit is reached. */
+        CONFLICT,
+        /** The edit would leave the cluster without an admin token. */
+        NO_ADMIN_LEFT,
+        /** A majority of the nodes is unreachable. */
+        NO_MAJORITY,
+        /** This node's disk is full. */
+        NO_ROOM,
+        /** The token does not exist. */
+        UNKNOWN
+    }
+
+    /**
+     * A token as shown to operators.
+     *
+     * @param configured the token is defined in this node's configuration
+     * @param createdBy empty if unknown
+     * @param createdMillis wall clock time, or 0 if unknown
+     * @param expiresMillis wall clock time, or 0 for never
+     * @param lastUsedMillis the time of its last use on this node, or 0 if it has not been used since startup
+     */
+    record Listed(
+            AccessTokenSpec terms,
+            boolean configured,
+            String createdBy,
+            long createdMillis,
+            long expiresMillis,
+            AccessTokenStatus standing,
+            long lastUsedMillis) {}
+
+    /**
+     * The caller that creates a token.
+     *
+     * @param isGood whether the caller is still authorized
+     */
+    record AccessTokenCreator(String name, BooleanSupplier isGood) {}
+
+    /** Returns the tokens that are not revoked, sorted by name. */
+    List<Listed> list();
+
+    /**
+     * Creates a token. This requires a reachable majority: an isolated node might not know that the caller has been
+     * revoked, and a token that it accepted would later become valid everywhere.
+     *
+     * @param lifetimeMillis the TTL, or 0 for no expiry
+     */
+    void create(
+            AccessTokenHash hash,
+            AccessTokenSpec terms,
+            long lifetimeMillis,
+            AccessTokenCreator maker,
+            Consumer<Edited> onEdited);
+
+    /**
+     * Revokes all tokens with this name. Does not require a majority.
+     *
+     * @param force revoke even if no admin token would remain
+     */
+    void revoke(String name, boolean force, Consumer<Edited> onEdited);
+}

@@ -1,0 +1,92 @@
+package io.gramme.node.cluster.access;
+
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.cluster.metadata.MetadataMap;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** Merges token maps: the result is their union, and a revocation wins. Confined to the control loop. */
+final class AccessTokenRules implements MetadataMap.Rules<AccessTokenHash, AccessTokenEntry> {
+    /** Maximum number of valid tokens. */
+    static final int MOST_LIVE = 1_000;
+    /** Maximum number of entries, including revoked and expired tokens. The surplus retains revocations. */
+    static final int MOST = 2 * MOST_LIVE;
+
+    private final Clock clock;
+    private final Consumer<SortedMap<AccessTokenHash, AccessTokenEntry>> onEntries;
+
+    AccessTokenRules(Clock clock, Consumer<SortedMap<AccessTokenHash, AccessTokenEntry>> onEntries) {
+        this.clock = clock;
+        this.onEntries = onEntries;
+    }
+
+    @Override
+    public String name() {
+        return "tokens";
+    }
+
+    @Override
+    public byte[] encode(SortedMap<AccessTokenHash, AccessTokenEntry> entries) {
+        return AccessTokenCodec.encode(entries);
+    }
+
+    @Override
+    public SortedMap<AccessTokenHash, AccessTokenEntry> decode(byte[] bytes) {
+        return AccessTokenCodec.decode(bytes);
+    }
+
+    @Override
+    public SortedMap<AccessTokenHash, AccessTokenEntry> merge(
+            SortedMap<AccessTokenHash, AccessTokenEntry> mine, SortedMap<AccessTokenHash, AccessTokenEntry> theirs) {
+        SortedMap<AccessTokenHash, AccessTokenEntry> both = new TreeMap<>(mine);
+        theirs.forEach((hash, entry) -> both.merge(hash, entry, AccessTokenEntry::merge));
+        return bounded(both, clock.wallMillis());
+    }
+
+    /**
+     * Drops the tokens that ended longest ago if the map is too large. Expired tokens go first, because they stay
+     * invalid even if a merge restores them. All nodes drop the same entries.
+     */
+    static SortedMap<AccessTokenHash, AccessTokenEntry> bounded(
+            SortedMap<AccessTokenHash, AccessTokenEntry> entries, long nowMillis) {
+        int tooMany = entries.size() - MOST;
+        if (tooMany <= 0) {
+            return entries;
+        }
+        SortedMap<AccessTokenHash, AccessTokenEntry> kept = new TreeMap<>(entries);
+        entries.entrySet().stream()
+                .sorted(Comparator.comparing((Map.Entry<AccessTokenHash, AccessTokenEntry> one) ->
+                                importance(one.getValue(), nowMillis))
+                        .thenComparing(Map.Entry::getKey))
+                .limit(tooMany)
+                .forEach(one -> kept.remove(one.getKey()));
+        return kept;
+    }
+
+    /** Eviction order: expired tokens by expiry, then revoked tokens by revocation time, then valid tokens. */
+    private static long importance(AccessTokenEntry entry, long nowMillis) {
+        if (entry.isExpired(nowMillis)) {
+            return entry.expiresMillis() - Long.MAX_VALUE;
+        }
+        return entry.isRevoked() ? entry.revokedStamp() : Long.MAX_VALUE;
+    }
+
+    @Override
+    public long newestStamp(AccessTokenEntry entry) {
+        return Math.max(entry.createdStamp(), entry.revokedStamp());
+    }
+
+    @Override
+    public void publish(SortedMap<AccessTokenHash, AccessTokenEntry> entries) {
+        onEntries.accept(entries);
+    }
+
+    /** A full disk must not keep a revoked token valid. */
+    @Override
+    public boolean isPublishedAtOnce() {
+        return true;
+    }
+}

@@ -1,0 +1,40 @@
+package io.gramme.node.cluster.access;
+
+import io.gramme.node.base.config.GrammeConfig.Permission;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The name, permissions and rate limits of an access token.
+ *
+ * @param allow not empty
+ * @param buckets empty for all buckets
+ * @param requests requests per second on each node, or 0 for unlimited
+ * @param bytes request and response body bytes per second on each node, or 0 for unlimited
+ */
+public record AccessTokenSpec(String name, Set<Permission> allow, List<String> buckets, long requests, long bytes) {
+    /** Maximum number of buckets per token, so that all tokens fit into one message. */
+    public static final int MOST_BUCKETS = 32;
+
+    public AccessTokenSpec {
+        if (name.isEmpty() || allow.isEmpty() || requests < 0 || bytes < 0) {
+            throw new IllegalArgumentException(
+                    "invalid token " + name + " with permissions and limits " + allow + ", " + requests + ", " + bytes);
+        }
+        allow = Collections.unmodifiableSet(EnumSet.copyOf(allow));
+        buckets = List.copyOf(buckets);
+    }
+
+    /** The permissions in declaration order. */
+    public Collection<Permission> allowed() {
+        return EnumSet.copyOf(allow);
+    }
+
+    /** Whether the token allows admin on the whole cluster. */
+    boolean administers() {
+        return allow.contains(Permission.ADMIN) && buckets.isEmpty();
+    }
+}

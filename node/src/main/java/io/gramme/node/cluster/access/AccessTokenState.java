@@ -1,0 +1,74 @@
+package io.gramme.node.cluster.access;
+
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The runtime state of an access token: its permissions and its rate limit usage on this node. Thread-safe; all event
+ * loops share one instance.
+ */
+public final class AccessTokenState {
+    /** Resolution of the last-used time, so that only one request per second writes to it. */
+    private static final long USED_MILLIS = 1_000;
+
+    private final AccessTokenSpec terms;
+    private final Grant grant;
+    private final long expiresMillis;
+    private final @Nullable RateLimit requests;
+    private final @Nullable RateLimit bytes;
+    private final AtomicLong lastUsedMillis = new AtomicLong();
+
+    AccessTokenState(AccessTokenSpec terms, long expiresMillis) {
+        this.terms = terms;
+        this.grant = Grant.of(terms.allowed(), terms.buckets());
+        this.expiresMillis = expiresMillis;
+        this.requests = terms.requests() == 0 ? null : new RateLimit(terms.requests());
+        this.bytes = terms.bytes() == 0 ? null : new RateLimit(terms.bytes());
+    }
+
+    public AccessTokenSpec terms() {
+        return terms;
+    }
+
+    public String name() {
+        return terms.name();
+    }
+
+    public Grant grant() {
+        return grant;
+    }
+
+    boolean isExpired(long nowMillis) {
+        return expiresMillis > 0 && expiresMillis <= nowMillis;
+    }
+
+    /**
+     * Admits and counts a request if the rate limits allow it.
+     *
+     * @return 0 if admitted, otherwise the nanoseconds to wait
+     */
+    public long enter(long nowNanos, long wallMillis) {
+        if (wallMillis - lastUsedMillis.get() >= USED_MILLIS) {
+            lastUsedMillis.set(wallMillis);
+        }
+        long wait = bytes == null ? 0 : bytes.untilAny(nowNanos);
+        return wait > 0 || requests == null ? wait : requests.take(nowNanos);
+    }
+
+    /** Whether the token has a byte rate limit. */
+    public boolean countsBytes() {
+        return bytes != null;
+    }
+
+    /** Charges received or sent bytes to the byte rate limit. */
+    public void charge(long nowNanos, long amount) {
+        if (bytes != null) {
+            bytes.charge(nowNanos, amount);
+        }
+    }
+
+    /** The time of the token's last use on this node, or 0 if it has not been used since startup. */
+    long lastUsedMillis() {
+        return lastUsedMillis.get();
+    }
+}

@@ -1,0 +1,153 @@
+package io.gramme.node.cluster.buckets;
+
+import io.gramme.node.cluster.buckets.BucketSettings.Siblings;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes bucket settings for the disk and the wire. The format is big-endian: version (1 byte), count (4); then per
+ * bucket the name (1-byte length), both timestamps (8 each), {@code siblings} (1: 0 unset, 1 keep, 2 lww), a mask of
+ * the settings that are set (2), and those settings in the order of {@link BucketSettings}: four counts (4 each),
+ * sloppy (1), ttl (8), requireContext (1), maxValueBytes (4) and, from feature level 3, {@code answered} and
+ * latencyMillis (4 each).
+ */
+final class BucketCodec {
+    /** Maximum number of buckets with settings. */
+    static final int MOST_BUCKETS = 10_000;
+
+    private static final byte VERSION = 1;
+    private static final int KEEP = 1;
+    private static final int LWW = 2;
+
+    private BucketCodec() {}
+
+    static byte[] encode(SortedMap<BucketName, BucketEntry> entries) {
+        return bytes(out -> {
+            out.writeByte(VERSION);
+            out.writeInt(entries.size());
+            for (Map.Entry<BucketName, BucketEntry> each : entries.entrySet()) {
+                byte[] name = each.getKey().bytes();
+                out.writeByte(name.length);
+                out.write(name);
+                BucketEntry entry = each.getValue();
+                out.writeLong(entry.stamp());
+                out.writeLong(entry.siblingsStamp());
+                Siblings siblings = entry.siblings();
+                out.writeByte(siblings == null ? 0 : siblings == Siblings.KEEP ? KEEP : LWW);
+                write(out, entry.settings());
+            }
+        });
+    }
+
+    /** Encodes only the settings, to break ties between equal timestamps. */
+    static byte[] settings(BucketSettings settings) {
+        return bytes(out -> write(out, settings));
+    }
+
+    /** Throws {@link IllegalArgumentException} if the bytes are malformed. */
+    static SortedMap<BucketName, BucketEntry> decode(byte[] bytes) {
+        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
+            int version = in.readUnsignedByte();
+            int count = in.readInt();
+            if (version != VERSION || count < 0 || count > MOST_BUCKETS) {
+                throw new IllegalArgumentException(
+                        "cannot decode " + count + " bucket settings in format version " + version);
+            }
+            SortedMap<BucketName, BucketEntry> entries = new TreeMap<>();
+            for (int i = 0; i < count; i++) {
+                BucketName name = new BucketName(in.readNBytes(in.readUnsignedByte()));
+                long stamp = in.readLong();
+                long siblingsStamp = in.readLong();
+                Siblings siblings = siblings(in.readUnsignedByte());
+                entries.put(name, new BucketEntry(stamp, read(in), siblingsStamp, siblings));
+            }
+            return entries;
+        } catch (IOException cut) {
+            throw new IllegalArgumentException("truncated bucket settings", cut);
+        }
+    }
+
+    private static @Nullable Siblings siblings(int code) {
+        return switch (code) {
+            case 0 -> null;
+            case KEEP -> Siblings.KEEP;
+            case LWW -> Siblings.LWW;
+            default -> throw new IllegalArgumentException("unknown siblings code " + code);
+        };
+    }
+
+    /** All settings except {@code siblings}, in encoding order; {@code null} for an unset one. */
+    static @Nullable Object[] fields(BucketSettings settings) {
+        return new @Nullable Object[] {
+            settings.r(),
+            settings.w(),
+            settings.pr(),
+            settings.pw(),
+            settings.sloppy(),
+            settings.ttlMillis(),
+            settings.requireContext(),
+            settings.maxValueBytes(),
+            settings.answered(),
+            settings.latencyMillis()
+        };
+    }
+
+    private static void write(DataOutputStream out, BucketSettings settings) throws IOException {
+        @Nullable Object[] fields = fields(settings);
+        int mask = 0;
+        for (int i = 0; i < fields.length; i++) {
+            mask |= fields[i] == null ? 0 : 1 << i;
+        }
+        out.writeShort(mask);
+        for (Object field : fields) {
+            if (field instanceof Integer number) {
+                out.writeInt(number);
+            } else if (field instanceof Long number) {
+                out.writeLong(number);
+            } else if (field instanceof Boolean flag) {
+                out.writeBoolean(flag);
+            }
+        }
+    }
+
+    private static BucketSettings read(DataInputStream in) throws IOException {
+        int mask = in.readUnsignedShort();
+        Integer r = isSet(mask, 0) ? in.readInt() : null;
+        Integer w = isSet(mask, 1) ? in.readInt() : null;
+        Integer pr = isSet(mask, 2) ? in.readInt() : null;
+        Integer pw = isSet(mask, 3) ? in.readInt() : null;
+        Boolean sloppy = isSet(mask, 4) ? in.readBoolean() : null;
+        Long ttl = isSet(mask, 5) ? in.readLong() : null;
+        Boolean requireContext = isSet(mask, 6) ? in.readBoolean() : null;
+        Integer maxValueBytes = isSet(mask, 7) ? in.readInt() : null;
+        Integer answered = isSet(mask, 8) ? in.readInt() : null;
+        Integer latency = isSet(mask, 9) ? in.readInt() : null;
+        return new BucketSettings(r, w, pr, pw, sloppy, null, ttl, requireContext, maxValueBytes, answered, latency);
+    }
+
+    private static boolean isSet(int mask, int bit) {
+        return (mask & 1 << bit) != 0;
+    }
+
+    private interface Writing {
+        void to(DataOutputStream out) throws IOException;
+    }
+
+    private static byte[] bytes(Writing writing) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            writing.to(out);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return bytes.toByteArray();
+    }
+}

@@ -1,0 +1,53 @@
+package io.gramme.node.cluster.buckets;
+
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/** Reads and changes bucket settings. Call it on a shard's event loop; callbacks run on the same loop. */
+public interface BucketEditor {
+    /** A bucket and its settings. */
+    record Entry(byte[] bucket, BucketSettings settings) {}
+
+    /** The result of a change. */
+    sealed interface Edited {}
+
+    /**
+     * The change is in effect on all nodes except the pending ones.
+     *
+     * @param created the bucket had no settings before
+     * @param settings the settings now in effect
+     * @param pending names of the nodes that have not acknowledged the change: dead, unreachable or slow
+     */
+    record Saved(boolean created, BucketSettings settings, List<String> pending) implements Edited {
+        public Saved {
+            pending = List.copyOf(pending);
+        }
+    }
+
+    /** The change is invalid, or a concurrent change has replaced it. */
+    record Refused(String reason) implements Edited {}
+
+    /** This node's disk is full. The change takes effect once space is available. */
+    record Waiting() implements Edited {}
+
+    /** Returns the buckets that have settings, sorted by name in unsigned byte order. */
+    List<Entry> list();
+
+    /**
+     * Changes a bucket's settings. Refused if it would change {@code siblings} once set, or if too many buckets have
+     * settings.
+     *
+     * @param change maps the current settings to the new ones; runs on the control loop, so that no concurrent change
+     *     is lost
+     */
+    void change(byte[] bucket, UnaryOperator<BucketSettings> change, Consumer<Edited> onEdited);
+
+    /** Replaces the bucket's settings. */
+    default void replace(byte[] bucket, BucketSettings settings, Consumer<Edited> onEdited) {
+        change(bucket, before -> settings, onEdited);
+    }
+
+    /** Resets all settings except {@code siblings}. Keys are not affected. */
+    void reset(byte[] bucket, Consumer<Edited> onEdited);
+}

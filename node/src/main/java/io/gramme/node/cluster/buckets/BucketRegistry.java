@@ -1,0 +1,165 @@
+package io.gramme.node.cluster.buckets;
+
+import io.gramme.node.base.runtime.SerialExecutor;
+import io.gramme.node.cluster.buckets.BucketEditor.Edited;
+import io.gramme.node.cluster.buckets.BucketEditor.Refused;
+import io.gramme.node.cluster.buckets.BucketEditor.Saved;
+import io.gramme.node.cluster.buckets.BucketEditor.Waiting;
+import io.gramme.node.cluster.buckets.BucketSettings.Siblings;
+import io.gramme.node.cluster.membership.ClusterViewPublisher;
+import io.gramme.node.cluster.membership.WriteBlock;
+import io.gramme.node.cluster.metadata.MetadataMap;
+import io.gramme.node.cluster.metadata.MetadataReplicator;
+import io.gramme.node.cluster.transport.BucketMessage.SettingsPush;
+import io.gramme.node.cluster.transport.BucketMessage.SettingsReply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the settings of all buckets: applies edits and publishes an immutable copy to every shard. A {@link MetadataMap}
+ * stores and replicates them. Confined to the control loop.
+ */
+public final class BucketRegistry {
+    /** The gossip announcement kind for bucket settings. Must never change. */
+    private static final int ANNOUNCEMENT = 0;
+
+    /** The feature level from which every node can decode availability and latency objectives. */
+    private static final int OBJECTIVES_LEVEL = 3;
+
+    private final int replicas;
+    private final IntSupplier level;
+    private final SerialExecutor control;
+    private final List<ShardBuckets> shards = new ArrayList<>();
+    private final MetadataMap<BucketName, BucketEntry> map;
+
+    /**
+     * @param replicas N, the upper bound of r, w, pr and pw
+     * @param level supplies the cluster's current feature level; called on the control loop
+     * @param stored the cell's contents at startup
+     */
+    public BucketRegistry(MetadataMap.Ports ports, int replicas, IntSupplier level, Optional<byte[]> stored) {
+        this.replicas = replicas;
+        this.level = level;
+        this.control = ports.loops().get(0);
+        for (SerialExecutor loop : ports.loops()) {
+            shards.add(new ShardBuckets(this, loop));
+        }
+        map = new MetadataMap<>(ports, new BucketRules(ports.events(), ports.loops(), shards), stored);
+        shards.forEach(shard -> shard.take(BucketRules.effective(map.entries())));
+    }
+
+    /** Returns a shard's read access, for use on its event loop. */
+    public BucketViews views(int shard) {
+        return shards.get(shard);
+    }
+
+    /** Returns a shard's editor, for use on its event loop. */
+    public BucketEditor editor(int shard) {
+        return shards.get(shard);
+    }
+
+    /** The replicated metadata map of the bucket settings. */
+    public MetadataMap<?, ?> map() {
+        return map;
+    }
+
+    /** Describes how the map is replicated. A node does not coordinate while its settings may be stale. */
+    public static MetadataReplicator.Kind<?> kind(ClusterViewPublisher board) {
+        return new MetadataReplicator.Kind<>(
+                ANNOUNCEMENT,
+                SettingsPush.class,
+                SettingsPush::new,
+                SettingsReply::new,
+                behind -> board.bar(WriteBlock.SETTINGS, behind));
+    }
+
+    void change(byte[] bucket, UnaryOperator<BucketSettings> change, Consumer<Edited> onEdited) {
+        BucketName name = new BucketName(bucket);
+        BucketEntry before = entry(name);
+        BucketSettings wanted = change.apply(before.effective());
+        String obstacle = obstacle(name, before, wanted);
+        if (obstacle != null) {
+            onEdited.accept(new Refused(obstacle));
+            return;
+        }
+        long stamp = map.stamp();
+        boolean fixes = before.siblings() == null && wanted.siblings() != null;
+        Siblings siblings = fixes ? wanted.siblings() : before.siblings();
+        BucketEntry after = new BucketEntry(
+                stamp, BucketEntry.with(wanted, null), fixes ? stamp : before.siblingsStamp(), siblings);
+        edit(name, before, after, onEdited);
+    }
+
+    void reset(byte[] bucket, Consumer<Edited> onEdited) {
+        BucketName name = new BucketName(bucket);
+        BucketEntry before = entry(name);
+        if (before.settings().equals(BucketSettings.NONE)) {
+            map.edit(map.entries(), reach -> onEdited.accept(edited(name, before, before, reach)));
+            return;
+        }
+        BucketEntry after =
+                new BucketEntry(map.stamp(), BucketSettings.NONE, before.siblingsStamp(), before.siblings());
+        edit(name, before, after, onEdited);
+    }
+
+    private BucketEntry entry(BucketName name) {
+        return map.entries().getOrDefault(name, BucketEntry.EMPTY);
+    }
+
+    private @Nullable String obstacle(BucketName name, BucketEntry before, BucketSettings wanted) {
+        if (before.siblings() != null && wanted.siblings() != null && wanted.siblings() != before.siblings()) {
+            return fixed(before.siblings());
+        }
+        if (!map.entries().containsKey(name) && map.entries().size() >= BucketCodec.MOST_BUCKETS) {
+            return BucketCodec.MOST_BUCKETS + " buckets already have settings, which is the limit";
+        }
+        if (wanted.hasObjective() && level.getAsInt() < OBJECTIVES_LEVEL) {
+            return "availability and latency can be set once all nodes run this release and the cluster is at feature level "
+                    + OBJECTIVES_LEVEL + "; run gramme cluster upgrade";
+        }
+        String count = count("r", wanted.r(), 1);
+        count = count == null ? count("w", wanted.w(), 1) : count;
+        count = count == null ? count("pr", wanted.pr(), 0) : count;
+        return count == null ? count("pw", wanted.pw(), 0) : count;
+    }
+
+    private @Nullable String count(String setting, @Nullable Integer value, int least) {
+        boolean fits = value == null || (value >= least && value <= replicas);
+        return fits ? null : setting + " is " + value + ", allowed " + least + ".." + replicas;
+    }
+
+    private static String fixed(@Nullable Siblings siblings) {
+        return "siblings is " + BucketRules.lower(siblings)
+                + " and cannot be changed: merged versions cannot be separated again";
+    }
+
+    private void edit(BucketName name, BucketEntry before, BucketEntry after, Consumer<Edited> onEdited) {
+        SortedMap<BucketName, BucketEntry> edited = map.copy();
+        edited.put(name, after);
+        map.edit(edited, reach -> onEdited.accept(edited(name, before, after, reach)));
+    }
+
+    /** The result of a change after all live nodes have acknowledged it or the wait has timed out. */
+    private Edited edited(BucketName name, BucketEntry before, BucketEntry after, MetadataMap.ReplicationResult reach) {
+        if (reach.waiting()) {
+            return new Waiting();
+        }
+        BucketEntry now = entry(name);
+        if (after.siblings() != null && now.siblings() != after.siblings()) {
+            return new Refused(fixed(now.siblings()));
+        }
+        return now.holds(before, after)
+                ? new Saved(!before.isSet(), now.effective(), reach.pending())
+                : new Refused("a concurrent change replaced this one;" + " check the settings and retry");
+    }
+
+    SerialExecutor control() {
+        return control;
+    }
+}

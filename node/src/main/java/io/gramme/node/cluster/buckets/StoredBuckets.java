@@ -1,0 +1,24 @@
+package io.gramme.node.cluster.buckets;
+
+import io.gramme.node.cluster.buckets.BucketSettings.Siblings;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Merges the bucket settings stored on several nodes' disks, for tools that read them offline. */
+public final class StoredBuckets {
+    private final SortedMap<BucketName, BucketEntry> entries = new TreeMap<>();
+
+    /**
+     * Merges one node's stored settings.
+     *
+     * @throws IllegalArgumentException if the bytes are malformed; nothing is merged in that case
+     */
+    public void add(byte[] stored) {
+        BucketCodec.decode(stored).forEach((name, entry) -> entries.merge(name, entry, BucketEntry::merge));
+    }
+
+    /** Whether reads of this bucket return only the newest version. */
+    public boolean lastWriterWins(byte[] bucket) {
+        return entries.getOrDefault(new BucketName(bucket), BucketEntry.EMPTY).siblings() == Siblings.LWW;
+    }
+}

@@ -1,0 +1,53 @@
+package io.gramme.node.cluster.clocks;
+
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.cluster.clocks.PeerClocks.Bounds;
+
+/**
+ * This node's estimate of the cluster's time: the median of its own wall clock and its peers'. All expiry uses this
+ * clock, so that a TTL of five minutes lasts five minutes on every node, even on one whose clock is wrong or has just
+ * jumped. Differences of less than a second are ignored. A node without peer readings uses its own clock.
+ *
+ * <p>May be read on any thread; updated on the control loop.
+ */
+public final class AgreedClock implements Clock {
+    private static final long TOLERANCE_MILLIS = 1_000;
+
+    private final Clock machine;
+    private volatile Bounds bounds = Bounds.NONE;
+
+    public AgreedClock(Clock machine) {
+        this.machine = machine;
+    }
+
+    public void learn(Bounds heard) {
+        bounds = heard;
+    }
+
+    @Override
+    public long wallMillis() {
+        long own = machine.wallMillis();
+        return own + behindMillis(own);
+    }
+
+    @Override
+    public long wallMicros() {
+        long own = machine.wallMicros();
+        return own + behindMillis(own / 1_000) * 1_000;
+    }
+
+    private long behindMillis(long own) {
+        long agreed = bounds.median(own, machine.monotonicMillis());
+        return Math.abs(agreed - own) <= TOLERANCE_MILLIS ? 0 : agreed - own;
+    }
+
+    @Override
+    public long ownWallMillis() {
+        return machine.ownWallMillis();
+    }
+
+    @Override
+    public long monotonicNanos() {
+        return machine.monotonicNanos();
+    }
+}

@@ -1,0 +1,73 @@
+package io.gramme.node.cluster.clocks;
+
+import io.gramme.node.base.metrics.MembershipMetrics;
+import io.gramme.node.cluster.membership.ClusterEvents;
+import io.gramme.node.cluster.membership.ClusterViewPublisher;
+import io.gramme.node.cluster.membership.WriteBlock;
+import io.gramme.node.store.causality.HybridClock;
+
+/**
+ * Feeds the peers' clock readings to {@link AgreedClock} and reports large clock skew. Operators get an alarm; if the
+ * local clock is ahead, peers also see a gossip flag. Individual writes are checked when they are timestamped. Confined
+ * to the control loop.
+ */
+public final class ClockSkewMonitor {
+    private final AgreedClock clock;
+    private final PeerClocks peers;
+    private final ClusterViewPublisher board;
+    private final ClusterEvents events;
+    private final MembershipMetrics metrics;
+    private boolean ahead;
+    private boolean behind;
+
+    /** @param peers the peer clocks of the control loop's shard */
+    public ClockSkewMonitor(
+            AgreedClock clock,
+            PeerClocks peers,
+            ClusterViewPublisher board,
+            ClusterEvents events,
+            MembershipMetrics metrics) {
+        this.clock = clock;
+        this.peers = peers;
+        this.board = board;
+        this.events = events;
+        this.metrics = metrics;
+    }
+
+    public void start() {
+        peers.onHeard(this::look);
+    }
+
+    private void look() {
+        clock.learn(peers.bounds());
+        long wall = clock.ownWallMillis();
+        long theirs = peers.wallMillis();
+        metrics.clockSkew(peers.greatestSkewMillis());
+        boolean now = !HybridClock.mayStamp(wall, theirs);
+        if (now != ahead) {
+            ahead = now;
+            board.bar(WriteBlock.CLOCK, now);
+            if (now) {
+                events.alarm("this node's clock is " + (wall - theirs) / 1_000
+                        + " s ahead of its peers'; other nodes coordinate its writes until the clock is corrected");
+            } else {
+                events.tell("this node's clock agrees with its peers' again");
+            }
+        }
+        lookBehind(clock.wallMillis() - wall);
+    }
+
+    /** A slow clock only raises an alarm. It blocks nothing, because timestamps and TTLs use the agreed time. */
+    private void lookBehind(long lagMillis) {
+        boolean now = lagMillis > HybridClock.FAR_AHEAD_MILLIS;
+        if (now != behind) {
+            behind = now;
+            if (now) {
+                events.alarm("this node's clock is " + lagMillis / 1_000
+                        + " s behind its peers': it uses their time until its own is corrected");
+            } else {
+                events.tell("this node's clock is no longer behind its peers'");
+            }
+        }
+    }
+}

@@ -1,0 +1,213 @@
+package io.gramme.node.cluster.clocks;
+
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.node.cluster.transport.ClockMessage.ClockReply;
+import io.gramme.node.cluster.transport.ClockMessage.ClockRequest;
+import io.gramme.node.cluster.transport.Transport;
+import io.gramme.ring.Member;
+import io.gramme.ring.NodeId;
+import io.gramme.ring.Ring;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.TreeMap;
+
+/**
+ * Estimates the peers' wall clocks, so that a node whose clock is far ahead does not timestamp writes. In an
+ * {@code lww} bucket, a future timestamp would win until that time has passed.
+ *
+ * <p>Every few seconds, the node queries some reachable ring members. It stores each response as the offset between the
+ * peer's wall clock and the local monotonic clock at the midpoint of the round trip, so jumps of the local wall clock
+ * do not affect it. The estimate is the upper median of the offsets from the last minute; a single slow peer clock
+ * therefore has no effect.
+ *
+ * <p>For the agreed time ({@link #bounds}), a response remains valid for an hour. It drifts by less than a second in
+ * that period, and the death of a peer does not leave two remaining clocks in a tie.
+ *
+ * <p>Each shard has one instance, confined to its event loop. {@link #wallMillis} costs one addition.
+ */
+public final class PeerClocks {
+    /** The peers' time is unknown. */
+    public static final long UNKNOWN = -1;
+
+    private static final int MAX_ASKED = 5;
+    private static final int ANSWER_MILLIS = 1_000;
+    private static final long PAUSE_MILLIS = 5_000;
+    /** The polling interval until the first response. It grows, because there may be no peers. */
+    private static final long FIRST_PAUSE_MILLIS = 100;
+
+    private static final long ALONE_PAUSE_MILLIS = 500;
+
+    private static final long FRESH_MILLIS = 60_000;
+    private static final long KEPT_MILLIS = 3_600_000;
+
+    private final Ports ports;
+    private final TreeMap<NodeId, ClockReading> heard = new TreeMap<>();
+    private Bounds bounds = Bounds.NONE;
+    private long pauseMillis = FIRST_PAUSE_MILLIS;
+    private boolean known;
+    private long distanceMillis;
+    private Runnable onHeard = () -> {};
+    private boolean stopped;
+
+    /** The dependencies, all owned by the shard. */
+    public record Ports(Clock clock, Timers timers, Transport transport, ClusterViews views, Randomness randomness) {}
+
+    /**
+     * One peer's clock reading.
+     *
+     * @param distanceMillis the peer's wall clock minus this node's monotonic clock
+     */
+    private record ClockReading(long distanceMillis, long atMillis) {}
+
+    /**
+     * The two peer clocks that bound the median of all clocks, including this node's, as offsets from this node's
+     * monotonic clock. With an even number of clocks, the lower median is used, so all nodes choose the same clock and
+     * no value expires early.
+     */
+    public record Bounds(long lowMillis, long highMillis) {
+        /** The bounds without any peer readings. */
+        public static final Bounds NONE = new Bounds(Long.MIN_VALUE, Long.MAX_VALUE);
+
+        static Bounds of(long[] ascending) {
+            int middle = ascending.length / 2;
+            return new Bounds(
+                    middle == 0 ? Long.MIN_VALUE : ascending[middle - 1],
+                    ascending.length == 0 ? Long.MAX_VALUE : ascending[middle]);
+        }
+
+        /**
+         * Returns the median of all clocks.
+         *
+         * @param wallMillis this node's current wall clock time
+         * @param monotonicMillis this node's current monotonic time
+         */
+        public long median(long wallMillis, long monotonicMillis) {
+            long own = wallMillis - monotonicMillis;
+            return monotonicMillis + Math.max(lowMillis, Math.min(own, highMillis));
+        }
+    }
+
+    public PeerClocks(Ports ports) {
+        this.ports = ports;
+        ports.transport()
+                .handle(
+                        ClockRequest.class,
+                        (ask, responder) -> responder.reply(
+                                new ClockReply(Math.max(0, ports.clock().ownWallMillis()))));
+        ports.views().onChange((before, after) -> {
+            if (before.ring() == null && after.ring() != null) {
+                askSome();
+            }
+        });
+    }
+
+    /** Sets the listener that runs on this loop when readings arrive or expire. Call before {@link #start}. */
+    public void onHeard(Runnable listener) {
+        onHeard = listener;
+    }
+
+    /** Starts polling. The first poll runs as soon as a ring is known, because the node is about to serve reads. */
+    public void start() {
+        ask();
+    }
+
+    /** Stops polling. */
+    public void stop() {
+        stopped = true;
+    }
+
+    /** The peers' current wall clock time, or {@link #UNKNOWN}. */
+    public long wallMillis() {
+        return known ? distanceMillis + ports.clock().monotonicMillis() : UNKNOWN;
+    }
+
+    /** The bounds to which the peers' clocks clamp this node's clock. */
+    public Bounds bounds() {
+        return bounds;
+    }
+
+    /** The largest difference between this node's wall clock and a peer's, or 0 without readings. */
+    public long greatestSkewMillis() {
+        long now = ports.clock().monotonicMillis();
+        long wall = ports.clock().ownWallMillis();
+        return Arrays.stream(distances(now, FRESH_MILLIS))
+                .map(distance -> Math.abs(wall - now - distance))
+                .max()
+                .orElse(0);
+    }
+
+    private void ask() {
+        if (stopped) {
+            return;
+        }
+        settle();
+        askSome();
+        ports.timers().schedule(pauseMillis, this::ask);
+        if (pauseMillis < PAUSE_MILLIS) {
+            pauseMillis = Math.min(ALONE_PAUSE_MILLIS, 2 * pauseMillis);
+        }
+    }
+
+    private void askSome() {
+        for (NodeId peer : chosen()) {
+            long sent = ports.clock().monotonicMillis();
+            ports.transport().request(peer, new ClockRequest(), ANSWER_MILLIS, outcome -> {
+                if (outcome instanceof ClockReply is) {
+                    onAnswer(peer, is.wallMillis(), sent);
+                }
+            });
+        }
+    }
+
+    private void onAnswer(NodeId peer, long wallMillis, long sentMillis) {
+        long now = ports.clock().monotonicMillis();
+        long middle = sentMillis + (now - sentMillis) / 2;
+        heard.put(peer, new ClockReading(wallMillis - middle, now));
+        pauseMillis = PAUSE_MILLIS;
+        settle();
+    }
+
+    /**
+     * Picks random reachable members, so that a large cluster is sampled evenly. Without any readings, as at startup,
+     * every member is a candidate.
+     */
+    private List<NodeId> chosen() {
+        ClusterView view = ports.views().current();
+        Ring ring = view.ring();
+        List<NodeId> reachable = new ArrayList<>();
+        for (Member member : ring == null ? List.<Member>of() : ring.members().all()) {
+            boolean mayAnswer = !known || view.peer(member.index()).reachable();
+            if (!member.id().equals(view.self()) && mayAnswer) {
+                reachable.add(member.id());
+            }
+        }
+        List<NodeId> chosen = new ArrayList<>();
+        while (!reachable.isEmpty() && chosen.size() < MAX_ASKED) {
+            chosen.add(reachable.remove(ports.randomness().nextInt(reachable.size())));
+        }
+        return chosen;
+    }
+
+    private void settle() {
+        long now = ports.clock().monotonicMillis();
+        heard.values().removeIf(one -> now - one.atMillis() > KEPT_MILLIS);
+        bounds = Bounds.of(distances(now, KEPT_MILLIS));
+        long[] distances = distances(now, FRESH_MILLIS);
+        known = distances.length > 0;
+        distanceMillis = known ? distances[distances.length / 2] : 0;
+        onHeard.run();
+    }
+
+    private long[] distances(long now, long ageMillis) {
+        return heard.values().stream()
+                .filter(one -> now - one.atMillis() <= ageMillis)
+                .mapToLong(ClockReading::distanceMillis)
+                .sorted()
+                .toArray();
+    }
+}

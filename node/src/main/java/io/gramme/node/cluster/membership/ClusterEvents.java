@@ -1,0 +1,103 @@
+package io.gramme.node.cluster.membership;
+
+import io.gramme.node.base.runtime.Clock;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The operator-facing history of cluster events seen by this node. Keeps the newest {@link #KEPT} events and logs each
+ * one. Confined to the control loop.
+ */
+public final class ClusterEvents {
+    /** The number of events retained. */
+    public static final int KEPT = 1_000;
+    /** Maximum number of concurrent followers. */
+    public static final int MOST_FOLLOWERS = 64;
+
+    private static final Logger LOG = LoggerFactory.getLogger("io.gramme.cluster");
+
+    private final Clock clock;
+    private final Deque<Event> newest = new ArrayDeque<>();
+    private final List<Consumer<Event>> followers = new ArrayList<>();
+    private long sequence;
+
+    /** Starts the sequence at the wall clock's milliseconds, so that it keeps rising across restarts. */
+    public ClusterEvents(Clock clock) {
+        this.clock = clock;
+        this.sequence = clock.wallMillis();
+    }
+
+    /**
+     * A cluster event.
+     *
+     * @param sequence increases by one per event, and by more across a restart
+     * @param wallMillis the time since the Unix epoch
+     * @param alarm whether the event needs an operator's attention
+     */
+    public record Event(long sequence, long wallMillis, boolean alarm, String text) {}
+
+    /** Records a normal event. */
+    public void tell(String text) {
+        add(false, text);
+        LOG.info("{}", text);
+    }
+
+    /** Records an event that needs an operator's attention. */
+    public void alarm(String text) {
+        add(true, text);
+        LOG.warn("{}", text);
+    }
+
+    /** Records a change of a member's liveness. A death raises an alarm; a graceful stop does not. */
+    void member(String name, Liveness now) {
+        String text = name + " is " + now.text();
+        if (now == Liveness.DEAD) {
+            alarm(text);
+        } else {
+            tell(text);
+        }
+    }
+
+    private void add(boolean alarm, String text) {
+        if (newest.size() == KEPT) {
+            newest.removeFirst();
+        }
+        Event event = new Event(++sequence, clock.wallMillis(), alarm, text);
+        newest.addLast(event);
+        List.copyOf(followers).forEach(follower -> follower.accept(event));
+    }
+
+    /**
+     * Delivers all future events to the follower, until {@link #unfollow}.
+     *
+     * @return {@code false} if the follower limit is reached
+     */
+    public boolean follow(Consumer<Event> follower) {
+        return followers.size() < MOST_FOLLOWERS && followers.add(follower);
+    }
+
+    /** Stops delivering events to the follower. */
+    public void unfollow(Consumer<Event> follower) {
+        followers.remove(follower);
+    }
+
+    /**
+     * Returns the retained events with a higher sequence number, oldest first. A number from the future returns all
+     * events, because it comes from an earlier process whose clock was ahead.
+     */
+    public List<Event> since(long sequenceSeen) {
+        long afterSequence = sequenceSeen > sequence ? 0 : sequenceSeen;
+        List<Event> events = new ArrayList<>();
+        for (Event event : newest) {
+            if (event.sequence() > afterSequence) {
+                events.add(event);
+            }
+        }
+        return events;
+    }
+}

@@ -1,0 +1,130 @@
+package io.gramme.node.cluster.membership;
+
+import io.gramme.ring.Epoch;
+import io.gramme.ring.Member;
+import io.gramme.ring.NodeId;
+import io.gramme.ring.Ring;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An immutable snapshot of this node's knowledge of the cluster. A shard takes one at the start of a request and may
+ * switch to a newer one at any turn of its event loop.
+ */
+public final class ClusterView {
+    /** The node index of a node that has not joined the ring. */
+    public static final int NOT_JOINED = -1;
+
+    private final @Nullable Ring ring;
+    private final NodeId self;
+    private final int selfIndex;
+    private final PeerView[] peers;
+    private final Self itself;
+
+    /**
+     * @param ring the newest known ring version, or {@code null} before bootstrap or joining
+     * @param self this node's identity
+     * @param peers the state of the other ring members, by node index
+     * @param mayCoordinate whether this node may issue dots: it has a counter range, its disk is not a restored one,
+     *     and its store accepts writes
+     */
+    public ClusterView(@Nullable Ring ring, NodeId self, Map<Integer, PeerView> peers, boolean mayCoordinate) {
+        this(ring, self, peers, new Self(mayCoordinate, true, "", List.of()));
+    }
+
+    /** This node's own state; see the methods of the same names. */
+    record Self(boolean mayCoordinate, boolean isDiskConfirmed, String lostMajority, List<String> unheard) {}
+
+    ClusterView(@Nullable Ring ring, NodeId self, Map<Integer, PeerView> peers, Self itself) {
+        this.itself = itself;
+        this.ring = ring;
+        this.self = self;
+        this.selfIndex = ring == null
+                ? NOT_JOINED
+                : ring.members().byId(self).map(Member::index).orElse(NOT_JOINED);
+        int greatest = peers.keySet().stream().mapToInt(Integer::intValue).max().orElse(-1);
+        this.peers = new PeerView[greatest + 1];
+        peers.forEach((index, view) -> this.peers[index] = view);
+    }
+
+    /**
+     * The state of one ring member.
+     *
+     * @param liveness the failure detector's verdict
+     * @param reachable whether requests are expected to arrive: the member is not dead, and no request has failed in
+     *     the last second without a later success. Reacts quickly, and is used only to order candidates
+     * @param conditions the conditions that the member last reported, for display; empty if it is healthy or gone
+     * @param troubles the problems that this node has detected with the member, for display
+     */
+    public record PeerView(Liveness liveness, boolean reachable, Set<Condition> conditions, Set<PeerProblem> troubles) {
+        public static final PeerView UNKNOWN = new PeerView(Liveness.UNKNOWN, true);
+
+        /** Creates the view of a member without conditions or problems. */
+        public PeerView(Liveness liveness, boolean reachable) {
+            this(liveness, reachable, Set.of(), Set.of());
+        }
+    }
+
+    /** The newest known ring version, or {@code null} before bootstrap or joining. */
+    public @Nullable Ring ring() {
+        return ring;
+    }
+
+    /** The ring's epoch, or {@link Epoch#NONE} without a ring. */
+    public Epoch epoch() {
+        return ring == null ? Epoch.NONE : ring.epoch();
+    }
+
+    /** This node's identity. */
+    public NodeId self() {
+        return self;
+    }
+
+    /** This node's index in the ring, or {@link #NOT_JOINED}. */
+    public int selfIndex() {
+        return selfIndex;
+    }
+
+    /** Whether this node may issue dots. */
+    public boolean mayCoordinate() {
+        return itself.mayCoordinate;
+    }
+
+    /**
+     * Whether this node knows that its disk is not older than any peer remembers, so that a missing key was never
+     * stored here. False from startup until two probe rounds after the first peer response, and while a restored disk
+     * gets its new generation.
+     */
+    public boolean isDiskConfirmed() {
+        return itself.isDiskConfirmed;
+    }
+
+    /** A message that names the missing members if this node cannot reach a majority; otherwise empty. */
+    public String lostMajority() {
+        return itself.lostMajority;
+    }
+
+    /** The names of the unreachable members while there is no majority, so that operators need not query them. */
+    public List<String> unheard() {
+        return itself.unheard;
+    }
+
+    /** Returns the state of another member, or {@link PeerView#UNKNOWN}. */
+    public PeerView peer(int nodeIndex) {
+        PeerView view = nodeIndex < peers.length ? peers[nodeIndex] : null;
+        return view == null ? PeerView.UNKNOWN : view;
+    }
+
+    /** Returns a node's name for messages, or its index if the ring does not list it. */
+    public String name(int nodeIndex) {
+        Member member = ring == null ? null : ring.member(nodeIndex);
+        return member == null ? "#" + nodeIndex : member.name();
+    }
+
+    /** This node's name for messages. */
+    public String selfName() {
+        return selfIndex == NOT_JOINED ? "this node" : name(selfIndex);
+    }
+}

@@ -1,0 +1,269 @@
+package io.gramme.node.cluster.membership;
+
+import io.gramme.gossip.MemberView;
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.SerialExecutor;
+import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.cluster.membership.ClusterView.PeerView;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.Member;
+import io.gramme.ring.NodeId;
+import io.gramme.ring.Ring;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Assembles this node's knowledge of the cluster and publishes it to every shard as an immutable {@link ClusterView}.
+ * Changes within one event loop turn produce one view. Confined to the control loop.
+ */
+public final class ClusterViewPublisher {
+    /** How long a failed request counts against a peer. */
+    private static final long FAILURE_MILLIS = 1_000;
+
+    private static final long TROUBLE_MILLIS = 500;
+
+    /** Two probe rounds after the first response, in which peers can report a later state of this disk. */
+    private static final long HEARING_MILLIS = 2_000;
+
+    private final Ports ports;
+    private final NodeId self;
+    private final List<ShardViews> shards = new ArrayList<>();
+    private final Map<NodeId, Long> failedAtMillis = new HashMap<>();
+    private final PeerProblemDetector watch = new PeerProblemDetector();
+    private final Set<WriteBlock> bars = EnumSet.of(WriteBlock.COUNTER_RANGE, WriteBlock.UNANSWERED);
+    private Function<NodeId, Liveness> liveness = node -> Liveness.UNKNOWN;
+    private Function<NodeId, Optional<MemberView>> members = node -> Optional.empty();
+    private @Nullable ConnectivityMonitor troubles;
+    private BiConsumer<Epoch, NodeId> onRingWanted = (epoch, from) -> {};
+    private RingOffers onRingOffered = (epoch, delta, from) -> {};
+    private Runnable onBars = () -> {};
+    private @Nullable Ring ring;
+    private boolean diskConfirmed;
+    private boolean publishing;
+
+    /**
+     * The dependencies.
+     *
+     * @param loops the shards' event loops; the first is the control loop
+     */
+    public record Ports(Clock clock, Timers timers, List<SerialExecutor> loops) {
+        SerialExecutor control() {
+            return loops.get(0);
+        }
+    }
+
+    /** @param newDisk the data directory has never been started, so no peer can know a later state of it */
+    public ClusterViewPublisher(Ports ports, NodeId self, boolean newDisk) {
+        this.ports = ports;
+        this.self = self;
+        this.diskConfirmed = newDisk;
+        ClusterView first = new ClusterView(null, self, Map.of(), new ClusterView.Self(false, newDisk, "", List.of()));
+        ports.loops().forEach(loop -> shards.add(new ShardViews(this, first)));
+    }
+
+    /** Returns a shard's views, for use on its event loop. */
+    public ClusterViews views(int shard) {
+        return shards.get(shard);
+    }
+
+    /** Returns the control loop's views, for use on that loop. */
+    public ClusterViews controlViews() {
+        return views(0);
+    }
+
+    /** Returns the newest view that the control loop has received. Call on that loop. */
+    public ClusterView current() {
+        return controlViews().current();
+    }
+
+    /** Sets the source of the failure detector's verdicts. */
+    void livenessFrom(Function<NodeId, Liveness> source) {
+        liveness = source;
+    }
+
+    /**
+     * Sets the source of the members' gossip state, including this node's.
+     *
+     * @param silence whether no packets arrive from any member
+     * @param news receives an event when a problem with a peer begins or ends
+     */
+    void membersFrom(Function<NodeId, Optional<MemberView>> source, BooleanSupplier silence, ClusterEvents news) {
+        members = source;
+        troubles = new ConnectivityMonitor(source, silence, news);
+    }
+
+    /** Sets the listener that is called when a peer reports a newer ring. */
+    public void onRingWanted(BiConsumer<Epoch, NodeId> listener) {
+        onRingWanted = listener;
+    }
+
+    /** Sets the listener that is called after every change of {@link #bars()}. */
+    void onBars(Runnable listener) {
+        onBars = listener;
+    }
+
+    /** Publishes a newer ring. */
+    public void ring(Ring newest) {
+        boolean first = ring == null;
+        ring = newest;
+        watch.keep(newest.members().all().stream().map(Member::id).toList());
+        if (first) {
+            ports.timers().schedule(TROUBLE_MILLIS, this::lookForTrouble);
+        }
+        publish();
+    }
+
+    /** Sets or clears a write block. */
+    public void bar(WriteBlock bar, boolean set) {
+        if (set ? bars.add(bar) : bars.remove(bar)) {
+            if (bar == WriteBlock.UNANSWERED && !set) {
+                // The first peer to respond may not be the one that remembers a later state of this disk.
+                ports.timers().schedule(HEARING_MILLIS, this::confirmDisk);
+            }
+            publish();
+            onBars.run();
+        }
+    }
+
+    private void confirmDisk() {
+        if (!diskConfirmed) {
+            diskConfirmed = true;
+            publish();
+        }
+    }
+
+    /** The active write blocks; empty on a healthy node. {@link WriteBlock#STORE} blocks only new values. */
+    public Set<WriteBlock> bars() {
+        return Collections.unmodifiableSet(EnumSet.copyOf(bars));
+    }
+
+    /** Schedules the publication of a new view to every shard. */
+    void publish() {
+        if (!publishing) {
+            publishing = true;
+            ports.control().execute(this::publishNow);
+        }
+    }
+
+    private void publishNow() {
+        publishing = false;
+        boolean alone = ring != null && ring.members().all().size() == 1;
+        String lostMajority = troubles == null ? "" : troubles.lostMajority();
+        List<String> unheard = troubles == null ? List.of() : troubles.unheard();
+        boolean confirmed = (diskConfirmed || alone) && !bars.contains(WriteBlock.RESTORED);
+        ClusterView.Self itself = new ClusterView.Self(mayCoordinate(), confirmed, lostMajority, unheard);
+        ClusterView view = new ClusterView(ring, self, peers(), itself);
+        for (int shard = 0; shard < shards.size(); shard++) {
+            ShardViews views = shards.get(shard);
+            ports.loops().get(shard).execute(() -> views.take(view));
+        }
+    }
+
+    /** A full store is gossiped but does not stop coordination: the node accepts deletes and refuses other writes. */
+    private boolean mayCoordinate() {
+        return bars.stream().allMatch(bar -> bar == WriteBlock.STORE);
+    }
+
+    private Set<Condition> conditions(NodeId node) {
+        return members.apply(node).map(one -> Condition.of(one.meta())).orElse(Set.of());
+    }
+
+    private void lookForTrouble() {
+        if (troubles != null && troubles.look(current(), watch, nowMillis())) {
+            publish();
+        }
+        ports.timers().schedule(TROUBLE_MILLIS, this::lookForTrouble);
+    }
+
+    private Map<Integer, PeerView> peers() {
+        Map<Integer, PeerView> peers = new HashMap<>();
+        if (ring == null) {
+            return peers;
+        }
+        for (Member member : ring.members().all()) {
+            Liveness believed = member.id().equals(self) ? Liveness.ALIVE : liveness.apply(member.id());
+            boolean gone = believed == Liveness.DEAD || believed == Liveness.LEFT;
+            boolean reachable = !gone && !failedAtMillis.containsKey(member.id());
+            Set<Condition> says = gone ? Set.of() : conditions(member.id());
+            watch.onLiveness(member.id(), believed, nowMillis());
+            Set<PeerProblem> found = gone || troubles == null ? Set.of() : troubles.of(member.id());
+            peers.put(member.index(), new PeerView(believed, reachable, says, found));
+        }
+        return peers;
+    }
+
+    long nowMillis() {
+        return ports.clock().monotonicMillis();
+    }
+
+    /** Sets the listener for ring deltas sent by peers. */
+    public void onRingOffered(RingOffers listener) {
+        onRingOffered = listener;
+    }
+
+    /** Receives a delta that leads to a newer ring. */
+    @FunctionalInterface
+    public interface RingOffers {
+        void offer(Epoch epoch, byte[] delta, NodeId from);
+    }
+
+    /** May be called on any shard's event loop. */
+    void onRingOffered(Epoch epoch, byte[] delta, NodeId from) {
+        ports.control().execute(() -> onRingOffered.offer(epoch, delta, from));
+    }
+
+    /** May be called on any shard's event loop. */
+    void onRingWanted(Epoch epoch, NodeId from) {
+        ports.control().execute(() -> onRingWanted.accept(epoch, from));
+    }
+
+    /** May be called on any shard's event loop. */
+    void onPeerOutcome(NodeId peer, boolean arrived) {
+        ports.control().execute(() -> {
+            if (arrived) {
+                watch.onArrived(peer);
+                lift(peer);
+            } else if (ring != null && ring.members().byId(peer).isPresent()) {
+                watch.onFailed(peer, nowMillis());
+                fail(peer);
+            }
+        });
+    }
+
+    private void fail(NodeId peer) {
+        boolean first = failedAtMillis.put(peer, nowMillis()) == null;
+        if (first) {
+            publish();
+            ports.timers().schedule(FAILURE_MILLIS, () -> expire(peer));
+        }
+    }
+
+    private void expire(NodeId peer) {
+        Long at = failedAtMillis.get(peer);
+        if (at == null) {
+            return;
+        }
+        long left = at + FAILURE_MILLIS - nowMillis();
+        if (left > 0) {
+            ports.timers().schedule(left, () -> expire(peer));
+        } else {
+            lift(peer);
+        }
+    }
+
+    private void lift(NodeId peer) {
+        if (failedAtMillis.remove(peer) != null) {
+            publish();
+        }
+    }
+}

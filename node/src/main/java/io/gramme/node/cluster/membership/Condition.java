@@ -1,0 +1,72 @@
+package io.gramme.node.cluster.membership;
+
+import io.gramme.gossip.MemberFlag;
+import io.gramme.gossip.Meta;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.Set;
+
+/** A condition that a member reports about itself. The names match the {@link MemberFlag}s that gossip carries. */
+public enum Condition {
+    /** An operator has disabled writes. */
+    READ_ONLY("read-only", MemberFlag.READ_ONLY),
+    /** The store refuses writes. */
+    DISK_FULL("disk-full", MemberFlag.DISK_FULL),
+    /** An event loop or the log writer has stalled for a second. */
+    SHARD_STUCK("shard-stuck", MemberFlag.SHARD_STUCK),
+    /** The node serves no clients because it is drained or about to stop. */
+    DRAINING("draining", MemberFlag.DRAINING),
+    /** The node runs on a restored or copied disk and does not coordinate or vote yet. */
+    RESTORED("restored", MemberFlag.RESTORED),
+    /** The clock is too far ahead to timestamp versions. */
+    CLOCK_AHEAD("clock-ahead", MemberFlag.CLOCK_AHEAD),
+    /** The node stores keys but is not a ring member, so they are not served. */
+    SEATLESS_DATA("seatless-data", MemberFlag.SEATLESS_DATA),
+    /** The configured TLS files are unusable, so the node still presents its previous certificate to clients. */
+    CERTIFICATE_FILES("certificate-files", MemberFlag.CERTIFICATE_FILES),
+    /** The certificate presented to clients expires soon or has expired. */
+    CERTIFICATE_ENDS("certificate-ends", MemberFlag.CERTIFICATE_ENDS);
+
+    private final String text;
+    private final MemberFlag flag;
+
+    Condition(String text, MemberFlag flag) {
+        this.text = text;
+        this.flag = flag;
+    }
+
+    /** The name in the API. Must never change. */
+    public String text() {
+        return text;
+    }
+
+    /** Converts write blocks to a gossiped {@link MemberFlag} mask. The normal startup blocks are not reported. */
+    static int flags(Set<WriteBlock> bars) {
+        int flags = 0;
+        for (WriteBlock bar : bars) {
+            flags |= switch (bar) {
+                case RESTORED -> MemberFlag.RESTORED.mask();
+                case STORE -> MemberFlag.DISK_FULL.mask();
+                case CLOCK -> MemberFlag.CLOCK_AHEAD.mask();
+                case DRAINING -> MemberFlag.DRAINING.mask();
+                case COUNTER_RANGE, UNANSWERED, SETTINGS -> 0;
+            };
+        }
+        return flags;
+    }
+
+    int mask() {
+        return flag.mask();
+    }
+
+    /** Returns a member's conditions. Having no vote is not one, because the next ring restores the vote. */
+    static Set<Condition> of(Meta meta) {
+        Set<Condition> conditions = EnumSet.noneOf(Condition.class);
+        for (Condition condition : values()) {
+            if (meta.has(condition.flag)) {
+                conditions.add(condition);
+            }
+        }
+        return Collections.unmodifiableSet(conditions);
+    }
+}

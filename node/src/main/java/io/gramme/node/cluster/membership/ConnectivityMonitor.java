@@ -1,0 +1,119 @@
+package io.gramme.node.cluster.membership;
+
+import io.gramme.gossip.MemberView;
+import io.gramme.ring.Member;
+import io.gramme.ring.MemberState;
+import io.gramme.ring.NodeId;
+import io.gramme.ring.Ring;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/**
+ * Tracks connectivity problems with individual peers and the loss of a majority, and reports changes as cluster events.
+ * These problems begin and end with the passage of time, so this class must be polled. Confined to the control loop.
+ */
+final class ConnectivityMonitor {
+    private final Function<NodeId, Optional<MemberView>> members;
+    private final BooleanSupplier silence;
+    private final ClusterEvents events;
+    private Map<NodeId, Set<PeerProblem>> known = new HashMap<>();
+    private final MajorityMonitor majority = new MajorityMonitor();
+    private String lostMajority = "";
+
+    /**
+     * @param members supplies a node's gossip state
+     * @param silence whether no packets arrive from any member
+     */
+    ConnectivityMonitor(Function<NodeId, Optional<MemberView>> members, BooleanSupplier silence, ClusterEvents events) {
+        this.members = members;
+        this.silence = silence;
+        this.events = events;
+    }
+
+    /**
+     * Checks all members.
+     *
+     * @param watch the source of flapping and connection problems
+     * @return whether anything has changed
+     */
+    boolean look(ClusterView view, PeerProblemDetector watch, long nowMillis) {
+        Ring ring = view.ring();
+        if (ring == null) {
+            // The first view with a ring arrives in a separate task, which may run late after a process pause.
+            return false;
+        }
+        boolean changed = lookForMajority(view, ring, nowMillis);
+        Map<NodeId, Set<PeerProblem>> found = new HashMap<>();
+        for (Member member : ring.members().all()) {
+            boolean another = !member.id().equals(view.self());
+            Set<PeerProblem> now = EnumSet.noneOf(PeerProblem.class);
+            if (another && view.peer(member.index()).liveness().isPresent()) {
+                now.addAll(watch.of(member.id(), nowMillis));
+                members.apply(member.id()).ifPresent(one -> now.addAll(PeerProblem.of(one.link())));
+            }
+            tell(member.name(), view.selfName(), of(member.id()), now);
+            found.put(member.id(), now);
+        }
+        changed |= !found.equals(known);
+        known = found;
+        return changed;
+    }
+
+    /** A message if this node cannot reach a majority; otherwise empty. */
+    String lostMajority() {
+        return lostMajority;
+    }
+
+    /** The names of the unreachable members while there is no majority. */
+    List<String> unheard() {
+        return majority.unheard();
+    }
+
+    /** Returns the current problems with a peer. */
+    Set<PeerProblem> of(NodeId peer) {
+        return known.getOrDefault(peer, Set.of());
+    }
+
+    private void tell(String name, String self, Set<PeerProblem> before, Set<PeerProblem> now) {
+        for (PeerProblem trouble : PeerProblem.values()) {
+            String text = name + ' ' + trouble.meaning(self);
+            if (now.contains(trouble) && !before.contains(trouble)) {
+                events.alarm(text);
+            } else if (before.contains(trouble) && !now.contains(trouble)) {
+                events.tell("resolved: " + text);
+            }
+        }
+    }
+
+    /** Treats a member that has just missed a ping as suspect, even before the failure detector does. */
+    private Liveness heard(Member member, ClusterView view) {
+        Liveness verdict = view.peer(member.index()).liveness();
+        boolean silent = members.apply(member.id()).map(MemberView::silent).orElse(false);
+        return verdict == Liveness.ALIVE && silent ? Liveness.SUSPECT : verdict;
+    }
+
+    private boolean lookForMajority(ClusterView view, Ring ring, long nowMillis) {
+        String before = lostMajority;
+        SortedMap<String, Liveness> others = new TreeMap<>();
+        for (Member member : ring.members().all()) {
+            if (member.index() != view.selfIndex() && member.state() != MemberState.LOST) {
+                others.put(member.name(), heard(member, view));
+            }
+        }
+        lostMajority = majority.look(view.selfName(), others, silence.getAsBoolean(), nowMillis);
+        if (before.isEmpty() && !lostMajority.isEmpty()) {
+            events.alarm(lostMajority);
+        } else if (!before.isEmpty() && lostMajority.isEmpty()) {
+            events.tell("resolved: " + before);
+        }
+        return !before.equals(lostMajority);
+    }
+}

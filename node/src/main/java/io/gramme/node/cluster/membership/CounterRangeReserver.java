@@ -1,0 +1,103 @@
+package io.gramme.node.cluster.membership;
+
+import static io.gramme.node.store.causality.CounterRangeAllocator.LONGEST_SKIP;
+
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.store.causality.CounterRangeAllocator;
+import io.gramme.node.store.causality.CounterRangeAllocator.Granted;
+import io.gramme.node.store.causality.CounterRangeAllocator.PersistRangeEnd;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.Consumer;
+
+/**
+ * Reserves the counter range of actor numbers ahead of the shards' demand, and makes it durable before use. The node
+ * does not coordinate without a durable range. Confined to the control loop.
+ *
+ * <p>Only a directory's first start continues exactly at the end of its range. A later start might run on a cloned disk
+ * while the original also runs, with no reachable peer that knows both. It therefore skips a random count of numbers.
+ * It skips again after raising the generation, because both copies may choose the same one.
+ */
+public final class CounterRangeReserver {
+    /** Actor numbers granted to a shard at a time. The first write to a key after a start uses one. */
+    private static final int RANGE = (int) (CounterRangeAllocator.RANGE_SIZE / 5);
+
+    private final LocalIdentity identity;
+    private final ClusterViewPublisher board;
+    private final Randomness skips;
+    private final Runnable onDurable;
+    private final Deque<Consumer<Granted>> waiting = new ArrayDeque<>();
+    private CounterRangeAllocator counterRange;
+
+    /**
+     * Call before any event loop runs.
+     *
+     * @param skips randomness that differs at each start
+     * @param onDurable called when an extended range is durable
+     */
+    public CounterRangeReserver(
+            LocalIdentity identity, ClusterViewPublisher board, Randomness skips, Runnable onDurable) {
+        this.identity = identity;
+        this.board = board;
+        this.skips = skips;
+        this.onDurable = onDurable;
+        this.counterRange = identity.current().bootCounter() == 1 ? new CounterRangeAllocator(0, 0) : begun();
+    }
+
+    private CounterRangeAllocator begun() {
+        return new CounterRangeAllocator(
+                identity.current().counterRangeEnd(), Long.remainderUnsigned(skips.nextLong(), LONGEST_SKIP));
+    }
+
+    public void start() {
+        extend();
+    }
+
+    /** Restarts the numbering for a new generation and voids all earlier grants. */
+    public void onIdentityRaised() {
+        waiting.clear();
+        counterRange = begun();
+        board.bar(WriteBlock.COUNTER_RANGE, true);
+        extend();
+    }
+
+    /**
+     * Requests a block of actor numbers. {@code onGranted} runs on this loop, immediately or once the extended range is
+     * durable. Each shard has at most one request pending.
+     */
+    public void take(Consumer<Granted> onGranted) {
+        Granted granted = waiting.isEmpty() ? counterRange.take(RANGE) : null;
+        if (granted == null) {
+            waiting.add(onGranted);
+        } else {
+            onGranted.accept(granted);
+        }
+        extend();
+    }
+
+    private void extend() {
+        CounterRangeAllocator asking = counterRange;
+        PersistRangeEnd wanted = asking.poll();
+        if (wanted != null) {
+            identity.change(was -> was.withCounterRangeEnd(wanted.end()), () -> onPersisted(asking, wanted));
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // ignores a range that has since been replaced
+    private void onPersisted(CounterRangeAllocator asking, PersistRangeEnd wanted) {
+        if (asking != counterRange) {
+            return;
+        }
+        counterRange.onPersisted(wanted);
+        onDurable.run();
+        board.bar(WriteBlock.COUNTER_RANGE, false);
+        while (!waiting.isEmpty()) {
+            Granted granted = counterRange.take(RANGE);
+            if (granted == null) {
+                break;
+            }
+            waiting.remove().accept(granted);
+        }
+        extend();
+    }
+}

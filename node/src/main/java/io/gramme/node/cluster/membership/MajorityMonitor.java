@@ -1,0 +1,89 @@
+package io.gramme.node.cluster.membership;
+
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects that this node and the peers it can reach are not a majority of the ring members. It is polled several times
+ * per second. After a process pause, it waits for new packets before it reports anything. A pure state machine,
+ * confined to the control loop.
+ */
+final class MajorityMonitor {
+    /** Grace period for suspected members to respond. Total silence skips it, having already lasted for seconds. */
+    static final long LASTING_MILLIS = 1_000;
+    /** Time for a node to receive packets again after a process pause. */
+    static final long HEARING_MILLIS = 2_000;
+    /** A gap longer than this between two checks indicates a process pause. */
+    static final long LATE_MILLIS = 2_000;
+    /** For this long, a member that has never been seen is assumed to be starting. */
+    static final long STARTING_MILLIS = 10_000;
+
+    private static final int NAMED = 5;
+
+    private long firstMillis = -1;
+    private long lookedMillis;
+    /** The time at which the majority was lost. */
+    private long withoutMillis;
+
+    private boolean without;
+    /** Nothing is reported before this time. */
+    private long patientMillis;
+
+    private String lost = "";
+    private List<String> unheard = List.of();
+
+    /**
+     * Performs one check.
+     *
+     * @param self this node's name
+     * @param others the failure detector's verdict on each other member, by name
+     * @param silent whether no packets arrive from any of them
+     * @return a message for operators once the loss has outlasted the grace period; empty while there is a majority
+     */
+    String look(String self, SortedMap<String, Liveness> others, boolean silent, long nowMillis) {
+        if (firstMillis < 0) {
+            firstMillis = nowMillis;
+            lookedMillis = nowMillis;
+        }
+        if (nowMillis - lookedMillis > LATE_MILLIS) {
+            patientMillis = nowMillis + HEARING_MILLIS;
+        }
+        boolean starting = nowMillis - firstMillis < STARTING_MILLIS;
+        lookedMillis = nowMillis;
+        List<String> missed = others.keySet().stream()
+                .filter(name -> isUnheard(others.get(name), silent, starting))
+                .toList();
+        int all = others.size() + 1;
+        if (2 * (all - missed.size()) > all) {
+            without = false;
+            unheard = List.of();
+            lost = "";
+            return lost;
+        }
+        withoutMillis = without ? withoutMillis : nowMillis;
+        without = true;
+        boolean lasts = nowMillis >= patientMillis && (silent || nowMillis - withoutMillis >= LASTING_MILLIS);
+        if (lasts || !lost.isEmpty()) {
+            unheard = missed;
+            lost = text(self, missed);
+        }
+        return lost;
+    }
+
+    /** The names of the unreachable members while there is no majority. */
+    List<String> unheard() {
+        return unheard;
+    }
+
+    private static boolean isUnheard(@Nullable Liveness liveness, boolean silent, boolean starting) {
+        return liveness == Liveness.UNKNOWN ? !starting : silent || liveness != Liveness.ALIVE;
+    }
+
+    private static String text(String self, List<String> unheard) {
+        String names = String.join(", ", unheard.subList(0, Math.min(NAMED, unheard.size())));
+        String more = unheard.size() > NAMED ? " and " + (unheard.size() - NAMED) + " more" : "";
+        return self + " cannot reach a majority of the nodes: no contact with " + names + more
+                + "; either they are down or the network has cut " + self + " off";
+    }
+}

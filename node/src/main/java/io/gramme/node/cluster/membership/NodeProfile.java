@@ -1,0 +1,17 @@
+package io.gramme.node.cluster.membership;
+
+import io.gramme.ring.Addresses;
+import io.gramme.ring.FeatureLevel;
+
+/**
+ * The configured properties that this node announces.
+ *
+ * @param cluster the cluster name
+ * @param name the configured node name; the ring may use another until a plan renames the node
+ * @param zone the failure zone
+ * @param weight the node's relative share of the partitions, 1..65535
+ * @param addresses the advertised addresses
+ * @param speaks the highest feature level that this release supports
+ */
+public record NodeProfile(
+        String cluster, String name, String zone, int weight, Addresses addresses, FeatureLevel speaks) {}

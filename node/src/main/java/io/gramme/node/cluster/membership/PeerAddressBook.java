@@ -1,0 +1,68 @@
+package io.gramme.node.cluster.membership;
+
+import io.gramme.node.cluster.transport.NodeTransport;
+import io.gramme.node.cluster.transport.PeerAddress;
+import io.gramme.node.cluster.transport.PeerDirectory;
+import io.gramme.ring.Member;
+import io.gramme.ring.NodeId;
+import io.gramme.ring.Ring;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks each peer's address, preferring gossip to the ring, and publishes every change to the transport. Holds only
+ * nodes that the ring or gossip lists. Confined to the control loop.
+ */
+final class PeerAddressBook {
+    private final NodeId self;
+    private final NodeTransport transport;
+    private final Map<NodeId, PeerAddress> heard = new HashMap<>();
+    private Map<NodeId, PeerAddress> published = Map.of();
+    private @Nullable Ring ring;
+
+    PeerAddressBook(NodeId self, NodeTransport transport) {
+        this.self = self;
+        this.transport = transport;
+    }
+
+    void ring(Ring newest) {
+        ring = newest;
+        publish();
+    }
+
+    void heard(NodeId node, PeerAddress address) {
+        if (!node.equals(self) && !address.equals(heard.put(node, address))) {
+            publish();
+        }
+    }
+
+    void forget(NodeId node) {
+        if (heard.remove(node) != null) {
+            publish();
+        }
+    }
+
+    @Nullable
+    PeerAddress address(NodeId node) {
+        return published.get(node);
+    }
+
+    private void publish() {
+        Map<NodeId, PeerAddress> addresses = new HashMap<>();
+        if (ring != null) {
+            for (Member member : ring.members().all()) {
+                if (!member.id().equals(self)) {
+                    addresses.put(
+                            member.id(), PeerAddress.parse(member.addresses().peer()));
+                }
+            }
+        }
+        addresses.putAll(heard);
+        if (!addresses.equals(published)) {
+            published = Collections.unmodifiableMap(addresses);
+            transport.publish(PeerDirectory.of(addresses));
+        }
+    }
+}

@@ -1,0 +1,161 @@
+package io.gramme.node.cluster.membership;
+
+import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.cluster.transport.ClusterMessage.HashKeysReply;
+import io.gramme.node.cluster.transport.ClusterMessage.HashKeysRequest;
+import io.gramme.node.cluster.transport.ClusterSecret;
+import io.gramme.node.cluster.transport.Failure;
+import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.Refusal.NotServed;
+import io.gramme.node.cluster.transport.Refusal.Reason;
+import io.gramme.node.cluster.transport.Transport;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.Member;
+import io.gramme.ring.MemberState;
+import io.gramme.ring.NodeId;
+import io.gramme.ring.Ring;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Obtains the hash keys that all replicas share. Initial members derive them from the cluster secret. A node that joins
+ * later requests them from the members, because the secret may have been rotated since. Confined to the control loop.
+ */
+public final class SharedKeys {
+    private static final int ASK_MILLIS = 2_000;
+    private static final long AGAIN_MILLIS = 500;
+    /**
+     * How many rounds to wait for a member that has the keys if others run an earlier release. That release cannot send
+     * its keys, and a member that does not respond may be gone permanently.
+     */
+    private static final int OLDER_ROUNDS = 5;
+
+    private final ClusterSecret secret;
+    private final Transport control;
+    private final Timers timers;
+    private final Function<Ring, List<NodeId>> others;
+    private Optional<byte[]> kept;
+    private @Nullable Search search;
+    private boolean stopped;
+
+    /**
+     * Starts serving key requests from peers.
+     *
+     * @param self this node's id
+     * @param kept the keys on this node's disk, if any
+     */
+    public SharedKeys(ClusterSecret secret, Transport control, Timers timers, NodeId self, Optional<byte[]> kept) {
+        this.secret = secret;
+        this.control = control;
+        this.timers = timers;
+        this.kept = kept;
+        this.others = ring -> ring.members().all().stream()
+                .filter(member -> member.state() != MemberState.LOST)
+                .map(Member::id)
+                .filter(id -> !id.equals(self))
+                .toList();
+        control.handle(
+                HashKeysRequest.class,
+                (ask, responder) -> this.kept.ifPresentOrElse(
+                        keys -> responder.reply(new HashKeysReply(keys)),
+                        () -> responder.refuse(new NotServed(Reason.NOT_READY))));
+    }
+
+    /**
+     * Passes the cluster's keys to {@code onFound} once, as soon as they are known. Until then, call this with every
+     * newer ring, so that the search does not wait for members that have left.
+     */
+    public void find(Ring ring, Consumer<byte[]> onFound) {
+        Search begun = search;
+        if (begun != null) {
+            begun.ring = ring;
+        } else {
+            search = new Search(ring, onFound);
+            search.ask();
+        }
+    }
+
+    /** Cancels the search. */
+    public void stop() {
+        stopped = true;
+    }
+
+    /** Queries all members repeatedly and uses the first keys that it receives. */
+    private final class Search {
+        private final boolean amongInitialMembers;
+        private final Consumer<byte[]> onFound;
+        private Ring ring;
+        /** The number of rounds in which a member did not understand the request because it runs an earlier release. */
+        private int notUnderstood;
+
+        Search(Ring ring, Consumer<byte[]> onFound) {
+            this.ring = ring;
+            this.onFound = onFound;
+            this.amongInitialMembers = ring.epoch().equals(Epoch.FIRST);
+        }
+
+        void ask() {
+            List<NodeId> members = others.apply(ring);
+            if (kept.isPresent()) {
+                onFound.accept(kept.get());
+            } else if (!secret.isSet() || members.isEmpty()) {
+                derive();
+            } else {
+                Gather.<NodeId, Optional<Reason>>each(
+                        members,
+                        (member, answer) -> control.request(
+                                member, new HashKeysRequest(), ASK_MILLIS, outcome -> answer.accept(refusal(outcome))),
+                        this::onAll);
+            }
+        }
+
+        private void derive() {
+            found(secret.treeKey(ring.shape().cluster()));
+        }
+
+        private void found(byte[] keys) {
+            if (kept.isEmpty() && !stopped) {
+                kept = Optional.of(keys);
+                onFound.accept(keys);
+            }
+        }
+
+        /** Returns the reason for a member's refusal; empty if it sent the keys or did not respond. */
+        private Optional<Reason> refusal(Outcome outcome) {
+            if (outcome instanceof HashKeysReply keys) {
+                found(keys.keys());
+            }
+            Optional<Reason> reason =
+                    outcome instanceof Failure.Refused refused && refused.refusal() instanceof NotServed not
+                            ? Optional.of(not.reason())
+                            : Optional.empty();
+            if (amongInitialMembers && reason.equals(Optional.of(Reason.NOT_READY))) {
+                // Initial members can derive the keys, so they need not wait for one that is down.
+                derive();
+            }
+            return reason;
+        }
+
+        private void onAll(List<Optional<Reason>> refusals) {
+            boolean older = refusals.stream()
+                    .anyMatch(each -> each.filter(SharedKeys::isOfOlder).isPresent());
+            notUnderstood += older ? 1 : 0;
+            boolean none = refusals.stream()
+                    .allMatch(each -> each.filter(reason -> reason == Reason.NOT_READY || isOfOlder(reason))
+                            .isPresent());
+            if (none || notUnderstood >= OLDER_ROUNDS) {
+                derive();
+            } else if (kept.isEmpty() && !stopped) {
+                timers.schedule(AGAIN_MILLIS, this::ask);
+            }
+        }
+    }
+
+    private static boolean isOfOlder(Reason reason) {
+        return reason == Reason.UNSUPPORTED || reason == Reason.MALFORMED;
+    }
+}

@@ -1,0 +1,232 @@
+package io.gramme.node.cluster.metadata;
+
+import io.gramme.node.base.runtime.CellWriter;
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.SerialExecutor;
+import io.gramme.node.cluster.membership.ClusterEvents;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/**
+ * This node's copy of a replicated metadata map. It applies edits, merges peers' copies, and makes an edit durable
+ * before confirming it. {@link MetadataReplicator} replicates it. Confined to the control loop.
+ */
+public final class MetadataMap<K, V> {
+    private final Ports ports;
+    private final Rules<K, V> rules;
+    private SortedMap<K, V> entries = Collections.emptySortedMap();
+    private Runnable onEdit = () -> {};
+    private Broadcaster spreading = onReach -> onReach.accept(ReplicationResult.ALL);
+    private long lastStamp;
+    private boolean informed;
+
+    /**
+     * The dependencies.
+     *
+     * @param cell persists the map
+     * @param loops the shards' event loops; the first is the control loop
+     */
+    public record Ports(Clock clock, CellWriter cell, ClusterEvents events, List<SerialExecutor> loops) {}
+
+    /** Defines how one kind of map is encoded, merged and published. */
+    public interface Rules<K, V> {
+        /** The name in messages, such as "bucket settings". */
+        String name();
+
+        byte[] encode(SortedMap<K, V> entries);
+
+        /** Throws {@link IllegalArgumentException} if the bytes are malformed. */
+        SortedMap<K, V> decode(byte[] bytes);
+
+        /** Merges two copies. Must be commutative and idempotent. */
+        SortedMap<K, V> merge(SortedMap<K, V> mine, SortedMap<K, V> theirs);
+
+        /** The newest timestamp in an entry, or 0 if it has none. */
+        long newestStamp(V entry);
+
+        /** Publishes the map to the shards, using {@link SerialExecutor#execute} on each shard's event loop. */
+        void publish(SortedMap<K, V> entries);
+
+        /** Whether the shards apply an edit before it is durable, so that a full disk cannot delay it. */
+        default boolean isPublishedAtOnce() {
+            return false;
+        }
+    }
+
+    /**
+     * The replication result of an edit.
+     *
+     * @param waiting this node's disk is full; the edit is not in effect anywhere until space is available
+     * @param pending names of the nodes that have not acknowledged the edit: dead, unreachable or slow
+     * @param older names of the nodes whose release does not support this map
+     * @param majority the copies of a majority of the ring members have been merged, so this node has every entry that
+     *     a majority ever had
+     */
+    public record ReplicationResult(boolean waiting, List<String> pending, List<String> older, boolean majority) {
+        static final ReplicationResult ALL = new ReplicationResult(false, List.of(), List.of(), true);
+        static final ReplicationResult NO_ROOM = new ReplicationResult(true, List.of(), List.of(), false);
+
+        public ReplicationResult {
+            pending = List.copyOf(pending);
+            older = List.copyOf(older);
+        }
+    }
+
+    /** Sends the local copy to all other nodes. */
+    interface Broadcaster {
+        /** @param onReach called on the control loop within a bounded time */
+        void toAll(Consumer<ReplicationResult> onReach);
+    }
+
+    /** @param stored the cell's contents at startup */
+    public MetadataMap(Ports ports, Rules<K, V> rules, Optional<byte[]> stored) {
+        this.ports = ports;
+        this.rules = rules;
+        stored.ifPresent(this::restore);
+    }
+
+    private void restore(byte[] bytes) {
+        try {
+            entries = rules.decode(bytes);
+            lastStamp = newestStamp();
+            informed = true;
+        } catch (IllegalArgumentException foreign) {
+            ports.events()
+                    .alarm("the " + rules.name() + " on disk are unreadable and will be fetched from peers: "
+                            + foreign.getMessage());
+        }
+    }
+
+    /** The current entries. The caller must not modify them. */
+    public SortedMap<K, V> entries() {
+        return entries;
+    }
+
+    String name() {
+        return rules.name();
+    }
+
+    /** Sets the listener that runs on the control loop after the map has changed. */
+    void onEdit(Runnable listener) {
+        onEdit = listener;
+    }
+
+    /** Sets the replication mechanism. Without one, edits stay local. */
+    void spreadBy(Broadcaster way) {
+        spreading = way;
+    }
+
+    /** Runs a task on the control loop once the current entries are durable and every shard has applied them. */
+    public void whenInForce(Runnable task) {
+        ports.cell().afterWrites(() -> passThrough(0, task));
+    }
+
+    private void passThrough(int shard, Runnable task) {
+        if (shard == ports.loops().size()) {
+            ports.loops().get(0).execute(task);
+        } else {
+            ports.loops().get(shard).execute(() -> passThrough(shard + 1, task));
+        }
+    }
+
+    /** Encodes the whole map for a peer. */
+    byte[] encoded() {
+        return rules.encode(entries);
+    }
+
+    /** The newest timestamp of any entry, or 0 if there is none. */
+    long newestStamp() {
+        return entries.values().stream().mapToLong(rules::newestStamp).max().orElse(0);
+    }
+
+    /** Whether this disk has ever held the cluster's map, even an empty one, by merging with a peer's copy. */
+    public boolean isInformed() {
+        return informed;
+    }
+
+    /** Declares the local copy complete, even if empty: this node is an initial member, or no peer has the map. */
+    void inform() {
+        if (!informed) {
+            informed = true;
+            become(entries, () -> {});
+        }
+    }
+
+    /** An 8-byte digest for comparing copies. */
+    byte[] digest() {
+        try {
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(encoded());
+            return ByteBuffer.allocate(Long.BYTES).put(hash, 0, Long.BYTES).array();
+        } catch (NoSuchAlgorithmException missing) {
+            throw new IllegalStateException("SHA-256 is not available", missing);
+        }
+    }
+
+    /**
+     * Merges another node's copy.
+     *
+     * @throws IllegalArgumentException if the bytes are malformed; the map is then unchanged
+     */
+    void merge(byte[] encoded) {
+        SortedMap<K, V> merged = rules.merge(entries, rules.decode(encoded));
+        if (!merged.equals(entries) || !informed) {
+            informed = true;
+            become(merged, () -> {});
+            lastStamp = Math.max(lastStamp, newestStamp());
+        }
+    }
+
+    /** Returns a mutable copy to modify and pass to {@link #edit}. */
+    public SortedMap<K, V> copy() {
+        return new TreeMap<>(entries);
+    }
+
+    /**
+     * Replaces the map and replicates it. Passing the current entries unchanged forces an exchange with all nodes,
+     * which merges their copies into this one.
+     *
+     * @param onReach called once: when all live nodes have the map, when the wait times out, or if the local disk is
+     *     full
+     */
+    public void edit(SortedMap<K, V> next, Consumer<ReplicationResult> onReach) {
+        AtomicBoolean answered = new AtomicBoolean();
+        Consumer<ReplicationResult> answer = reach -> {
+            if (!answered.getAndSet(true)) {
+                onReach.accept(reach);
+            }
+        };
+        Runnable spread = () -> whenInForce(() -> spreading.toAll(answer));
+        if (next.equals(entries)) {
+            spread.run();
+        } else {
+            become(next, spread);
+        }
+        ports.cell().ifWaiting(() -> answer.accept(ReplicationResult.NO_ROOM));
+    }
+
+    private void become(SortedMap<K, V> next, Runnable onDurable) {
+        entries = next;
+        if (rules.isPublishedAtOnce()) {
+            rules.publish(next);
+        }
+        ports.cell().write(encoded(), () -> {
+            rules.publish(entries);
+            onDurable.run();
+            onEdit.run();
+        });
+    }
+
+    /** Returns a hybrid logical clock timestamp above all seen so far, with wall milliseconds in its upper 48 bits. */
+    public long stamp() {
+        lastStamp = Math.max(lastStamp + 1, ports.clock().wallMillis() << 16);
+        return lastStamp;
+    }
+}

@@ -1,0 +1,272 @@
+package io.gramme.node.cluster.metadata;
+
+import io.gramme.gossip.Announcement;
+import io.gramme.gossip.MemberState;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.cluster.membership.ClusterEvents;
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.ClusterViewPublisher;
+import io.gramme.node.cluster.membership.Liveness;
+import io.gramme.node.cluster.membership.Membership;
+import io.gramme.node.cluster.metadata.MetadataMap.ReplicationResult;
+import io.gramme.node.cluster.metadata.MetadataRollout.PushResult;
+import io.gramme.node.cluster.transport.Failure;
+import io.gramme.node.cluster.transport.MapMessage;
+import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.Refusal.NotServed;
+import io.gramme.node.cluster.transport.Refusal.Reason;
+import io.gramme.node.cluster.transport.Transport;
+import io.gramme.node.cluster.transport.Transport.Responder;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.Member;
+import io.gramme.ring.NodeId;
+import io.gramme.ring.Ring;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replicates a {@link MetadataMap}. An edit is pushed directly to every live node ({@link MetadataRollout}) in a two-way exchange
+ * of the whole map. To reach the remaining nodes, gossip announces the newest timestamp and a digest, and a node with a
+ * different digest starts an exchange. A node also exchanges with a peer that returns after being dead, and with a
+ * random peer twice a minute.
+ *
+ * <p>At startup, a node queries its peers immediately and counts as stale until one responds, because the map may have
+ * changed while it was down. It continues after two seconds without a response, unless it has never had the map.
+ * Confined to the control loop.
+ */
+public final class MetadataReplicator {
+    private static final int EXCHANGE_MILLIS = 3_000;
+    private static final long ROUND_MILLIS = 30_000;
+    private static final long FIRST_ASK_MILLIS = 100;
+    private static final long ASK_MILLIS = 500;
+    private static final int MOST_ASKED = 5;
+    /** How long a starting node waits for the first response from any peer. */
+    private static final long ALONE_MILLIS = 2_000;
+
+    private final MetadataMap<?, ?> map;
+    private final Kind<?> kind;
+    private final Membership membership;
+    private final Ports ports;
+    private final Set<NodeId> waiting = new HashSet<>();
+    private @Nullable MetadataRollout newest;
+    private boolean upToDate;
+    private boolean stopped;
+
+    /** The dependencies. */
+    public record Ports(
+            Transport control,
+            Timers timers,
+            Randomness randomness,
+            ClusterEvents events,
+            ClusterViewPublisher board) {}
+
+    /**
+     * The messages and callbacks that replicate one map.
+     *
+     * @param announcement the gossip announcement kind; must never change
+     * @param push the message that carries a map and requests the receiver's
+     * @param onBehind receives {@code true} at startup while the local map may be stale, and {@code false} once it is
+     *     current and in effect
+     */
+    public record Kind<P extends MapMessage.Push>(
+            int announcement,
+            Class<P> push,
+            Function<byte[], P> ask,
+            Function<byte[], MapMessage.Answer> answer,
+            Consumer<Boolean> onBehind) {}
+
+    public MetadataReplicator(MetadataMap<?, ?> map, Kind<?> kind, Membership membership, Ports ports) {
+        this.map = map;
+        this.kind = kind;
+        this.membership = membership;
+        this.ports = ports;
+        map.onEdit(this::onMap);
+        map.spreadBy(this::toAll);
+        ports.board().controlViews().onChange(this::onView);
+        ports.control().handle(kind.push(), this::onPush);
+    }
+
+    public void start() {
+        announce();
+        boolean alone = others().isEmpty();
+        if (isInitialMember() || alone) {
+            map.inform();
+        }
+        kind.onBehind().accept(!alone);
+        if (!alone) {
+            ask();
+            ports.timers().schedule(ALONE_MILLIS, this::onUpToDate);
+        }
+        ports.timers().schedule(ROUND_MILLIS, this::round);
+    }
+
+    /** The other ring members, dead or alive. */
+    private List<NodeId> others() {
+        Ring ring = membership.ring();
+        return ring == null
+                ? List.of()
+                : ring.members().all().stream()
+                        .map(Member::id)
+                        .filter(id -> !id.equals(membership.self()))
+                        .toList();
+    }
+
+    /** Marks the local map as current. The node may rely on it once it is in effect. */
+    private void onUpToDate() {
+        upToDate = true;
+        map.whenInForce(this::tellInForce);
+    }
+
+    private void tellInForce() {
+        if (upToDate && map.isInformed()) {
+            kind.onBehind().accept(false);
+        }
+    }
+
+    private void toAll(Consumer<ReplicationResult> onReach) {
+        MetadataRollout before = newest;
+        if (before != null) {
+            before.end();
+        }
+        MetadataRollout rollout = new MetadataRollout(membership, ports.timers(), this::exchange, onReach);
+        newest = rollout;
+        rollout.start();
+    }
+
+    /** Exchanges with a peer that returns after being dead, because either side may have missed edits. */
+    private void onView(ClusterView before, ClusterView after) {
+        Ring ring = after.ring();
+        if (stopped || ring == null || !upToDate) {
+            return;
+        }
+        for (Member member : ring.members().all()) {
+            Liveness was = before.peer(member.index()).liveness();
+            boolean gone = was == Liveness.DEAD || was == Liveness.LEFT;
+            if (gone && after.peer(member.index()).liveness() == Liveness.ALIVE) {
+                exchange(member.id(), given -> {});
+            }
+        }
+    }
+
+    /** Whether this node is an initial member. No map existed before the first ring. */
+    private boolean isInitialMember() {
+        Ring ring = membership.ring();
+        return ring != null
+                && ring.epoch().equals(Epoch.FIRST)
+                && ring.members().byId(membership.self()).isPresent();
+    }
+
+    private void ask() {
+        if (!stopped && !(upToDate && map.isInformed())) {
+            List<NodeId> asked = new ArrayList<>(others());
+            while (asked.size() > MOST_ASKED) {
+                asked.remove(ports.randomness().nextInt(asked.size()));
+            }
+            asked.forEach(peer -> exchange(peer, given -> {}));
+            ports.timers().schedule(upToDate ? ASK_MILLIS : FIRST_ASK_MILLIS, this::ask);
+        }
+    }
+
+    /** Records a peer that also has no map. If no member has one, as after a full restore, the map is empty. */
+    private void onWaiting(NodeId peer) {
+        waiting.add(peer);
+        if (waiting.containsAll(others())) {
+            map.inform();
+        }
+    }
+
+    /** Called once a changed map is durable and published to the shards. */
+    private void onMap() {
+        announce();
+        tellInForce();
+    }
+
+    public void stop() {
+        stopped = true;
+    }
+
+    private void announce() {
+        long stamp = map.newestStamp();
+        if (stamp > 0) {
+            membership.announce(new Announcement(kind.announcement(), stamp, map.digest()));
+        }
+    }
+
+    /** Handles a gossip announcement, ignoring those of other maps. */
+    public void onAnnouncement(Announcement announcement, NodeId from) {
+        if (announcement.kind() == kind.announcement() && !Arrays.equals(announcement.payload(), map.digest())) {
+            exchange(from, given -> {});
+        }
+    }
+
+    private void round() {
+        if (!stopped) {
+            exchangeWithAny();
+            ports.timers().schedule(ROUND_MILLIS, this::round);
+        }
+    }
+
+    private void exchangeWithAny() {
+        List<NodeId> others = membership.members().stream()
+                .filter(member -> member.state() == MemberState.ALIVE)
+                .map(Membership::idOf)
+                .filter(node -> !node.equals(membership.self()))
+                .toList();
+        if (!others.isEmpty()) {
+            exchange(others.get(ports.randomness().nextInt(others.size())), given -> {});
+        }
+    }
+
+    private void exchange(NodeId peer, Consumer<PushResult> onGiven) {
+        ports.control().request(peer, kind.ask().apply(map.encoded()), EXCHANGE_MILLIS, outcome -> {
+            if (!stopped) {
+                onGiven.accept(given(peer, outcome));
+            }
+        });
+    }
+
+    private PushResult given(NodeId peer, Outcome outcome) {
+        if (outcome instanceof MapMessage.Answer answer && merge(answer.body())) {
+            onUpToDate();
+            return PushResult.HELD;
+        }
+        if (outcome instanceof Failure.Refused refused && refused.refusal() instanceof NotServed not) {
+            // An earlier release refuses an unknown message as malformed.
+            boolean older = not.reason() == Reason.MALFORMED;
+            if (older || not.reason() == Reason.NOT_READY) {
+                onWaiting(peer);
+            }
+            return older ? PushResult.UNKNOWN_THERE : PushResult.NOT_YET;
+        }
+        return PushResult.NOT_YET;
+    }
+
+    /** Replies once the pushed map is in effect here. The first release replies a few milliseconds before that. */
+    private void onPush(MapMessage.Push push, Responder responder) {
+        if (!map.isInformed()) {
+            responder.refuse(new NotServed(Reason.NOT_READY));
+        } else if (merge(push.body())) {
+            map.whenInForce(() -> responder.reply(kind.answer().apply(map.encoded())));
+        } else {
+            responder.refuse(new NotServed(Reason.UNSUPPORTED));
+        }
+    }
+
+    /** Merges a peer's map, and returns {@code false} if it is malformed. */
+    private boolean merge(byte[] encoded) {
+        try {
+            map.merge(encoded);
+            return true;
+        } catch (IllegalArgumentException malformed) {
+            ports.events().alarm("a peer sent " + map.name() + " that cannot be read: " + malformed.getMessage());
+            return false;
+        }
+    }
+}

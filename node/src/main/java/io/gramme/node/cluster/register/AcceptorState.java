@@ -1,0 +1,74 @@
+package io.gramme.node.cluster.register;
+
+import io.gramme.node.cluster.register.Reply.Vote;
+import java.util.Collections;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An acceptor's durable state: the newest known decision and its votes in undecided (open) registers. At most
+ * {@link #MAX_OPEN} are open. A decision closes every register of its cluster up to its own id.
+ *
+ * @param newest the latest decision, or {@code null} before the first
+ * @param open promises and accepted values of undecided registers, by id; unmodifiable
+ */
+public record AcceptorState(@Nullable Decision newest, SortedMap<RegisterId, Part> open) {
+    /** Maximum number of open registers. One is normal; failed bootstraps and recoveries leave more. */
+    public static final int MAX_OPEN = 8;
+
+    /** The state of an acceptor that has never voted. */
+    public static final AcceptorState EMPTY = new AcceptorState(null, new TreeMap<>());
+
+    /** @throws IllegalArgumentException if more than {@link #MAX_OPEN} registers are open, or a settled one is open */
+    public AcceptorState {
+        if (open.size() > MAX_OPEN) {
+            throw new IllegalArgumentException(open.size() + " open registers exceed " + MAX_OPEN);
+        }
+        for (RegisterId id : open.keySet()) {
+            if (newest != null && newest.settles(id)) {
+                throw new IllegalArgumentException("register " + id + " is open below the decision " + newest.id());
+            }
+        }
+        open = Collections.unmodifiableSortedMap(new TreeMap<>(open));
+    }
+
+    /**
+     * An acceptor's state in one register.
+     *
+     * @param promised ballots below this one are rejected
+     * @param accepted the value accepted with the highest ballot, or {@code null}
+     */
+    public record Part(Ballot promised, @Nullable Vote accepted) {
+        static final Part NONE = new Part(Ballot.NONE, null);
+
+        /** @throws IllegalArgumentException if the accepted ballot is above the promised one */
+        public Part {
+            if (accepted != null && accepted.ballot().isAbove(promised)) {
+                throw new IllegalArgumentException("accepted " + accepted.ballot() + " above promised " + promised);
+            }
+        }
+    }
+
+    Part part(RegisterId id) {
+        return open.getOrDefault(id, Part.NONE);
+    }
+
+    AcceptorState with(RegisterId id, Part part) {
+        SortedMap<RegisterId, Part> parts = new TreeMap<>(open);
+        parts.put(id, part);
+        return new AcceptorState(newest, parts);
+    }
+
+    /** Returns the state after learning a decision, without the registers that it settles. */
+    AcceptorState settledBy(Decision decision) {
+        SortedMap<RegisterId, Part> left = new TreeMap<>();
+        for (Map.Entry<RegisterId, Part> entry : open.entrySet()) {
+            if (!decision.settles(entry.getKey())) {
+                left.put(entry.getKey(), entry.getValue());
+            }
+        }
+        return new AcceptorState(decision, left);
+    }
+}

@@ -1,0 +1,95 @@
+package io.gramme.node.cluster.register;
+
+import io.gramme.node.cluster.register.AcceptorState.Part;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.zip.CRC32C;
+
+/**
+ * Encodes an acceptor's state for the disk. The format is big-endian: version (1 byte, 1); newest decision (presence
+ * byte, id, value); number of open registers (1 byte); id, promised ballot and accepted vote of each; and a CRC32C of
+ * all preceding bytes (4 bytes). {@link RegisterBytes} defines the fields. A state holds at most
+ * {@link AcceptorState#MAX_OPEN} + 1 values, about 9 MiB.
+ */
+public final class AcceptorStateCodec {
+    private static final byte VERSION = 1;
+    private static final int CRC_BYTES = 4;
+
+    private AcceptorStateCodec() {}
+
+    /** Encodes a state. Equal states have equal encodings. */
+    public static byte[] encode(AcceptorState state) {
+        ByteBuffer out = ByteBuffer.allocate(length(state)).put(VERSION);
+        Decision newest = state.newest();
+        out.put((byte) (newest == null ? 0 : 1));
+        if (newest != null) {
+            RegisterBytes.putDecision(out, newest);
+        }
+        out.put((byte) state.open().size());
+        for (Map.Entry<RegisterId, Part> entry : state.open().entrySet()) {
+            RegisterBytes.putId(out, entry.getKey());
+            RegisterBytes.putBallot(out, entry.getValue().promised());
+            RegisterBytes.putVote(out, entry.getValue().accepted());
+        }
+        return out.putInt(crc(out.array(), out.position())).array();
+    }
+
+    /**
+     * Decodes a state.
+     *
+     * @throws IllegalArgumentException if the bytes are not exactly one intact state. The acceptor has then lost data
+     *     and must not vote
+     */
+    public static AcceptorState decode(byte[] bytes) {
+        int end = bytes.length - CRC_BYTES;
+        if (end < 1 || bytes[0] != VERSION) {
+            throw new IllegalArgumentException("not an acceptor state of version " + VERSION);
+        }
+        if (ByteBuffer.wrap(bytes).getInt(end) != crc(bytes, end)) {
+            throw new IllegalArgumentException("checksum of the acceptor state does not match");
+        }
+        ByteBuffer in = ByteBuffer.wrap(bytes, 1, end - 1);
+        try {
+            AcceptorState state = state(in);
+            if (in.hasRemaining()) {
+                throw new IllegalArgumentException(in.remaining() + " trailing bytes after the acceptor state");
+            }
+            return state;
+        } catch (BufferUnderflowException tooShort) {
+            throw new IllegalArgumentException("truncated acceptor state", tooShort);
+        }
+    }
+
+    private static AcceptorState state(ByteBuffer in) {
+        Decision newest = RegisterBytes.present(in) ? RegisterBytes.decision(in) : null;
+        int count = in.get();
+        SortedMap<RegisterId, Part> open = new TreeMap<>();
+        for (int i = 0; i < count; i++) {
+            RegisterId id = RegisterBytes.id(in);
+            open.put(id, new Part(RegisterBytes.ballot(in), RegisterBytes.vote(in)));
+        }
+        if (open.size() != count) {
+            throw new IllegalArgumentException("bad count of open registers: " + count);
+        }
+        return new AcceptorState(newest, open);
+    }
+
+    private static int length(AcceptorState state) {
+        int length = 3 + CRC_BYTES;
+        Decision newest = state.newest();
+        length += newest == null ? 0 : RegisterBytes.bytes(newest);
+        for (Part part : state.open().values()) {
+            length += RegisterBytes.ID_BYTES + RegisterBytes.BALLOT_BYTES + RegisterBytes.bytes(part.accepted());
+        }
+        return length;
+    }
+
+    private static int crc(byte[] bytes, int end) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes, 0, end);
+        return (int) crc.getValue();
+    }
+}

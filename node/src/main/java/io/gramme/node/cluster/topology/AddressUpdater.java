@@ -1,0 +1,66 @@
+package io.gramme.node.cluster.topology;
+
+import io.gramme.node.base.runtime.Timers;
+import io.gramme.ring.Addresses;
+import io.gramme.ring.Member;
+import io.gramme.ring.NodeId;
+import io.gramme.ring.Ring;
+import io.gramme.ring.change.RingChanges;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps this node's addresses in the ring up to date. After a restart at new addresses, peers learn them immediately by
+ * gossip, but clients and new nodes rely on the ring. This class therefore proposes a ring version that changes only
+ * the addresses. It checks periodically, so a lost proposal is retried. Confined to the control loop.
+ */
+public final class AddressUpdater {
+    private static final long PAUSE_MILLIS = 5_000;
+
+    private final Timers timers;
+    private final RingProposer changer;
+    private final NodeId self;
+    private @Nullable Addresses own;
+    private boolean busy;
+    private boolean stopped;
+
+    public AddressUpdater(Timers timers, RingProposer changer, NodeId self) {
+        this.timers = timers;
+        this.changer = changer;
+        this.self = self;
+    }
+
+    /** Sets the addresses that this node advertises. */
+    public void listensAt(Addresses addresses) {
+        own = addresses;
+    }
+
+    /** Starts the checks. Call once a ring is known. */
+    public void start() {
+        timers.schedule(PAUSE_MILLIS, this::look);
+    }
+
+    public void stop() {
+        stopped = true;
+    }
+
+    private void look() {
+        if (stopped) {
+            return;
+        }
+        timers.schedule(PAUSE_MILLIS, this::look);
+        Addresses now = own;
+        Ring ring = changer.ring();
+        if (busy || now == null || ring == null) {
+            return;
+        }
+        Optional<Member> member = ring.members().byId(self);
+        if (member.isPresent() && !member.get().addresses().equals(now)) {
+            busy = true;
+            int index = member.get().index();
+            changer.propose(
+                    newest -> RingChanges.readdress(newest, index, now, changer.unreliable(newest)),
+                    proposed -> busy = false);
+        }
+    }
+}

@@ -1,0 +1,425 @@
+package io.gramme.node.cluster.topology;
+
+import io.gramme.node.base.runtime.CellWriter;
+import io.gramme.node.cluster.membership.ClusterEvents;
+import io.gramme.node.cluster.membership.NodeProfile;
+import io.gramme.node.cluster.register.MessageCodec;
+import io.gramme.node.cluster.register.Outcome;
+import io.gramme.node.cluster.register.ProposalPlan;
+import io.gramme.node.cluster.register.Reply;
+import io.gramme.node.cluster.register.Request;
+import io.gramme.node.cluster.register.Value;
+import io.gramme.node.cluster.transport.ClusterMessage.ClusterNameReply;
+import io.gramme.node.cluster.transport.ClusterMessage.ClusterNameRequest;
+import io.gramme.node.cluster.transport.Failure;
+import io.gramme.node.cluster.transport.PeerAddress;
+import io.gramme.node.cluster.transport.Refusal.NotServed;
+import io.gramme.node.cluster.transport.Refusal.Reason;
+import io.gramme.node.cluster.transport.RegisterMessage.RegisterReply;
+import io.gramme.node.cluster.transport.RegisterMessage.RegisterRequest;
+import io.gramme.node.cluster.transport.RingMessage.RingBody;
+import io.gramme.node.cluster.transport.RingMessage.RingPull;
+import io.gramme.node.cluster.transport.Transport;
+import io.gramme.node.cluster.transport.Transport.Responder;
+import io.gramme.ring.ClusterId;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.FeatureLevel;
+import io.gramme.ring.NodeId;
+import io.gramme.ring.Ring;
+import io.gramme.ring.RingShape;
+import io.gramme.ring.change.Change;
+import io.gramme.ring.change.InitialRing;
+import io.gramme.ring.codec.RingCodec;
+import io.gramme.ring.plan.JoiningNode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Obtains the first ring for a node that has none. The node queries every seed and joins a cluster if it finds one.
+ *
+ * <p>A node in its own seed list is an initial member. If it finds no cluster and sees enough initial members with the
+ * same list, it proposes a ring of exactly those nodes. A majority of the seed list decides, in a register specific to
+ * that list. Initial members that race, or that see different sets of nodes, therefore still agree on one ring.
+ * Confined to the control loop.
+ */
+final class BootstrapService {
+    private static final long POLL_MILLIS = 100;
+    private static final int ASK_MILLIS = 1_000;
+    private static final long HEARD_MILLIS = 2_000;
+    /** If some seeds are missing, bootstrap waits until the set of initial members is stable for this many polls. */
+    private static final int SETTLED_POLLS = 10;
+
+    /** The retry delay for a seed of another cluster, whose address or configuration may change. */
+    private static final long FOREIGN_MILLIS = 5_000;
+
+    private static final int BUDGET_MILLIS = 5_000;
+
+    private static final String WAY_OUT =
+            "if the cluster was never bootstrapped, empty the data directories of all initial members"
+                    + " and restart them";
+
+    private final Ports ports;
+    private final RingStore keeper;
+    private final AcceptorShell acceptor;
+    private final SeenInitialMembers book;
+    private final CellWriter bookCell;
+    private final NodeId self;
+    private final Map<PeerAddress, ReceivedProfile> heard =
+            new TreeMap<>(Comparator.comparing(PeerAddress::host).thenComparingInt(PeerAddress::port));
+    private @Nullable InitialMemberProfile card;
+    private FeatureLevel speaks = FeatureLevel.FIRST;
+    private @Nullable SeedList list;
+    private @Nullable ProposalShell proposal;
+    /** This node's configured cluster name. */
+    private String cluster = "";
+    /** The seeds that belong to a cluster of another name, and when to query each again. */
+    private final Map<PeerAddress, Long> foreign = new HashMap<>();
+
+    private List<NodeId> lastInitialMembers = List.of();
+    private String lastObstacle = "";
+    private String lastStranger = "";
+    private int own = -1;
+    private int unchangedPolls;
+    private boolean stopped;
+
+    /** The dependencies. */
+    record Ports(ProposalShell.Ports proposals, Transport control, ClusterEvents events) {}
+
+    private record ReceivedProfile(InitialMemberProfile card, long atMillis) {}
+
+    /**
+     * The durable state of an unfinished bootstrap.
+     *
+     * @param bookCell persists the seen initial members
+     */
+    record Memory(AcceptorShell acceptor, SeenInitialMembers book, CellWriter bookCell) {}
+
+    BootstrapService(Ports ports, RingStore keeper, Memory memory, NodeId self) {
+        this.ports = ports;
+        this.keeper = keeper;
+        this.acceptor = memory.acceptor();
+        this.book = memory.book();
+        this.bookCell = memory.bookCell();
+        this.self = self;
+        ports.control().handle(ClusterNameRequest.class, this::onNameAsk);
+    }
+
+    /** Starts looking for a cluster to join or bootstrap. */
+    void start(SeedList seeds, RingStore.ConfiguredShape wish, NodeProfile node) {
+        list = seeds;
+        cluster = node.cluster();
+        own = seeds.seeds().indexOf(PeerAddress.parse(node.addresses().peer()));
+        JoiningNode joiningNode = new JoiningNode(self, node.name(), node.zone(), node.weight(), node.addresses());
+        speaks = node.speaks();
+        card = own < 0
+                ? null
+                : new InitialMemberProfile(
+                        seeds.id(),
+                        wish,
+                        joiningNode,
+                        book,
+                        node.cluster(),
+                        node.speaks().number());
+        if (keeper.known() != null) {
+            return;
+        }
+        if (own >= 0 && book.note(seeds.seeds().get(own), self)) {
+            bookCell.write(book.encode(), () -> {});
+        }
+        ports.events()
+                .tell(
+                        own < 0
+                                ? "looking for a cluster at " + seeds.seeds() + "; "
+                                        + node.addresses().peer()
+                                        + " is not among these seeds, so this node will not bootstrap one"
+                                : "looking for a cluster at " + seeds.seeds() + "; if there is none, " + seeds.expect()
+                                        + " initial members will bootstrap it");
+        poll(seeds);
+    }
+
+    void stop() {
+        stopped = true;
+        if (proposal != null) {
+            proposal.abandon();
+        }
+    }
+
+    /** The reply to a ring request while there is no ring: the profile of an initial member, otherwise empty. */
+    byte[] cardBytes() {
+        return card == null ? new byte[0] : card.encode();
+    }
+
+    /** Whether a register request concerns this node's bootstrap. */
+    boolean isBootstrapRequest(Request request) {
+        return card != null && request.id().equals(card.list().register());
+    }
+
+    /** Handles an initial member's request. A node with a ring does not vote, but reports the register's decision. */
+    void handle(Request request, Consumer<Reply> answer) {
+        SeedList seeds = list;
+        acceptor.handle(request, keeper.known() == null && seeds != null && isSelfSound(seeds), answer);
+        if (acceptor.newest() != null && keeper.known() == null) {
+            keeper.offer(acceptor.newest().value().bytes());
+        }
+    }
+
+    private void poll(SeedList seeds) {
+        if (stopped || keeper.known() != null) {
+            stop();
+            return;
+        }
+        for (int i = 0; i < seeds.seeds().size(); i++) {
+            PeerAddress seed = seeds.seeds().get(i);
+            if (i != own && foreign.getOrDefault(seed, Long.MIN_VALUE) <= now()) {
+                ask(seed);
+            }
+        }
+        consider(seeds, true);
+        ports.proposals().timers().schedule(POLL_MILLIS, () -> poll(seeds));
+    }
+
+    private void ask(PeerAddress seed) {
+        ports.control().requestAt(seed, new RingPull(Epoch.NONE), ASK_MILLIS, outcome -> {
+            if (!(outcome instanceof RingBody body) || stopped) {
+                return;
+            }
+            if (!body.epoch().equals(Epoch.NONE)) {
+                join(seed, body.body());
+            } else {
+                InitialMemberProfile theirs = InitialMemberProfile.decode(body.body());
+                if (theirs != null && !theirs.joiningNode().id().equals(self)) {
+                    hear(seed, theirs);
+                }
+            }
+        });
+    }
+
+    /**
+     * Adopts a cluster's ring unless its name differs from the configured one. Names are compared only when joining, so
+     * they never split existing members (docs/adr/0035).
+     */
+    private void join(PeerAddress seed, byte[] ring) {
+        ports.control().requestAt(seed, new ClusterNameRequest(cluster), ASK_MILLIS, outcome -> {
+            if (stopped || keeper.known() != null) {
+                return;
+            }
+            if (outcome instanceof ClusterNameReply theirs && !theirs.name().equals(cluster)) {
+                foreign.put(seed, now() + FOREIGN_MILLIS);
+                obstacle(
+                        "the cluster at " + seed + " has cluster.name " + theirs.name()
+                                + ", but this node is configured with "
+                                + cluster + " and will not join; set cluster.name to " + theirs.name()
+                                + " if the node belongs to that cluster, otherwise correct cluster.seeds, and restart the node");
+            } else if (outcome instanceof ClusterNameReply || isUnknownThere(outcome)) {
+                if (!keeper.offer(ring)) {
+                    foreign.put(seed, now() + FOREIGN_MILLIS);
+                }
+            }
+        });
+    }
+
+    /** Earlier releases do not understand the name request; they are joined without the check. */
+    private static boolean isUnknownThere(io.gramme.node.cluster.transport.Outcome outcome) {
+        return outcome instanceof Failure.Refused refused
+                && refused.refusal() instanceof NotServed answer
+                && (answer.reason() == Reason.MALFORMED || answer.reason() == Reason.UNSUPPORTED);
+    }
+
+    /** Returns the cluster name to a joining node, and raises an alarm if that node expects another name. */
+    private void onNameAsk(ClusterNameRequest ask, Responder responder) {
+        if (cluster.isEmpty()) {
+            responder.refuse(new NotServed(Reason.NOT_READY));
+            return;
+        }
+        if (!ask.name().equals(cluster) && !ask.name().equals(lastStranger)) {
+            lastStranger = ask.name();
+            ports.events()
+                    .alarm("a node whose cluster.name is " + ask.name()
+                            + " tried to join this cluster, " + cluster
+                            + ", and was not admitted; check its cluster.name and cluster.seeds");
+        }
+        responder.reply(new ClusterNameReply(cluster));
+    }
+
+    private void hear(PeerAddress seed, InitialMemberProfile theirs) {
+        boolean learnt = book.note(seed, theirs.joiningNode().id());
+        learnt |= book.note(theirs.book(), seedsOfList());
+        if (learnt) {
+            bookCell.write(book.encode(), () -> {});
+        }
+        boolean first = heard.put(seed, new ReceivedProfile(theirs, now())) == null;
+        SeedList seeds = list;
+        if (first && seeds != null) {
+            consider(seeds, false);
+        }
+    }
+
+    private List<PeerAddress> seedsOfList() {
+        SeedList seeds = list;
+        return seeds == null ? List.of() : seeds.seeds();
+    }
+
+    /**
+     * Whether an initial member's vote counts: its profile arrived recently, and no profile lists another node at its
+     * address. Each profile carries the nodes that its sender has seen, so one witness is enough to detect a change.
+     */
+    private boolean isSound(PeerAddress seed) {
+        ReceivedProfile one = heard.get(seed);
+        return one != null && book.isSound(seed, one.card().joiningNode().id());
+    }
+
+    private boolean isSelfSound(SeedList seeds) {
+        boolean sound = book.isSound(seeds.seeds().get(own), self);
+        if (!sound) {
+            obstacle("another initial member has seen a different node at this address: this data directory was"
+                    + " emptied, and"
+                    + " the node will not bootstrap because it may have voted already; " + WAY_OUT);
+        }
+        return sound;
+    }
+
+    /**
+     * Proposes the first ring if there are enough initial members.
+     *
+     * @param polled whether a poll interval has passed since the last call
+     */
+    private void consider(SeedList seeds, boolean polled) {
+        InitialMemberProfile mine = card;
+        if (mine == null || proposal != null || keeper.known() != null || !isSelfSound(seeds)) {
+            return;
+        }
+        List<JoiningNode> initialMembers = initialMembers(mine);
+        List<NodeId> ids = initialMembers.stream().map(JoiningNode::id).sorted().toList();
+        if (!ids.equals(lastInitialMembers)) {
+            unchangedPolls = 0;
+        } else if (polled) {
+            unchangedPolls++;
+        }
+        lastInitialMembers = ids;
+        boolean settled = initialMembers.size() == seeds.seeds().size() || unchangedPolls >= SETTLED_POLLS;
+        if (initialMembers.size() >= seeds.expect() && settled) {
+            propose(seeds, mine, initialMembers);
+        }
+    }
+
+    /** Returns this node and the recently seen initial members whose seed list and settings match. */
+    private List<JoiningNode> initialMembers(InitialMemberProfile mine) {
+        List<JoiningNode> initialMembers = new ArrayList<>();
+        initialMembers.add(mine.joiningNode());
+        heard.values().removeIf(one -> now() - one.atMillis() > HEARD_MILLIS);
+        heard.forEach((seed, one) -> {
+            InitialMemberProfile theirs = one.card();
+            if (!isSound(seed)) {
+                obstacle("initial member " + theirs.joiningNode().name() + " at " + seed
+                        + " has a new identity: its data directory was emptied, and it may have voted already; "
+                        + WAY_OUT);
+            } else if (!theirs.list().equals(mine.list())) {
+                obstacle(
+                        "initial member " + theirs.joiningNode().name() + " at " + seed
+                                + " has a different cluster.seeds or bootstrapExpect; set the same values on all initial members");
+            } else if (!theirs.cluster().isEmpty() && !theirs.cluster().equals(mine.cluster())) {
+                obstacle("initial member " + theirs.joiningNode().name() + " at " + seed + " has cluster.name "
+                        + theirs.cluster() + ", but this node has " + mine.cluster()
+                        + "; they will not bootstrap a cluster together");
+            } else if (!theirs.wish().equals(mine.wish())) {
+                obstacle("initial member " + theirs.joiningNode().name() + " at " + seed
+                        + " has replication.partitions "
+                        + theirs.wish().partitions() + " and n " + theirs.wish().replicas() + ", but this node has "
+                        + mine.wish().partitions() + " and " + mine.wish().replicas());
+            } else {
+                initialMembers.add(theirs.joiningNode());
+            }
+        });
+        return initialMembers;
+    }
+
+    private void propose(SeedList seeds, InitialMemberProfile mine, List<JoiningNode> initialMembers) {
+        ClusterId cluster = new ClusterId(
+                ports.proposals().randomness().nextLong(),
+                ports.proposals().randomness().nextLong());
+        RingShape shape =
+                RingShape.of(cluster, mine.wish().partitions(), mine.wish().replicas());
+        Change change = InitialRing.found(shape, initialMembers, level(initialMembers));
+        if (change instanceof Change.Refused refused) {
+            obstacle("cannot bootstrap the ring: " + refused.refusal().text());
+            return;
+        }
+        Ring ring = ((Change.Changed) change).next();
+        List<Integer> acceptors = new ArrayList<>();
+        for (int i = 0; i < seeds.seeds().size(); i++) {
+            acceptors.add(i);
+        }
+        ProposalPlan plan = new ProposalPlan(
+                mine.list().register(),
+                acceptors,
+                Value.of(RingCodec.encode(ring)),
+                own,
+                ports.proposals().randomness().nextLong(),
+                BUDGET_MILLIS,
+                RingRegister.PHASE_MILLIS);
+        ports.events()
+                .tell("bootstrapping the cluster with "
+                        + initialMembers.stream()
+                                .map(JoiningNode::name)
+                                .sorted()
+                                .toList());
+        proposal = ProposalShell.start(plan, ports.proposals(), this::carry, this::onOutcome);
+    }
+
+    /** The highest feature level that all initial members support. */
+    private FeatureLevel level(List<JoiningNode> initialMembers) {
+        int lowest = heard.values().stream()
+                .map(ReceivedProfile::card)
+                .filter(theirs -> initialMembers.contains(theirs.joiningNode()))
+                .mapToInt(InitialMemberProfile::speaks)
+                .min()
+                .orElse(speaks.number());
+        return speaks.atMost(lowest);
+    }
+
+    private void carry(int index, Request request, Consumer<Reply> onReply) {
+        SeedList seeds = list;
+        if (seeds == null || stopped) {
+            return;
+        }
+        if (index == own) {
+            handle(request, onReply);
+            return;
+        }
+        if (!isSound(seeds.seeds().get(index))) {
+            return;
+        }
+        RegisterRequest message = new RegisterRequest(MessageCodec.encode(request));
+        ports.control().requestAt(seeds.seeds().get(index), message, BUDGET_MILLIS, outcome -> {
+            if (outcome instanceof RegisterReply reply) {
+                RingRegister.deliver(reply, onReply);
+            }
+        });
+    }
+
+    private void onOutcome(Outcome outcome) {
+        proposal = null;
+        if (outcome instanceof Outcome.Decided decided) {
+            keeper.offer(decided.value().bytes());
+        } else if (outcome instanceof Outcome.Superseded superseded) {
+            keeper.offer(superseded.newest().value().bytes());
+        }
+    }
+
+    private void obstacle(String text) {
+        if (!text.equals(lastObstacle)) {
+            lastObstacle = text;
+            ports.events().alarm(text);
+        }
+    }
+
+    private long now() {
+        return ports.proposals().clock().monotonicMillis();
+    }
+}

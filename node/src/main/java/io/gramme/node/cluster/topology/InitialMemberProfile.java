@@ -1,0 +1,85 @@
+package io.gramme.node.cluster.topology;
+
+import io.gramme.ring.Addresses;
+import io.gramme.ring.NodeId;
+import io.gramme.ring.plan.JoiningNode;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The description of itself that an initial member sends to the others during bootstrap.
+ *
+ * @param list the id of its seed list
+ * @param wish its configured partition count and N, which bootstrap fixes
+ * @param joiningNode the node
+ * @param book the node ids that it has seen at each seed address
+ * @param cluster its configured {@code cluster.name}; empty from releases that do not send it
+ * @param speaks the highest feature level that its release supports; 1 from releases that do not send it
+ */
+record InitialMemberProfile(
+        SeedList.Id list,
+        RingStore.ConfiguredShape wish,
+        JoiningNode joiningNode,
+        SeenInitialMembers book,
+        String cluster,
+        int speaks) {
+    private static final byte VERSION = 1;
+
+    /**
+     * Encodes the version byte, list id, Q and N, node id, name, zone, weight, addresses, seen nodes, cluster name and
+     * feature level. A string is its length (2 bytes) followed by UTF-8.
+     */
+    byte[] encode() {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            out.writeByte(VERSION);
+            out.writeLong(list.high());
+            out.writeLong(list.low());
+            out.writeInt(wish.partitions());
+            out.writeInt(wish.replicas());
+            out.writeLong(joiningNode.id().high());
+            out.writeLong(joiningNode.id().low());
+            out.writeUTF(joiningNode.name());
+            out.writeUTF(joiningNode.zone());
+            out.writeInt(joiningNode.weight());
+            out.writeUTF(joiningNode.addresses().data());
+            out.writeUTF(joiningNode.addresses().admin());
+            out.writeUTF(joiningNode.addresses().peer());
+            book.writeTo(out);
+            // Earlier releases stop reading here.
+            out.writeUTF(cluster);
+            out.writeInt(speaks);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return bytes.toByteArray();
+    }
+
+    /** Decodes a profile, or returns {@code null} if the bytes are malformed. */
+    static @Nullable InitialMemberProfile decode(byte[] bytes) {
+        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
+            if (in.readByte() != VERSION) {
+                return null;
+            }
+            SeedList.Id list = new SeedList.Id(in.readLong(), in.readLong());
+            RingStore.ConfiguredShape wish = new RingStore.ConfiguredShape(in.readInt(), in.readInt());
+            NodeId node = new NodeId(in.readLong(), in.readLong());
+            String name = in.readUTF();
+            String zone = in.readUTF();
+            int weight = in.readInt();
+            Addresses addresses = new Addresses(in.readUTF(), in.readUTF(), in.readUTF());
+            JoiningNode joiningNode = new JoiningNode(node, name, zone, weight, addresses);
+            SeenInitialMembers book = SeenInitialMembers.readFrom(in);
+            String cluster = in.available() > 0 ? in.readUTF() : "";
+            int speaks = in.available() > 0 ? in.readInt() : 1;
+            return new InitialMemberProfile(list, wish, joiningNode, book, cluster, speaks);
+        } catch (IOException | IllegalArgumentException malformed) {
+            return null;
+        }
+    }
+}

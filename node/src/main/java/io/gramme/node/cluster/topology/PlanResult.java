@@ -1,0 +1,27 @@
+package io.gramme.node.cluster.topology;
+
+import io.gramme.ring.Epoch;
+
+/** The result of an operator's request to change the ring. */
+public sealed interface PlanResult {
+    /** The currently staged plan. */
+    record Staged(PlanView plan) implements PlanResult {}
+
+    /** Nothing is staged on this node. */
+    record NothingStaged() implements PlanResult {}
+
+    /** The staged plan differs from the one that the request named. */
+    record OtherPlan(String etag) implements PlanResult {}
+
+    /** The request was refused. */
+    record Refused(String reason, String text) implements PlanResult {}
+
+    /** The change was decided and takes effect in this epoch. */
+    record Decided(Epoch epoch) implements PlanResult {}
+
+    /** Another ring change was decided first, so the staged plan is obsolete. */
+    record Lost(String text) implements PlanResult {}
+
+    /** No majority of the voters responded in time. If {@code mayTakeEffect}, the change may still be decided. */
+    record Unknown(boolean mayTakeEffect) implements PlanResult {}
+}

@@ -1,0 +1,26 @@
+package io.gramme.node.cluster.topology;
+
+import io.gramme.ring.Epoch;
+import io.gramme.ring.plan.PlanCost;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A staged plan as shown to operators.
+ *
+ * @param etag identifies this exact plan for this exact ring
+ * @param base the epoch of the ring for which it was computed
+ * @param edits the requested edits, as text
+ * @param cost the resulting moves; bytes and seconds are estimated from this node's partitions
+ * @param warnings issues to review before committing
+ * @param needsAllowFewer whether replica sets would have fewer than N owners
+ */
+public record PlanView(
+        String etag, Epoch base, List<String> edits, PlanCost cost, List<String> warnings, boolean needsAllowFewer) {
+    /** Returns a copy with an additional warning. */
+    PlanView warning(String more) {
+        List<String> all = new ArrayList<>(warnings);
+        all.add(more);
+        return new PlanView(etag, base, edits, cost, List.copyOf(all), needsAllowFewer);
+    }
+}

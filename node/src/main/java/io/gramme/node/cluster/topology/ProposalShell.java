@@ -1,0 +1,78 @@
+package io.gramme.node.cluster.topology;
+
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.base.runtime.Timers.Timer;
+import io.gramme.node.cluster.register.Outcome;
+import io.gramme.node.cluster.register.Proposal;
+import io.gramme.node.cluster.register.ProposalEffect;
+import io.gramme.node.cluster.register.ProposalPlan;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Runs one {@link Proposal} with a timer and an {@link AcceptorClient}. Confined to the control loop. */
+final class ProposalShell {
+    private final Proposal proposal;
+    private final AcceptorClient courier;
+    private final Clock clock;
+    private final Timers timers;
+    private final Consumer<Outcome> onOutcome;
+    private @Nullable Timer timer;
+    private boolean over;
+
+    /** The dependencies shared by all proposals of a node. */
+    record Ports(Clock clock, Timers timers, Randomness randomness) {}
+
+    private ProposalShell(ProposalPlan plan, Ports ports, AcceptorClient courier, Consumer<Outcome> onOutcome) {
+        this.clock = ports.clock();
+        this.timers = ports.timers();
+        this.courier = courier;
+        this.onOutcome = onOutcome;
+        this.proposal = new Proposal(plan, ports.randomness()::nextDouble, clock.monotonicMillis());
+    }
+
+    /** Starts a proposal. {@code onOutcome} is called once, unless {@link #abandon} is called first. */
+    static ProposalShell start(ProposalPlan plan, Ports ports, AcceptorClient courier, Consumer<Outcome> onOutcome) {
+        ProposalShell shell = new ProposalShell(plan, ports, courier, onOutcome);
+        shell.carryOut(shell.proposal.start(ports.clock().monotonicMillis()));
+        return shell;
+    }
+
+    /** Abandons the proposal. Its value may still be decided. */
+    void abandon() {
+        over = true;
+        if (timer != null) {
+            timer.cancel();
+        }
+    }
+
+    private void carryOut(List<ProposalEffect> effects) {
+        for (ProposalEffect effect : effects) {
+            if (effect instanceof ProposalEffect.Send send) {
+                courier.send(send.acceptor(), send.request(), reply -> {
+                    if (!over) {
+                        carryOut(proposal.onReply(send.acceptor(), reply, clock.monotonicMillis()));
+                    }
+                });
+            } else if (effect instanceof ProposalEffect.Wake wake) {
+                wakeAt(wake.atMillis());
+            } else if (effect instanceof ProposalEffect.Finish finish) {
+                abandon();
+                onOutcome.accept(finish.outcome());
+            }
+        }
+    }
+
+    private void wakeAt(long atMillis) {
+        if (timer != null) {
+            timer.cancel();
+        }
+        timer = timers.schedule(Math.max(0, atMillis - clock.monotonicMillis()), () -> {
+            if (!over) {
+                carryOut(proposal.onTimer(clock.monotonicMillis()));
+            }
+        });
+    }
+}

@@ -1,0 +1,135 @@
+package io.gramme.node.cluster.topology;
+
+import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.cluster.membership.ClusterEvents;
+import io.gramme.node.cluster.membership.KnownRing;
+import io.gramme.node.cluster.membership.Membership;
+import io.gramme.ring.Addresses;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.Member;
+import io.gramme.ring.ReplicaSet;
+import io.gramme.ring.Ring;
+import io.gramme.ring.change.Change;
+import io.gramme.ring.change.Recovery;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Lets a cluster that was restored from a backup change its ring again. A restored node has lost its promises about the
+ * next ring and must not vote, so a cluster with restored voters cannot decide anything. The restored members therefore
+ * agree on their existing ring in a new term, with their new addresses.
+ *
+ * <p>A single restored node in a running cluster also proposes this, but gets no majority. Confined to the control
+ * loop.
+ */
+final class RestoredCluster {
+    /** The initial delay, long enough to contact a running cluster and learn its ring. */
+    private static final long PAUSE_MILLIS = 5_000;
+
+    private static final long LONGEST_PAUSE_MILLIS = 60_000;
+    /** The delay before reporting missing members, which allows for late starters. */
+    private static final long COUNT_MILLIS = 15_000;
+
+    private final Ports ports;
+    private final RingStore keeper;
+    private final RingRegister register;
+    private long pauseMillis = PAUSE_MILLIS;
+    private Epoch silentAt = Epoch.NONE;
+    private boolean stopped;
+
+    /** The dependencies. */
+    record Ports(Timers timers, Membership membership, ClusterEvents events) {}
+
+    RestoredCluster(Ports ports, RingStore keeper, RingRegister register) {
+        this.ports = ports;
+        this.keeper = keeper;
+        this.register = register;
+        keeper.onRing(this::onRing);
+    }
+
+    void start() {
+        ports.timers().schedule(pauseMillis, this::look);
+    }
+
+    void stop() {
+        stopped = true;
+    }
+
+    private void look() {
+        if (stopped) {
+            return;
+        }
+        KnownRing known = keeper.known();
+        if (known == null || !register.isSilent(known.ring())) {
+            pauseMillis = PAUSE_MILLIS;
+            start();
+            return;
+        }
+        Ring ring = known.ring();
+        silentAt = ring.epoch();
+        if (Recovery.returned(ring, addresses(ring), missing(ring)) instanceof Change.Changed changed) {
+            register.proposeTerm(changed.next(), proposed -> {
+                pauseMillis = Math.min(LONGEST_PAUSE_MILLIS, pauseMillis * 3 / 2);
+                start();
+            });
+        }
+    }
+
+    private Map<Integer, Addresses> addresses(Ring ring) {
+        Map<Integer, Addresses> now = new TreeMap<>();
+        ports.membership()
+                .addresses()
+                .forEach((id, at) -> ring.members().byId(id).ifPresent(member -> now.put(member.index(), at)));
+        return now;
+    }
+
+    private Set<Integer> missing(Ring ring) {
+        Set<Integer> missing = new TreeSet<>();
+        for (Member member : ring.members().activeInRing()) {
+            boolean there = member.id().equals(ports.membership().self())
+                    || ports.membership().liveness(member.id()).isPresent();
+            if (!there) {
+                missing.add(member.index());
+            }
+        }
+        return missing;
+    }
+
+    private void onRing(KnownRing ring) {
+        if (!silentAt.equals(Epoch.NONE) && ring.ring().epoch().term() > silentAt.term()) {
+            ports.events()
+                    .tell("the restored members have agreed on the ring from their snapshots, as epoch "
+                            + ring.ring().epoch());
+            ports.timers().schedule(COUNT_MILLIS, this::count);
+        }
+        silentAt = Epoch.NONE;
+    }
+
+    /** Raises an alarm that names the members that have not returned. */
+    private void count() {
+        KnownRing known = keeper.known();
+        Set<Integer> missing = known == null || stopped ? Set.of() : missing(known.ring());
+        if (known == null || missing.isEmpty()) {
+            return;
+        }
+        Ring ring = known.ring();
+        int shorter = 0;
+        for (int p = 0; p < ring.shape().partitions().count(); p++) {
+            ReplicaSet row = ring.current(p);
+            shorter += missing.stream().anyMatch(row::contains) ? 1 : 0;
+        }
+        String names = String.join(
+                ", ",
+                ring.members().all().stream()
+                        .filter(member -> missing.contains(member.index()))
+                        .map(Member::name)
+                        .toList());
+        ports.events()
+                .alarm(names + " did not return after the restore: " + shorter + " of "
+                        + ring.shape().partitions().count()
+                        + " partitions are missing replicas; restore and start each missing node, or replace it with a new"
+                        + " node using gramme plan replace");
+    }
+}

@@ -1,0 +1,85 @@
+package io.gramme.node.cluster.topology;
+
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.ClusterViewPublisher;
+import io.gramme.node.cluster.membership.KnownRing;
+import io.gramme.node.cluster.membership.Membership;
+import io.gramme.ring.Member;
+import io.gramme.ring.Ring;
+import io.gramme.ring.change.Change;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Proposes changes to the newest ring, and identifies the unreliable members to exclude from the next voters. Confined
+ * to the control loop.
+ */
+public final class RingProposer {
+    private final RingStore keeper;
+    private final RingRegister register;
+    private final Membership membership;
+    private final ClusterViewPublisher board;
+
+    public RingProposer(RingStore keeper, RingRegister register, Membership membership, ClusterViewPublisher board) {
+        this.keeper = keeper;
+        this.register = register;
+        this.membership = membership;
+        this.board = board;
+    }
+
+    @Nullable
+    public Ring ring() {
+        KnownRing known = keeper.known();
+        return known == null ? null : known.ring();
+    }
+
+    Membership membership() {
+        return membership;
+    }
+
+    RingStore keeper() {
+        return keeper;
+    }
+
+    RingRegister register() {
+        return register;
+    }
+
+    /** Returns the members that are dead, or restored and not named by a later ring version. */
+    public Set<Integer> unreliable(Ring ring) {
+        ClusterView view = board.current();
+        Set<Integer> dead = new TreeSet<>();
+        for (Member member : ring.members().all()) {
+            boolean other = member.index() != view.selfIndex();
+            boolean gone = other && view.peer(member.index()).liveness().isGone();
+            if (gone || (other && membership.isRestored(member.id()))) {
+                dead.add(member.index());
+            }
+        }
+        return dead;
+    }
+
+    /** Returns the live voters that cannot vote because their disks were restored. */
+    Set<Integer> silent(Ring ring) {
+        return register.silent(ring);
+    }
+
+    /** Applies {@code step} to the newest ring and proposes the result. */
+    public void propose(Function<Ring, Change> step, Consumer<ProposalResult> onProposed) {
+        Ring ring = ring();
+        if (ring == null) {
+            onProposed.accept(new ProposalResult.NotPossible("no ring is known"));
+            return;
+        }
+        Change change = step.apply(ring);
+        if (change instanceof Change.Changed changed) {
+            register.propose(changed.next(), onProposed);
+        } else {
+            onProposed.accept(new ProposalResult.NotPossible(
+                    ((Change.Refused) change).refusal().text()));
+        }
+    }
+}

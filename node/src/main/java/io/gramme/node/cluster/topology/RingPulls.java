@@ -1,0 +1,97 @@
+package io.gramme.node.cluster.topology;
+
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.cluster.membership.Membership;
+import io.gramme.node.cluster.transport.RingMessage.RingBody;
+import io.gramme.node.cluster.transport.RingMessage.RingPull;
+import io.gramme.node.cluster.transport.Transport;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.NodeId;
+import io.gramme.ring.Ring;
+import io.gramme.ring.codec.Decoded;
+import io.gramme.ring.codec.RingCodec;
+import java.util.List;
+
+/**
+ * Fetches newer rings from peers, one fetch at a time: immediately when a peer reports one, and once a second while
+ * gossip shows one. Confined to the control loop.
+ */
+final class RingPulls {
+    private static final int PULL_MILLIS = 2_000;
+    private static final long TICK_MILLIS = 1_000;
+
+    private final Transport control;
+    private final RingStore keeper;
+    private final Membership membership;
+    private final Randomness randomness;
+    private final Timers timers;
+    private boolean pulling;
+    private boolean stopped;
+
+    RingPulls(ProposalShell.Ports ports, Transport control, RingStore keeper, Membership membership) {
+        this.timers = ports.timers();
+        this.randomness = ports.randomness();
+        this.control = control;
+        this.keeper = keeper;
+        this.membership = membership;
+    }
+
+    void start() {
+        tick();
+    }
+
+    void stop() {
+        stopped = true;
+    }
+
+    /** Fetches the ring if a peer has reported a newer epoch. */
+    void want(Epoch epoch, NodeId from) {
+        if (!pulling && !stopped && epoch.isAfter(keeper.epoch())) {
+            pull(from, keeper.epoch());
+        }
+    }
+
+    /** Applies a delta that a peer sent in response to a stale epoch. */
+    void offered(Epoch epoch, byte[] delta, NodeId from) {
+        if (epoch.isAfter(keeper.epoch()) && !keeper.offerDelta(delta)) {
+            want(epoch, from);
+        }
+    }
+
+    /** Fetches a delta, and falls back to the whole ring if the delta does not apply. */
+    private void pull(NodeId from, Epoch have) {
+        pulling = true;
+        control.request(from, new RingPull(have), PULL_MILLIS, outcome -> {
+            pulling = false;
+            if (!(outcome instanceof RingBody body) || body.body().length == 0 || keeper.offerDelta(body.body())) {
+                return;
+            }
+            if (RingCodec.decode(body.body()) instanceof Decoded.Valid<Ring> whole) {
+                keeper.offer(whole.value());
+            } else if (!have.equals(Epoch.NONE) && !stopped) {
+                pull(from, Epoch.NONE);
+            } else {
+                keeper.offer(body.body());
+            }
+        });
+    }
+
+    /** Handles a member's announcement of its ring. */
+    void onRingHeard(NodeId member, Epoch epoch, long hash) {
+        keeper.onHash(epoch, hash);
+        want(epoch, member);
+    }
+
+    private void tick() {
+        if (stopped) {
+            return;
+        }
+        List<Membership.RingHolder> ahead = membership.holdersAfter(keeper.epoch());
+        if (!ahead.isEmpty()) {
+            Membership.RingHolder one = ahead.get(randomness.nextInt(ahead.size()));
+            want(one.epoch(), one.node());
+        }
+        timers.schedule(TICK_MILLIS, this::tick);
+    }
+}

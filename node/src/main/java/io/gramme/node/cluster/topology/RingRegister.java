@@ -1,0 +1,296 @@
+package io.gramme.node.cluster.topology;
+
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.DiskIdentity;
+import io.gramme.node.cluster.membership.KnownRing;
+import io.gramme.node.cluster.membership.LocalIdentity;
+import io.gramme.node.cluster.register.Decision;
+import io.gramme.node.cluster.register.MessageCodec;
+import io.gramme.node.cluster.register.Outcome;
+import io.gramme.node.cluster.register.ProposalPlan;
+import io.gramme.node.cluster.register.RegisterId;
+import io.gramme.node.cluster.register.Reply;
+import io.gramme.node.cluster.register.Request;
+import io.gramme.node.cluster.register.Value;
+import io.gramme.node.cluster.transport.RegisterMessage.RegisterReply;
+import io.gramme.node.cluster.transport.RegisterMessage.RegisterRequest;
+import io.gramme.node.cluster.transport.Transport;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.Member;
+import io.gramme.ring.NodeId;
+import io.gramme.ring.Ring;
+import io.gramme.ring.codec.Decoded;
+import io.gramme.ring.codec.RingCodec;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides the next ring version with the current version's voters, and votes if this node is one of them. Runs at most
+ * one proposal at a time. Confined to the control loop.
+ */
+public final class RingRegister {
+    private static final int BUDGET_MILLIS = 5_000;
+    /** A shorter budget, because a proposal for a new term usually gets no majority and is retried. */
+    private static final int TERM_BUDGET_MILLIS = 2_000;
+
+    /** The first attempt succeeds if two fsyncs take no longer than this. */
+    static final int PHASE_MILLIS = 500;
+
+    private final Ports ports;
+    private final RingStore keeper;
+    private final AcceptorShell acceptor;
+    private boolean proposing;
+
+    /**
+     * The dependencies.
+     *
+     * @param withoutVote whether another node reports that it cannot vote on the next ring
+     */
+    record Ports(
+            ProposalShell.Ports proposals, Transport control, LocalIdentity identity, Predicate<NodeId> withoutVote) {}
+
+    RingRegister(Ports ports, RingStore keeper, AcceptorShell acceptor) {
+        this.ports = ports;
+        this.keeper = keeper;
+        this.acceptor = acceptor;
+        keeper.onRing(this::onRing);
+    }
+
+    /**
+     * Proposes the successor of the known ring.
+     *
+     * @param next a ring whose epoch is the next number in the known ring's term
+     * @param onProposed called once on this loop, within about 5 s
+     */
+    public void propose(Ring next, Consumer<ProposalResult> onProposed) {
+        KnownRing known = keeper.known();
+        String obstacle = obstacle(known, next);
+        if (known == null || obstacle != null) {
+            onProposed.accept(new ProposalResult.NotPossible(obstacle == null ? "no ring is known" : obstacle));
+            return;
+        }
+        propose(known, next, known.ring().group().nodes(), BUDGET_MILLIS, onProposed);
+    }
+
+    /**
+     * Proposes a ring in the next term to members that lost their promises of this term in a restore. It needs a
+     * majority of all members, because a minority might have been left behind by a running cluster.
+     */
+    void proposeTerm(Ring next, Consumer<ProposalResult> onProposed) {
+        KnownRing known = keeper.known();
+        if (known == null
+                || proposing
+                || !isSilent(known.ring())
+                || !next.epoch().equals(known.ring().epoch().nextTerm())) {
+            onProposed.accept(new ProposalResult.NotPossible("there is no new term to decide"));
+            return;
+        }
+        List<Integer> members = known.ring().members().activeInRing().stream()
+                .map(Member::index)
+                .limit(ProposalPlan.MAX_ACCEPTORS)
+                .toList();
+        propose(known, next, members, TERM_BUDGET_MILLIS, onProposed);
+    }
+
+    private void propose(
+            KnownRing known,
+            Ring next,
+            List<Integer> acceptors,
+            int budgetMillis,
+            Consumer<ProposalResult> onProposed) {
+        proposing = true;
+        ProposalPlan plan = new ProposalPlan(
+                idOf(known.ring(), next.epoch()),
+                acceptors,
+                Value.of(RingCodec.encode(next)),
+                Math.max(0, ownIndexIn(known.ring())),
+                ports.proposals().randomness().nextLong(),
+                budgetMillis,
+                PHASE_MILLIS);
+        ProposalShell.start(plan, ports.proposals(), courier(known.ring()), outcome -> {
+            proposing = false;
+            if (outcome instanceof Outcome.Decided decided) {
+                notifyNewMembers(known.ring(), new Decision(plan.id(), decided.value()));
+            }
+            onProposed.accept(proposed(next, outcome));
+        });
+    }
+
+    /**
+     * Sends the decision to new ring members, which receive requests as soon as the ring is in effect anywhere. Voters
+     * learn it from the proposal, and other members by gossip.
+     */
+    private void notifyNewMembers(Ring before, Decision decision) {
+        if (!(RingCodec.decode(decision.value().bytes()) instanceof Decoded.Valid<Ring> after)) {
+            return;
+        }
+        RegisterRequest learn = new RegisterRequest(MessageCodec.encode(new Request.Learn(decision)));
+        for (Member member : after.value().members().all()) {
+            boolean isNew = before.members().byId(member.id()).isEmpty();
+            if (isNew && !member.id().equals(self())) {
+                ports.control().send(member.id(), learn);
+            }
+        }
+    }
+
+    private @Nullable String obstacle(@Nullable KnownRing known, Ring next) {
+        if (known == null) {
+            return "no ring is known yet";
+        }
+        if (keeper.isDisputed()) {
+            return "two different rings have the same epoch, so ring changes are suspended";
+        }
+        if (proposing) {
+            return "another proposal from this node is in progress";
+        }
+        return next.epoch().equals(known.ring().epoch().next())
+                ? null
+                : "ring " + next.epoch() + " does not follow the known ring "
+                        + known.ring().epoch();
+    }
+
+    private ProposalResult proposed(Ring next, Outcome outcome) {
+        if (outcome instanceof Outcome.Decided decided) {
+            return settled(next, decided.value());
+        }
+        if (outcome instanceof Outcome.Superseded superseded) {
+            return settled(next, superseded.newest().value());
+        }
+        return new ProposalResult.Unknown(outcome instanceof Outcome.Unknown unknown && unknown.mayTakeEffect());
+    }
+
+    private ProposalResult settled(Ring next, Value value) {
+        Decoded<Ring> decoded = RingCodec.decode(value.bytes());
+        if (decoded instanceof Decoded.Valid<Ring> valid) {
+            keeper.offer(valid.value());
+            return valid.value().equals(next)
+                    ? new ProposalResult.Decided(next)
+                    : new ProposalResult.Lost(valid.value());
+        }
+        return new ProposalResult.Unknown(false);
+    }
+
+    private AcceptorClient courier(Ring ring) {
+        return (node, request, onReply) -> {
+            Member member = ring.member(node);
+            if (member == null) {
+                return;
+            }
+            if (member.id().equals(self())) {
+                handle(request, onReply);
+            } else if (request instanceof Request.Learn) {
+                ports.control().send(member.id(), new RegisterRequest(MessageCodec.encode(request)));
+            } else {
+                RegisterRequest message = new RegisterRequest(MessageCodec.encode(request));
+                ports.control().request(member.id(), message, BUDGET_MILLIS, outcome -> {
+                    if (outcome instanceof RegisterReply reply) {
+                        deliver(reply, onReply);
+                    }
+                });
+            }
+        };
+    }
+
+    /** Delivers a reply. A malformed one is treated as no reply. */
+    static void deliver(RegisterReply message, Consumer<Reply> onReply) {
+        Reply reply;
+        try {
+            reply = MessageCodec.decodeReply(message.body());
+        } catch (IllegalArgumentException malformed) {
+            return;
+        }
+        onReply.accept(reply);
+    }
+
+    /** Passes a proposer's request to this node's acceptor. A decided ring is adopted before its register closes. */
+    void handle(Request request, Consumer<Reply> answer) {
+        if (request instanceof Request.Learn learn) {
+            keeper.offer(learn.decision().value().bytes());
+        }
+        Decision before = acceptor.newest();
+        acceptor.handle(request, mayVote(request.id()) || mayVoteForTerm(request.id()), answer);
+        Decision after = acceptor.newest();
+        if (after != null && !after.equals(before)) {
+            keeper.offer(after.value().bytes());
+        }
+    }
+
+    /** Whether the register belongs to this cluster. */
+    boolean isOfCluster(RegisterId id) {
+        KnownRing known = keeper.known();
+        return known != null && idOf(known.ring(), known.ring().epoch()).sameCluster(id);
+    }
+
+    /**
+     * Only the previous ring version's voters may vote. After a restore, that version must also be newer than the
+     * restore, because the node's earlier promises are lost.
+     */
+    private boolean mayVote(RegisterId id) {
+        KnownRing known = keeper.known();
+        if (known == null || keeper.isDisputed()) {
+            return false;
+        }
+        Ring ring = known.ring();
+        return id.equals(idOf(ring, ring.epoch().next()))
+                && ring.group().contains(ownIndexIn(ring))
+                && !ports.identity().current().isSilentAfter(ring.epoch().packed());
+    }
+
+    /**
+     * A member may vote on a new term if it may have lost its promises in this term. All members may if too many voters
+     * have lost theirs to form a majority. No acceptor can have earlier promises in a new term.
+     */
+    private boolean mayVoteForTerm(RegisterId id) {
+        KnownRing known = keeper.known();
+        return known != null
+                && !keeper.isDisputed()
+                && id.equals(idOf(known.ring(), known.ring().epoch().nextTerm()))
+                && (isSilent(known.ring()) || !known.ring().group().outlives(silent(known.ring())));
+    }
+
+    /** Returns the live voters that cannot vote because their disks were restored. */
+    Set<Integer> silent(Ring ring) {
+        Set<Integer> silent = new TreeSet<>();
+        for (int voter : ring.group().nodes()) {
+            Member member = ring.member(voter);
+            boolean isSelf = member != null && member.id().equals(self());
+            if (isSelf ? isSilent(ring) : member != null && ports.withoutVote().test(member.id())) {
+                silent.add(voter);
+            }
+        }
+        return silent;
+    }
+
+    /** Whether this member's disk was restored and no later ring version has named it. */
+    boolean isSilent(Ring ring) {
+        long votesAfter = ports.identity().current().votesAfter();
+        return !keeper.isDisputed()
+                && votesAfter != DiskIdentity.VOTES_OPEN
+                && ports.identity().current().isSilentAfter(ring.epoch().packed())
+                && ownIndexIn(ring) != ClusterView.NOT_JOINED;
+    }
+
+    /** Closes the registers up to an adopted ring, however this node learned of it. */
+    private void onRing(KnownRing ring) {
+        RegisterId id = idOf(ring.ring(), ring.ring().epoch());
+        Value value = Value.of(RingCodec.encode(ring.ring()));
+        acceptor.handle(new Request.Learn(new Decision(id, value)), false, reply -> {});
+    }
+
+    private int ownIndexIn(Ring ring) {
+        return ring.members().byId(self()).map(Member::index).orElse(ClusterView.NOT_JOINED);
+    }
+
+    private NodeId self() {
+        return ports.identity().current().node();
+    }
+
+    private static RegisterId idOf(Ring ring, Epoch epoch) {
+        return new RegisterId(
+                ring.shape().cluster().high(), ring.shape().cluster().low(), epoch.term(), epoch.number());
+    }
+}

@@ -1,0 +1,197 @@
+package io.gramme.node.cluster.topology;
+
+import io.gramme.node.base.runtime.CellWriter;
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.DurableCell;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.cluster.membership.ClusterEvents;
+import io.gramme.node.cluster.membership.KnownRing;
+import io.gramme.node.cluster.membership.LocalIdentity;
+import io.gramme.node.cluster.membership.Membership;
+import io.gramme.node.cluster.membership.NodeProfile;
+import io.gramme.node.cluster.register.AcceptorState;
+import io.gramme.node.cluster.register.MessageCodec;
+import io.gramme.node.cluster.register.Request;
+import io.gramme.node.cluster.transport.Refusal.NotServed;
+import io.gramme.node.cluster.transport.Refusal.Reason;
+import io.gramme.node.cluster.transport.RegisterMessage.RegisterReply;
+import io.gramme.node.cluster.transport.RegisterMessage.RegisterRequest;
+import io.gramme.node.cluster.transport.RingMessage.RingBody;
+import io.gramme.node.cluster.transport.RingMessage.RingPull;
+import io.gramme.node.cluster.transport.Transport;
+import io.gramme.node.cluster.transport.Transport.Responder;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.FeatureLevel;
+import io.gramme.ring.NodeId;
+import io.gramme.ring.Ring;
+import io.gramme.ring.codec.Decoded;
+import io.gramme.ring.codec.RingCodec;
+import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Assembles a node's ring components: storage, bootstrap, consensus and fetching. Confined to the control loop. */
+public final class RingService {
+    private final RingStore keeper;
+    private final RingRegister register;
+    private final BootstrapService founding;
+    private final RingPulls pulls;
+    private final RestoredCluster returned;
+
+    /** The external dependencies. */
+    public record Ports(Clock clock, Timers timers, Randomness randomness, Transport control) {}
+
+    /** The collaborating components. The writers belong to the cells from which {@link Stored} was read. */
+    public record Parts(
+            RingStore keeper,
+            LocalIdentity identity,
+            Membership membership,
+            ClusterEvents events,
+            CellWriter acceptor,
+            CellWriter bootstrapAcceptor,
+            CellWriter initialMembers) {}
+
+    /**
+     * The register state on disk.
+     *
+     * @param acceptor this node's acceptor state for ring changes
+     * @param founding its acceptor state for bootstrap
+     * @param initialMembers the node ids seen at each seed address
+     */
+    public record Stored(AcceptorState acceptor, AcceptorState founding, SeenInitialMembers initialMembers) {
+        /**
+         * Reads the cells. Blocks.
+         *
+         * @throws IOException if the disk fails or a cell is unreadable
+         */
+        public static Stored read(DurableCell acceptor, DurableCell founding, DurableCell initialMembers)
+                throws IOException {
+            Optional<byte[]> kept = initialMembers.read();
+            SeenInitialMembers book =
+                    kept.isPresent() ? SeenInitialMembers.decode(kept.get()) : new SeenInitialMembers();
+            return new Stored(AcceptorShell.read(acceptor), AcceptorShell.read(founding), book);
+        }
+    }
+
+    public RingService(Ports ports, Parts parts, Stored stored) {
+        ProposalShell.Ports proposals = new ProposalShell.Ports(
+                ports.clock(), ports.timers(), ports.randomness().fork("register"));
+        this.keeper = parts.keeper();
+        this.register = new RingRegister(
+                new RingRegister.Ports(proposals, ports.control(), parts.identity(), parts.membership()::isWithoutVote),
+                keeper,
+                new AcceptorShell(stored.acceptor(), parts.acceptor()));
+        this.founding = new BootstrapService(
+                new BootstrapService.Ports(proposals, ports.control(), parts.events()),
+                keeper,
+                new BootstrapService.Memory(
+                        new AcceptorShell(stored.founding(), parts.bootstrapAcceptor()),
+                        stored.initialMembers(),
+                        parts.initialMembers()),
+                parts.identity().current().node());
+        this.pulls = new RingPulls(proposals, ports.control(), keeper, parts.membership());
+        this.returned = new RestoredCluster(
+                new RestoredCluster.Ports(ports.timers(), parts.membership(), parts.events()), keeper, register);
+        ports.control().handle(RingPull.class, this::onPull);
+        ports.control().handle(RegisterRequest.class, this::onRegister);
+    }
+
+    /** Reads the stored ring, accepting every feature level that this build supports. */
+    public static @Nullable Ring readRing(DurableCell cell) throws IOException {
+        return readRing(cell, FeatureLevel.NEWEST);
+    }
+
+    /**
+     * Reads the stored ring. Blocks.
+     *
+     * @param speaks the highest feature level that the node supports
+     * @return {@code null} if no ring was ever stored
+     * @throws IOException if the disk fails or the ring is unreadable; the message names the required release if the
+     *     ring is too new
+     */
+    public static @Nullable Ring readRing(DurableCell cell, int speaks) throws IOException {
+        Optional<byte[]> bytes = cell.read();
+        if (bytes.isEmpty()) {
+            return null;
+        }
+        Decoded<Ring> decoded = RingCodec.decode(bytes.get());
+        String problem;
+        if (decoded instanceof Decoded.Valid<Ring> valid) {
+            FeatureLevel level = valid.value().level();
+            if (level.number() <= speaks) {
+                return valid.value();
+            }
+            problem = level.refusal(speaks);
+        } else {
+            problem = ((Decoded.Invalid<Ring>) decoded).problem();
+        }
+        throw new IOException(
+                "the ring in this data directory cannot be read: " + problem + "; the directory was not modified");
+    }
+
+    /** Joins or bootstraps a cluster unless a ring is already known, then keeps the ring up to date. */
+    public void start(SeedList seeds, RingStore.ConfiguredShape wish, NodeProfile own) {
+        founding.start(seeds, wish, own);
+        pulls.start();
+        returned.start();
+    }
+
+    public void stop() {
+        founding.stop();
+        pulls.stop();
+        returned.stop();
+    }
+
+    /** The store of the newest ring and its listeners. */
+    public RingStore keeper() {
+        return keeper;
+    }
+
+    /** The register in which the next ring version is proposed. */
+    public RingRegister register() {
+        return register;
+    }
+
+    /** Fetches the ring if a peer has reported a newer epoch. */
+    public void want(Epoch epoch, NodeId from) {
+        pulls.want(epoch, from);
+    }
+
+    /** Applies a delta that a peer sent in response to a stale epoch. */
+    public void offered(Epoch epoch, byte[] delta, NodeId from) {
+        pulls.offered(epoch, delta, from);
+    }
+
+    /** Handles a member's gossip announcement of its ring. */
+    public void onRingHeard(NodeId member, Epoch epoch, long hash) {
+        pulls.onRingHeard(member, epoch, hash);
+    }
+
+    private void onPull(RingPull pull, Responder responder) {
+        KnownRing known = keeper.known();
+        if (known == null) {
+            responder.reply(new RingBody(Epoch.NONE, founding.cardBytes()));
+        } else {
+            boolean newer = known.ring().epoch().isAfter(pull.have());
+            responder.reply(new RingBody(known.ring().epoch(), newer ? keeper.since(pull.have()) : new byte[0]));
+        }
+    }
+
+    private void onRegister(RegisterRequest message, Responder responder) {
+        Request request;
+        try {
+            request = MessageCodec.decodeRequest(message.body());
+        } catch (IllegalArgumentException malformed) {
+            responder.refuse(new NotServed(Reason.MALFORMED));
+            return;
+        }
+        if (founding.isBootstrapRequest(request)) {
+            founding.handle(request, reply -> responder.reply(new RegisterReply(MessageCodec.encode(reply))));
+        } else if (register.isOfCluster(request.id())) {
+            register.handle(request, reply -> responder.reply(new RegisterReply(MessageCodec.encode(reply))));
+        } else {
+            responder.refuse(new NotServed(Reason.NOT_READY));
+        }
+    }
+}

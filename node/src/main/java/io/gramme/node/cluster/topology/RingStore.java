@@ -1,0 +1,239 @@
+package io.gramme.node.cluster.topology;
+
+import io.gramme.node.base.runtime.CellWriter;
+import io.gramme.node.base.runtime.FatalHandler;
+import io.gramme.node.cluster.membership.ClusterEvents;
+import io.gramme.node.cluster.membership.KnownRing;
+import io.gramme.node.cluster.membership.RingDeltas;
+import io.gramme.ring.ClusterId;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.FeatureLevel;
+import io.gramme.ring.Ring;
+import io.gramme.ring.codec.Decoded;
+import io.gramme.ring.codec.DeltaCodec;
+import io.gramme.ring.codec.RingCodec;
+import io.gramme.ring.codec.RingDelta;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the newest decided ring that this node knows, and makes it durable before use. Confined to the control loop.
+ *
+ * <p>A ring of another cluster, or a different ring with the known epoch, is refused with an alarm. In the second case,
+ * this node stops proposing and voting until a higher term resolves the conflict.
+ */
+public final class RingStore {
+    private final CellWriter cell;
+    private final ConfiguredShape wish;
+    private final int speaks;
+    private final ClusterEvents events;
+    private final FatalHandler fatal;
+    private final List<Consumer<KnownRing>> listeners = new ArrayList<>();
+    private final List<Awaiting> awaiting = new ArrayList<>();
+    private @Nullable KnownRing newest;
+    private @Nullable KnownRing known;
+    private final RingDeltas deltas = new RingDeltas();
+    private boolean disputed;
+    private String lastUnreadable = "";
+
+    private record Awaiting(Epoch epoch, Runnable task) {}
+
+    /** This node's configured values of the settings that bootstrap fixes. */
+    public record ConfiguredShape(int partitions, int replicas) {
+        /** Describes the mismatch with a cluster's ring for the operator, or returns {@code null} if there is none. */
+        public @Nullable String differenceFrom(Ring ring) {
+            int q = ring.shape().partitions().count();
+            int n = ring.shape().replicas();
+            if (q != partitions) {
+                return "replication.partitions is " + partitions
+                        + " in this node's configuration, but the cluster was bootstrapped" + " with " + q;
+            }
+            return n == replicas
+                    ? null
+                    : "replication.n is " + replicas
+                            + " in this node's configuration, but the cluster was bootstrapped with " + n;
+        }
+    }
+
+    /**
+     * The dependencies.
+     *
+     * @param wish the settings to check against the first ring
+     * @param speaks the highest feature level that this release supports
+     */
+    public record Ports(
+            CellWriter cell, ConfiguredShape wish, FeatureLevel speaks, ClusterEvents events, FatalHandler fatal) {}
+
+    /** @param stored the ring found on disk at startup, or {@code null} */
+    public RingStore(Ports ports, @Nullable Ring stored) {
+        this.cell = ports.cell();
+        this.wish = ports.wish();
+        this.speaks = ports.speaks().number();
+        this.events = ports.events();
+        this.fatal = ports.fatal();
+        if (stored != null) {
+            known = new KnownRing(stored, RingCodec.hash(stored));
+            deltas.add(stored);
+            newest = known;
+        }
+    }
+
+    /** The ring in effect on this node, or {@code null} before bootstrap or joining. */
+    public @Nullable KnownRing known() {
+        return known;
+    }
+
+    /** The ring's epoch, or {@link Epoch#NONE} without a ring. */
+    public Epoch epoch() {
+        KnownRing current = known;
+        return current == null ? Epoch.NONE : current.ring().epoch();
+    }
+
+    /** Whether two different rings with the same epoch were seen, which suspends ring changes. */
+    public boolean isDisputed() {
+        return disputed;
+    }
+
+    /** Adds a listener for every ring that takes effect after this call. */
+    public void onRing(Consumer<KnownRing> listener) {
+        listeners.add(listener);
+    }
+
+    /** Runs a task once a previously offered ring of that epoch, or a newer one, is in effect on this node. */
+    void onceAt(Epoch epoch, Runnable task) {
+        awaiting.add(new Awaiting(epoch, task));
+        runAwaiting();
+    }
+
+    private void runAwaiting() {
+        List<Awaiting> due =
+                awaiting.stream().filter(each -> !each.epoch.isAfter(epoch())).toList();
+        awaiting.removeAll(due);
+        due.forEach(each -> each.task.run());
+    }
+
+    /** Returns the update for a peer at that epoch: a delta if possible, otherwise the whole ring. */
+    public byte[] since(Epoch have) {
+        KnownRing current = known;
+        if (current == null) {
+            return new byte[0];
+        }
+        byte[] delta = deltas.since(have);
+        return delta.length > 0 ? delta : RingCodec.encode(current.ring());
+    }
+
+    /**
+     * Applies a peer's delta to this node's ring.
+     *
+     * @return {@code false} if it does not apply; the caller should then fetch the whole ring
+     */
+    public boolean offerDelta(byte[] encoded) {
+        KnownRing before = newest;
+        if (before == null || !(DeltaCodec.decode(encoded) instanceof Decoded.Valid<RingDelta> delta)) {
+            return false;
+        }
+        if (!(delta.value().applyTo(before.ring()) instanceof Decoded.Valid<Ring> next)) {
+            return false;
+        }
+        offer(next.value());
+        return true;
+    }
+
+    /**
+     * Offers an encoded ring that a peer or the register reports as decided.
+     *
+     * @return whether this release can read it
+     */
+    public boolean offer(byte[] encoded) {
+        Decoded<Ring> decoded = RingCodec.decode(encoded);
+        if (decoded instanceof Decoded.Invalid<Ring> invalid) {
+            unreadable(invalid.problem());
+            return false;
+        }
+        Ring ring = ((Decoded.Valid<Ring>) decoded).value();
+        offer(ring);
+        return ring.level().number() <= speaks;
+    }
+
+    /** Reports each problem only once, because the ring is fetched repeatedly. */
+    private void unreadable(String problem) {
+        if (!problem.equals(lastUnreadable)) {
+            lastUnreadable = problem;
+            events.alarm("a peer sent a ring that cannot be read: " + problem);
+        }
+    }
+
+    /** Adopts a decided ring. Older rings are ignored. */
+    public void offer(Ring ring) {
+        KnownRing before = newest;
+        if (ring.level().number() > speaks) {
+            unreadable(ring.level().refusal(speaks));
+            return;
+        }
+        if (before == null && isRefused(ring)) {
+            return;
+        }
+        if (before != null
+                && !before.ring().shape().cluster().equals(ring.shape().cluster())) {
+            onOtherCluster(ring.shape().cluster());
+            return;
+        }
+        int order = before == null ? 1 : ring.epoch().compareTo(before.ring().epoch());
+        if (before != null && order == 0) {
+            onHash(ring.epoch(), RingCodec.hash(ring));
+        } else if (order > 0) {
+            adopt(new KnownRing(ring, RingCodec.hash(ring)));
+        }
+    }
+
+    /** Compares a peer's ring hash with this node's, to detect two rings with the same epoch. */
+    public void onHash(Epoch epoch, long hash) {
+        KnownRing current = newest;
+        if (current != null && current.ring().epoch().equals(epoch) && current.hash() != hash && !disputed) {
+            disputed = true;
+            events.alarm(
+                    "two rings of epoch " + epoch + " exist, with hashes " + Long.toHexString(current.hash()) + " and "
+                            + Long.toHexString(hash)
+                            + "; this node has suspended ring changes; compare `gramme cluster ring` on all"
+                            + " nodes, then run `gramme cluster recover`");
+        }
+    }
+
+    void onOtherCluster(ClusterId other) {
+        events.alarm("a peer belongs to another cluster, " + other + "; check the seeds of both clusters");
+    }
+
+    private boolean isRefused(Ring first) {
+        String difference = wish.differenceFrom(first);
+        if (difference != null) {
+            fatal.onFatal(
+                    difference + "; correct the configuration and restart the node",
+                    new IllegalStateException(difference));
+        }
+        return difference != null;
+    }
+
+    private void adopt(KnownRing next) {
+        KnownRing before = newest;
+        if (before != null && next.ring().epoch().term() > before.ring().epoch().term()) {
+            disputed = false;
+        }
+        newest = next;
+        cell.write(RingCodec.encode(next.ring()), () -> {
+            known = next;
+            deltas.add(next.ring());
+            events.tell("ring " + next.ring().epoch() + " is in force: "
+                    + next.ring().members().activeInRing().size() + " nodes, "
+                    + next.ring().ownership().pending() + " partitions to move");
+            if (before != null
+                    && next.ring().level().number() > before.ring().level().number()) {
+                events.tell("the cluster is now at feature level " + next.ring().level() + ", which requires release "
+                        + next.ring().level().release() + " or later; older releases can no longer take part");
+            }
+            listeners.forEach(listener -> listener.accept(next));
+            runAwaiting();
+        });
+    }
+}

@@ -1,0 +1,20 @@
+package io.gramme.node.cluster.topology;
+
+import java.util.Map;
+
+/**
+ * Partition sizes and free disk space, used to estimate the cost of a plan.
+ *
+ * @param bytes the estimated sizes of this node's partitions
+ * @param freeBytes the free space of the members that reported it, by node index
+ */
+public record SizeEstimates(Map<Integer, Long> bytes, Map<Integer, Long> freeBytes) {
+    /** Returns a partition's size, or the mean size of this node's partitions if it does not hold that one. */
+    public long bytesOf(int partition) {
+        Long known = bytes.get(partition);
+        if (known != null || bytes.isEmpty()) {
+            return known == null ? 0 : known;
+        }
+        return bytes.values().stream().mapToLong(Long::longValue).sum() / bytes.size();
+    }
+}

@@ -1,0 +1,102 @@
+package io.gramme.node.cluster.transport;
+
+import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import javax.crypto.Cipher;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * Encrypts datagrams with AES-256-GCM, using a key derived from the cluster secret and a random nonce. Outgoing packets
+ * are encrypted after {@link #seal}. Incoming ones are always decrypted, because peers may switch earlier. Plaintext
+ * packets are always accepted: gossip signs its packets, and this class adds only confidentiality. Without a secret,
+ * nothing is encrypted. Confined to the control loop.
+ *
+ * <p>Wire format: {@link #SEALED}, nonce (12 bytes), ciphertext, tag (16). Plaintext gossip packets begin with a
+ * different byte.
+ */
+public final class EncryptedDatagrams implements Datagrams {
+    /** The first byte of an encrypted packet. */
+    static final byte SEALED = 'e';
+
+    private static final int NONCE_BYTES = 12;
+    private static final int TAG_BYTES = 16;
+    private static final int HEAD_BYTES = 1 + NONCE_BYTES;
+    /** The bytes that encryption adds to a packet. */
+    static final int OVERHEAD_BYTES = HEAD_BYTES + TAG_BYTES;
+
+    private final Datagrams sockets;
+    private final List<SecretKeySpec> keys = new ArrayList<>();
+    private final Supplier<byte[]> nonces;
+    private final Cipher cipher;
+    private boolean seals;
+
+    /** @param nonces supplies at least 12 unpredictable bytes per call */
+    public EncryptedDatagrams(Datagrams sockets, ClusterSecret secret, Supplier<byte[]> nonces) {
+        this.sockets = sockets;
+        this.nonces = nonces;
+        if (secret.isSet()) {
+            secret.datagramKeys().forEach(key -> keys.add(new SecretKeySpec(key, "AES")));
+        }
+        try {
+            this.cipher = Cipher.getInstance("AES/GCM/NoPadding");
+        } catch (GeneralSecurityException missing) {
+            throw new IllegalStateException("AES/GCM is not available", missing);
+        }
+    }
+
+    /** Encrypts every packet from now on. Call once all members can decrypt them. */
+    public void seal() {
+        seals = !keys.isEmpty();
+    }
+
+    @Override
+    public void send(PeerAddress to, byte[] packet) {
+        sockets.send(to, seals ? sealed(packet) : packet);
+    }
+
+    private byte[] sealed(byte[] packet) {
+        byte[] out = new byte[packet.length + OVERHEAD_BYTES];
+        out[0] = SEALED;
+        System.arraycopy(nonces.get(), 0, out, 1, NONCE_BYTES);
+        try {
+            begin(Cipher.ENCRYPT_MODE, keys.get(0), out);
+            cipher.doFinal(packet, 0, packet.length, out, HEAD_BYTES);
+        } catch (GeneralSecurityException impossible) {
+            throw new IllegalStateException("a packet of " + packet.length + " bytes cannot be encrypted", impossible);
+        }
+        return out;
+    }
+
+    private void begin(int mode, SecretKeySpec key, byte[] packet) throws GeneralSecurityException {
+        cipher.init(mode, key, new GCMParameterSpec(8 * TAG_BYTES, packet, 1, NONCE_BYTES));
+        cipher.updateAAD(packet, 0, 1);
+    }
+
+    @Override
+    public void onDatagram(Receiver receiver) {
+        sockets.onDatagram((from, packet) -> {
+            byte[] plain = packet.length > 0 && packet[0] == SEALED ? opened(packet) : packet;
+            if (plain.length > 0) {
+                receiver.onDatagram(from, plain);
+            }
+        });
+    }
+
+    /** Decrypts a packet, or returns an empty array if this cluster did not encrypt it. */
+    private byte[] opened(byte[] packet) {
+        if (packet.length > OVERHEAD_BYTES) {
+            for (SecretKeySpec key : keys) {
+                try {
+                    begin(Cipher.DECRYPT_MODE, key, packet);
+                    return cipher.doFinal(packet, HEAD_BYTES, packet.length - HEAD_BYTES);
+                } catch (GeneralSecurityException other) {
+                    // The packet uses the other secret, or is corrupt or forged.
+                }
+            }
+        }
+        return new byte[0];
+    }
+}

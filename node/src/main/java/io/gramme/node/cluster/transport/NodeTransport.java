@@ -1,0 +1,34 @@
+package io.gramme.node.cluster.transport;
+
+/**
+ * A node's complete transport: one {@link Transport} per shard, the datagrams, and the controls used by membership.
+ * Methods must be called on the control loop (shard 0) unless stated otherwise.
+ */
+public interface NodeTransport {
+    /** Returns the transport of a shard, 0..S-1. May be called on any thread. */
+    Transport shard(int shard);
+
+    Datagrams datagrams();
+
+    /**
+     * Replaces the peer directory. Connections to removed or moved nodes are closed, and in-flight requests are lost.
+     */
+    void publish(PeerDirectory directory);
+
+    /**
+     * Replaces the hello for future handshakes. When the cluster id becomes known, connections that were opened without
+     * it are reopened.
+     */
+    void announce(Hello hello);
+
+    /**
+     * Requires encryption, which every member supports from feature level 2. From now on, peers without it are refused
+     * and disconnected, and datagrams are encrypted. This is irreversible. Without a secret, nothing is encrypted.
+     *
+     * @param release a release that supports encryption, for log messages about peers that do not
+     */
+    void encryptedOnly(String release);
+
+    /** Refuses new requests from peers with {@link Refusal.Reason#DRAINING}. Replies are still sent. */
+    void drain();
+}

@@ -1,0 +1,169 @@
+package io.gramme.node.cluster.transport;
+
+import io.gramme.ring.Epoch;
+import io.gramme.ring.Key;
+import java.util.List;
+
+/**
+ * The purge protocol: a partition's owners agree to remove dead records, and other members confirm that they hold no
+ * old copies.
+ */
+public sealed interface PurgeMessage extends Message {
+    /** The maximum number of records per message. */
+    int MAX_ITEMS = 1_024;
+
+    /**
+     * A record to purge, or one whose clock is to be trimmed.
+     *
+     * @param versionHash the expected 64-bit keyed hash of its causal state
+     * @param trim only remove the actors without a live dot from its clock
+     */
+    record PurgeItem(Key key, long versionHash, boolean trim) {}
+
+    /** An owner's state for a {@link PurgeItem}. The codes must never change. */
+    enum Holding {
+        /** The owner has fsynced exactly this version, and none of it is readable (or its clock can be trimmed). */
+        SAME(0),
+        /** The owner has already purged it and lists it in the purge ledger. */
+        LISTED(1),
+        /** The owner has a different version, or none. */
+        OTHER(2),
+        /** Undetermined: the record is not fsynced yet, or the disk is full or unreadable. */
+        NOT_NOW(3);
+
+        private final int code;
+
+        Holding(int code) {
+            this.code = code;
+        }
+
+        /** Whether this owner agrees to the purge. */
+        public boolean agrees() {
+            return this == SAME || this == LISTED;
+        }
+
+        /** The wire code, 0..255. */
+        public int code() {
+            return code;
+        }
+    }
+
+    /**
+     * Checks that the receiver holds exactly these versions. Read-only. The reply is {@link PurgeHoldings}.
+     *
+     * @param epoch the epoch of the ring from which the sender took the replica sets
+     */
+    record PurgePrepare(int partition, Epoch epoch, List<PurgeItem> items) implements PurgeMessage, Request {
+        public PurgePrepare {
+            WireLimits.partition(partition);
+            items = bounded(items);
+        }
+    }
+
+    /**
+     * Adds each unchanged record to the purge ledger and removes it. The reply is {@link PurgeHoldings}, sent after the
+     * fsync.
+     *
+     * @param epoch the epoch of the ring from which the sender took the replica sets
+     */
+    record PurgeApply(int partition, Epoch epoch, List<PurgeItem> items) implements PurgeMessage, Request {
+        public PurgeApply {
+            WireLimits.partition(partition);
+            items = bounded(items);
+        }
+    }
+
+    /** One state per item, in request order. After a {@link PurgeApply}, {@code LISTED} replaces {@code SAME}. */
+    record PurgeHoldings(List<Holding> each) implements PurgeMessage, Reply {
+        public PurgeHoldings {
+            each = bounded(each);
+        }
+    }
+
+    /**
+     * Checks whether the receiver holds data of this partition that its owners may lack. The reply is
+     * {@link HoldingsReport}.
+     *
+     * @param epoch the epoch of the ring from which the sender took the replica sets
+     */
+    record HoldingsRequest(int partition, Epoch epoch) implements PurgeMessage, Request {
+        public HoldingsRequest {
+            WireLimits.partition(partition);
+        }
+    }
+
+    /**
+     * A ring member's leftover data of a partition.
+     *
+     * @param hints it stores hints for the partition, or cannot rule that out
+     * @param unpushed it is not an owner but has data of the partition in its live key space, or cannot rule that out
+     */
+    record HoldingsReport(boolean hints, boolean unpushed) implements PurgeMessage, Reply {
+        /** Whether the member has no data that could resurrect a purged key. */
+        public boolean isClean() {
+            return !hints && !unpushed;
+        }
+    }
+
+    /**
+     * A record from a restored disk, or retired data that is returning to service.
+     *
+     * @param versionHash the 64-bit keyed hash of its causal state
+     * @param hlc the highest timestamp that it covers
+     * @param dots the encoded context of exactly its live dots; empty to compare only the hash
+     */
+    record PurgeCheckItem(Key key, long versionHash, long hlc, byte[] dots) {}
+
+    /** An owner's verdict on a {@link PurgeCheckItem}. The codes must never change. */
+    enum PurgeCheckResult {
+        /** The owner holds this version, or one that covers all of its dots. */
+        KNOWN(0),
+        /** The owner holds another version; deciding requires the dots. */
+        OTHER(1),
+        /** The owner's purge ledger lists the record. */
+        PURGED(2),
+        /** The record is unknown and newer than the purge horizon, so it cannot have been purged. */
+        NEW(3),
+        /** The record is unknown and not newer than the partition's purge horizon, so it may have been purged. */
+        FENCED(4),
+        /** Undetermined: the disk could not be read. */
+        NOT_NOW(5);
+
+        private final int code;
+
+        PurgeCheckResult(int code) {
+            this.code = code;
+        }
+
+        /** The wire code, 0..255. */
+        public int code() {
+            return code;
+        }
+    }
+
+    /**
+     * Checks whether these records are known or may have been purged. Read-only. The reply is {@link PurgeCheckReply}.
+     *
+     * @param epoch the epoch of the ring from which the sender took the replica sets
+     */
+    record PurgeCheckRequest(int partition, Epoch epoch, List<PurgeCheckItem> items) implements PurgeMessage, Request {
+        public PurgeCheckRequest {
+            WireLimits.partition(partition);
+            items = bounded(items);
+        }
+    }
+
+    /** One verdict per item, in request order. */
+    record PurgeCheckReply(List<PurgeCheckResult> each) implements PurgeMessage, Reply {
+        public PurgeCheckReply {
+            each = bounded(each);
+        }
+    }
+
+    private static <T> List<T> bounded(List<T> list) {
+        if (list.isEmpty() || list.size() > MAX_ITEMS) {
+            throw new IllegalArgumentException(list.size() + " items, allowed 1.." + MAX_ITEMS);
+        }
+        return List.copyOf(list);
+    }
+}

@@ -1,0 +1,209 @@
+package io.gramme.node.cluster.transport;
+
+import io.gramme.ring.Key;
+
+/** Messages between a coordinator or background process and the replicas of a partition. */
+public sealed interface ReplicaMessage extends Message {
+    /**
+     * Merges a record into the replica's own and stores the result. The reply is {@link WriteAck}.
+     *
+     * @param rows the version of the replica sets that the sender uses
+     * @param keptFor node indices of the owners for which the record is a hint; empty if the receiver is an owner
+     * @param needed the W of the client write that the hint counts towards, or 0 if there is none
+     * @param targetMissed the write could not reach the target replica set during a ring change
+     * @param record the encoded record, opaque to the transport
+     */
+    record ReplicaWrite(
+            int partition,
+            ReplicaSetVersion rows,
+            WriteKind kind,
+            int[] keptFor,
+            int needed,
+            boolean targetMissed,
+            Key key,
+            byte[] record)
+            implements ReplicaMessage, Request {
+        public ReplicaWrite {
+            WireLimits.partition(partition);
+            WireLimits.body(record);
+            WireLimits.keptFor(keptFor);
+            if (needed < 0 || needed > WireLimits.MAX_KEPT_FOR) {
+                throw new IllegalArgumentException("invalid write quorum: " + needed);
+            }
+        }
+
+        /** Whether the receiver stores the record as a hint rather than as an owner. */
+        public boolean isHint() {
+            return keptFor.length > 0;
+        }
+    }
+
+    /** The reason for sending a record to a replica. The codes must never change. */
+    enum WriteKind {
+        /** A client's write. */
+        FOREGROUND(0),
+        /** Hinted handoff to an owner. */
+        HINT_DELIVERY(1),
+        /** A read found this replica stale. */
+        READ_REPAIR(2),
+        /** A Merkle tree comparison found a difference. */
+        ANTI_ENTROPY(3),
+        /** The partition is moving to the receiver. */
+        TRANSFER(4);
+
+        private final int code;
+
+        WriteKind(int code) {
+            this.code = code;
+        }
+
+        /** The wire code, 0..255. */
+        public int code() {
+            return code;
+        }
+    }
+
+    /**
+     * The result of a {@link ReplicaWrite}.
+     *
+     * @param durable the responder has fsynced the record; requires {@link WriteStatus#isStored()}
+     */
+    record WriteAck(WriteStatus status, boolean durable) implements ReplicaMessage, Reply {
+        public WriteAck {
+            if (durable && !status.isStored()) {
+                throw new IllegalArgumentException("a write cannot be durable with status " + status);
+            }
+        }
+    }
+
+    /** A replica's result for a write. The codes must never change. */
+    enum WriteStatus {
+        /** The record was merged and stored. */
+        STORED(0, "stored"),
+        /** The replica already had the record, at least as durably as the acknowledgement reports. */
+        KNOWN(1, "known"),
+        /** The disk is full. */
+        DISK_FULL(2, "disk full"),
+        /** The replica's own record is unreadable, so the merge is impossible. */
+        UNREADABLE(3, "unreadable"),
+        /** The merged record would exceed the size limit. */
+        TOO_LARGE(4, "too large"),
+        /** The write missed the target replica set, and this replica has already sealed the partition. */
+        MARK_REFUSED(5, "mark refused"),
+        /** The hint store is full. */
+        HINTS_FULL(6, "hints full");
+
+        private final int code;
+        private final String text;
+
+        WriteStatus(int code, String text) {
+            this.code = code;
+            this.text = text;
+        }
+
+        /** Whether the replica now holds the record or one that covers it. */
+        public boolean isStored() {
+            return this == STORED || this == KNOWN;
+        }
+
+        /** The wire code, 0..255. */
+        public int code() {
+            return code;
+        }
+
+        /** The name in problem responses. */
+        public String text() {
+            return text;
+        }
+    }
+
+    /**
+     * Reads a key from a replica. The reply is a {@link ReadReply}.
+     *
+     * @param rows the version of the replica sets that the sender uses
+     * @param known with {@link ReadMode#UNLESS_KNOWN}, the version hash of the sender's record; otherwise 0
+     */
+    record ReplicaRead(int partition, ReplicaSetVersion rows, ReadMode mode, long known, Key key)
+            implements ReplicaMessage, Request {
+        public ReplicaRead {
+            WireLimits.partition(partition);
+        }
+
+        /** Creates a read for a sender that has no record to compare. */
+        public ReplicaRead(int partition, ReplicaSetVersion rows, ReadMode mode, Key key) {
+            this(partition, rows, mode, 0, key);
+        }
+    }
+
+    /** Whether to return the record or its digest. The codes must never change. */
+    enum ReadMode {
+        /** Always the record. */
+        FULL(0),
+        /** The record if it is small, otherwise its digest. */
+        DIGEST(1),
+        /** The digest if the sender holds the same versions, otherwise like {@link #DIGEST}. */
+        UNLESS_KNOWN(2);
+
+        private final int code;
+
+        ReadMode(int code) {
+            this.code = code;
+        }
+
+        /** The wire code, 0..255. */
+        public int code() {
+            return code;
+        }
+    }
+
+    /** A replica's response to a read. */
+    sealed interface ReadReply extends ReplicaMessage, Reply {
+        /** Whether the responder read from its hints rather than as an owner. */
+        boolean fromHint();
+    }
+
+    /**
+     * The full record.
+     *
+     * @param keptFor node indices of the owners for which it is a hint; empty if the responder is an owner
+     */
+    record ReadRecord(int[] keptFor, byte[] record) implements ReadReply {
+        public ReadRecord {
+            WireLimits.keptFor(keptFor);
+            WireLimits.body(record);
+        }
+
+        @Override
+        public boolean fromHint() {
+            return keptFor.length > 0;
+        }
+    }
+
+    /**
+     * The record's digest.
+     *
+     * @param keptFor node indices of the owners for which it is a hint; empty if the responder is an owner
+     * @param versionHash the 64-bit keyed hash of the record's causal state
+     * @param recordBytes the length of the encoded record
+     * @param hlc the highest timestamp among its versions
+     */
+    record ReadDigest(int[] keptFor, long versionHash, int recordBytes, long hlc) implements ReadReply {
+        public ReadDigest {
+            WireLimits.keptFor(keptFor);
+            if (recordBytes < 0) {
+                throw new IllegalArgumentException("negative record length: " + recordBytes + " bytes");
+            }
+        }
+
+        @Override
+        public boolean fromHint() {
+            return keptFor.length > 0;
+        }
+    }
+
+    /** The key was not found. From an owner, this counts towards R. */
+    record ReadAbsent(boolean fromHint) implements ReadReply {}
+
+    /** A storage error. It does not count towards R and is never treated as not-found. */
+    record ReadUnreadable(boolean fromHint) implements ReadReply {}
+}

@@ -1,0 +1,34 @@
+package io.gramme.node.cluster.transport;
+
+import io.gramme.node.base.traces.TraceContext;
+import io.gramme.node.cluster.transport.ForwardMessage.Forward;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
+
+/** Propagates a trace between nodes. */
+public sealed interface TraceMessage extends Message {
+    /** The feature level from which nodes send these messages. */
+    int LEVEL = 3;
+
+    /**
+     * Wraps a request whose spans the receiver should record. The reply is that of the wrapped request.
+     *
+     * @param caller the sampled span that waits for the reply
+     * @param request a {@link ReplicaWrite}, {@link ReplicaRead} or {@link Forward}
+     */
+    record Traced(TraceContext caller, Request request) implements TraceMessage, Request {
+        public Traced {
+            boolean known =
+                    request instanceof ReplicaWrite || request instanceof ReplicaRead || request instanceof Forward;
+            if (!known || !caller.sampled()) {
+                throw new IllegalArgumentException("unsampled trace or untraceable request: "
+                        + request.getClass().getSimpleName());
+            }
+        }
+
+        @Override
+        public int partition() {
+            return request.partition();
+        }
+    }
+}

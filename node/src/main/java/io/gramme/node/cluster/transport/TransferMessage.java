@@ -1,0 +1,211 @@
+package io.gramme.node.cluster.transport;
+
+import io.gramme.ring.Epoch;
+import io.gramme.ring.Key;
+import io.gramme.ring.Member;
+import io.gramme.ring.Partitions;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Messages that move partitions during a ring change: a new owner's requests to current owners, progress reports, and a
+ * former owner's offers. An {@code attempt} is the packed epoch that last changed a partition's replica sets.
+ */
+public sealed interface TransferMessage extends Message {
+    /** The maximum number of items in a page or offer. */
+    int MAX_ITEMS = 1024;
+
+    /** Requests a node's rebalancing progress. The reply is {@link MovesState}. */
+    record MovesRequest() implements TransferMessage, Request {}
+
+    /**
+     * A node's rebalancing progress.
+     *
+     * @param epoch the newest epoch that all its shards use
+     * @param settled whether it has nothing left to hand off: no hints and no data of partitions that it lost
+     * @param freeBytes its free disk space; negative if unknown
+     * @param checked the incoming partitions that it has copied completely
+     * @param owned the moving partitions that it currently owns
+     */
+    record MovesState(Epoch epoch, boolean settled, long freeBytes, List<Checked> checked, List<Owned> owned)
+            implements TransferMessage, Reply {
+        public MovesState {
+            checked = List.copyOf(checked);
+            owned = List.copyOf(owned);
+            atMost(checked.size(), Partitions.MAX, "checked partitions");
+            atMost(owned.size(), Partitions.MAX, "owned partitions");
+        }
+    }
+
+    /** A partition that a new owner has copied completely, as of its check against each of these current owners. */
+    record Checked(int partition, long attempt, List<Proof> proofs) {
+        public Checked {
+            WireLimits.partition(partition);
+            proofs = List.copyOf(proofs);
+            atMost(proofs.size(), WireLimits.MAX_KEPT_FOR, "proofs");
+        }
+    }
+
+    /**
+     * Evidence that the new owner lacked none of one owner's data.
+     *
+     * @param source the owner's node index
+     * @param boot the owner's boot counter when the check began
+     * @param marks the owner's count of missed writes for the partition, from that boot until the check
+     */
+    record Proof(int source, long boot, long marks) {
+        public Proof {
+            node(source);
+        }
+    }
+
+    /**
+     * A current owner's state of a moving partition.
+     *
+     * @param sealed whether the owner rejects writes that miss the target replica set
+     */
+    record Owned(int partition, long attempt, long boot, long marks, boolean sealed) {
+        public Owned {
+            WireLimits.partition(partition);
+        }
+    }
+
+    /**
+     * Asks an owner to seal partitions: to confirm that it accepted no more missed writes than stated, and to reject
+     * further ones until the replica sets change. The reply is {@link Sealed}.
+     */
+    record SealRequest(List<Owned> wanted) implements TransferMessage, Request {
+        public SealRequest {
+            wanted = List.copyOf(wanted);
+            atMost(wanted.size(), Partitions.MAX, "partitions to seal");
+        }
+    }
+
+    /** The partitions that are durably sealed. */
+    record Sealed(List<Integer> partitions) implements TransferMessage, Reply {
+        public Sealed {
+            partitions = List.copyOf(partitions);
+            atMost(partitions.size(), Partitions.MAX, "sealed partitions");
+            partitions.forEach(WireLimits::partition);
+        }
+    }
+
+    /**
+     * Requests Merkle tree sums. The reply is {@link TreeSums}.
+     *
+     * @param branch the branch whose leaves are requested, or {@link #BRANCHES}
+     */
+    record TreeSumsRequest(int partition, Epoch epoch, int branch) implements TransferMessage, Request {
+        public static final int BRANCHES = -1;
+
+        public TreeSumsRequest {
+            WireLimits.partition(partition);
+            if (branch < BRANCHES || branch >= Partitions.MAX) {
+                throw new IllegalArgumentException("invalid branch " + branch);
+            }
+        }
+    }
+
+    /**
+     * Merkle tree sums, and the owner's count of missed writes before it computed them.
+     *
+     * @param sums encoded by the Merkle tree, opaque to the transport
+     */
+    record TreeSums(long boot, long marks, byte[] sums) implements TransferMessage, Reply {
+        public TreeSums {
+            WireLimits.body(sums);
+        }
+    }
+
+    /** The content of a page. The codes must never change. */
+    enum PageKind {
+        /** Full records. */
+        RECORDS(0),
+        /** Keys and version hashes. */
+        DIGESTS(1),
+        /** Purge ledger entries in their stored form. */
+        LEDGER(2);
+
+        private final int code;
+
+        PageKind(int code) {
+            this.code = code;
+        }
+
+        /** The wire code, 0..255. */
+        public int code() {
+            return code;
+        }
+    }
+
+    /**
+     * Requests the next keys of a partition or of one of its leaves. The reply is {@link Page}.
+     *
+     * @param leaf the leaf, or {@link #ALL_LEAVES}
+     * @param after the key after which to continue, or {@code null} to start
+     * @param maxBytes the size at which a page is full; it holds at least one item
+     */
+    record TransferPageRequest(
+            int partition,
+            Epoch epoch,
+            PageKind kind,
+            int leaf,
+            @Nullable Key after,
+            int maxBytes) implements TransferMessage, Request {
+        public static final int ALL_LEAVES = -1;
+
+        public TransferPageRequest {
+            WireLimits.partition(partition);
+            if (leaf < ALL_LEAVES || leaf >= 1 << 16) {
+                throw new IllegalArgumentException("invalid leaf " + leaf);
+            }
+            atMost(maxBytes, WireLimits.MAX_BODY_BYTES, "bytes of a page");
+        }
+    }
+
+    /** Keys in order. {@code last} is true if none follow. */
+    record Page(List<Item> items, boolean last) implements TransferMessage, Reply {
+        public Page {
+            items = List.copyOf(items);
+            atMost(items.size(), MAX_ITEMS, "items");
+        }
+    }
+
+    /** A key, its record's version hash and, if requested, the record. */
+    record Item(Key key, long versionHash, byte[] record) {
+        public Item {
+            WireLimits.body(record);
+        }
+    }
+
+    /**
+     * A former owner's keys and versions, from which the receiver picks those it lacks. The reply is {@link Wanted}.
+     */
+    record Offer(int partition, Epoch epoch, List<Item> items) implements TransferMessage, Request {
+        public Offer {
+            WireLimits.partition(partition);
+            items = List.copyOf(items);
+            atMost(items.size(), MAX_ITEMS, "items");
+        }
+    }
+
+    /** The ascending positions of the wanted items in the offer. */
+    record Wanted(List<Integer> positions) implements TransferMessage, Reply {
+        public Wanted {
+            positions = List.copyOf(positions);
+            atMost(positions.size(), MAX_ITEMS, "positions");
+        }
+    }
+
+    private static void atMost(int count, int limit, String what) {
+        if (count < 0 || count > limit) {
+            throw new IllegalArgumentException(count + " " + what + ", allowed up to " + limit);
+        }
+    }
+
+    private static void node(int index) {
+        if (index < 0 || index >= Member.MAX_INDICES) {
+            throw new IllegalArgumentException("invalid node index " + index);
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package io.gramme.node.cluster.transport;
+
+import io.gramme.ring.Member;
+import io.gramme.ring.Partitions;
+
+/** Size limits for all traffic between nodes. A message that exceeds one cannot be created, sent or decoded. */
+public final class WireLimits {
+    /** The largest TCP frame, including its header. Larger messages are split. */
+    public static final int MAX_FRAME_BYTES = 64 * 1024;
+    /** The largest opaque body (record, forwarded operation, ring or state). Fits a 16 MiB record and its clock. */
+    public static final int MAX_BODY_BYTES = 17 * 1024 * 1024;
+    /** The largest encoded message: a body plus its key and fields. */
+    public static final int MAX_MESSAGE_BYTES = MAX_BODY_BYTES + 4 * 1024;
+    /**
+     * The largest datagram on the wire: gossip's 1,200 bytes plus the encryption overhead. It fits the minimum IPv6 MTU
+     * (1,280 bytes, less 48 for headers) without fragmentation.
+     */
+    public static final int MAX_DATAGRAM_BYTES = 1200 + EncryptedDatagrams.OVERHEAD_BYTES;
+    /** The maximum number of owners for one hint: a partition's current and target replica sets. */
+    public static final int MAX_KEPT_FOR = 64;
+    /** The largest time budget of a request. */
+    public static final int MAX_BUDGET_MILLIS = 10 * 60 * 1000;
+
+    private WireLimits() {}
+
+    static int partition(int partition) {
+        if (partition < 0 || partition >= Partitions.MAX) {
+            throw new IllegalArgumentException("partition " + partition + ", allowed 0.." + (Partitions.MAX - 1));
+        }
+        return partition;
+    }
+
+    static void keptFor(int[] owners) {
+        if (owners.length > MAX_KEPT_FOR) {
+            throw new IllegalArgumentException("hint for too many owners: " + owners.length);
+        }
+        for (int owner : owners) {
+            if (owner < 0 || owner >= Member.MAX_INDICES) {
+                throw new IllegalArgumentException("hint for invalid node index " + owner);
+            }
+        }
+    }
+
+    static byte[] body(byte[] body) {
+        if (body.length > MAX_BODY_BYTES) {
+            throw new IllegalArgumentException("body of " + body.length + " bytes, allowed up to " + MAX_BODY_BYTES);
+        }
+        return body;
+    }
+}

@@ -1,0 +1,78 @@
+package io.gramme.node.cluster.transport.kryo;
+
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import io.gramme.node.cluster.transport.AdminMessage.Explain;
+import io.gramme.node.cluster.transport.AdminMessage.Explained;
+import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminReply;
+import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminRequest;
+import io.gramme.node.cluster.transport.AdminMessage.Scan;
+import io.gramme.node.cluster.transport.AdminMessage.Scanned;
+import io.gramme.ring.Key;
+
+/** Serializes the admin messages. The field order must never change. */
+final class AdminWire {
+    private AdminWire() {}
+
+    static void writeExplain(Output output, Explain explain) {
+        output.writeVarInt(explain.partition(), true);
+        BoundedInput.writeKey(output, explain.key());
+    }
+
+    static Explain readExplain(Input input) {
+        int partition = input.readVarInt(true);
+        return new Explain(partition, BoundedInput.key(input));
+    }
+
+    static void writeScan(Output output, Scan scan) {
+        output.writeVarInt(scan.partition(), true);
+        output.writeLong(scan.fromHash());
+        output.writeVarInt(scan.limit(), true);
+        BoundedInput.writeBytes(output, scan.bucket());
+        BoundedInput.writeBytes(output, scan.prefix());
+    }
+
+    static Scan readScan(Input input) {
+        int partition = input.readVarInt(true);
+        long fromHash = input.readLong();
+        int limit = input.readVarInt(true);
+        byte[] bucket = BoundedInput.bytes(input, Key.MAX_BUCKET_BYTES);
+        return new Scan(partition, fromHash, limit, bucket, BoundedInput.bytes(input, Key.MAX_KEY_BYTES));
+    }
+
+    static void writeScanned(Output output, Scanned reply) {
+        BoundedInput.writeBytes(output, reply.body());
+    }
+
+    static Scanned readScanned(Input input) {
+        return new Scanned(BoundedInput.body(input));
+    }
+
+    static void writeExplained(Output output, Explained reply) {
+        BoundedInput.writeBytes(output, reply.body());
+    }
+
+    static Explained readExplained(Input input) {
+        return new Explained(BoundedInput.body(input));
+    }
+
+    static void writeAsk(Output output, ForwardedAdminRequest ask) {
+        BoundedInput.writeBytes(output, ask.head());
+        BoundedInput.writeBytes(output, ask.body());
+    }
+
+    static ForwardedAdminRequest readAsk(Input input) {
+        byte[] head = BoundedInput.bytes(input, ForwardedAdminRequest.MAX_HEAD_BYTES);
+        return new ForwardedAdminRequest(head, BoundedInput.bytes(input, ForwardedAdminRequest.MAX_BODY_BYTES));
+    }
+
+    static void writeAnswer(Output output, ForwardedAdminReply answer) {
+        BoundedInput.writeBytes(output, answer.head());
+        BoundedInput.writeBytes(output, answer.body());
+    }
+
+    static ForwardedAdminReply readAnswer(Input input) {
+        byte[] head = BoundedInput.bytes(input, ForwardedAdminRequest.MAX_HEAD_BYTES);
+        return new ForwardedAdminReply(head, BoundedInput.body(input));
+    }
+}

@@ -1,0 +1,27 @@
+package io.gramme.node.cluster.transport.kryo;
+
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import io.gramme.node.cluster.transport.ClockMessage.ClockReply;
+import io.gramme.node.cluster.transport.ClockMessage.ClockRequest;
+
+/** Serializes the clock messages. The field order must never change. */
+final class ClockWire {
+    private ClockWire() {}
+
+    static void writeAsk(Output output, ClockRequest ask) {
+        // The request has no fields.
+    }
+
+    static ClockRequest readAsk(Input input) {
+        return new ClockRequest();
+    }
+
+    static void writeIs(Output output, ClockReply is) {
+        output.writeLong(is.wallMillis());
+    }
+
+    static ClockReply readIs(Input input) {
+        return new ClockReply(input.readLong());
+    }
+}

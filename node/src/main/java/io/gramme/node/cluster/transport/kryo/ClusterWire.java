@@ -1,0 +1,55 @@
+package io.gramme.node.cluster.transport.kryo;
+
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import io.gramme.node.cluster.transport.ClusterMessage;
+import io.gramme.node.cluster.transport.ClusterMessage.ClusterNameReply;
+import io.gramme.node.cluster.transport.ClusterMessage.ClusterNameRequest;
+import io.gramme.node.cluster.transport.ClusterMessage.HashKeysReply;
+import io.gramme.node.cluster.transport.ClusterMessage.HashKeysRequest;
+import java.nio.charset.StandardCharsets;
+
+/** Serializes the cluster name and hash key messages. The field order must never change. */
+final class ClusterWire {
+    private ClusterWire() {}
+
+    static void writeAsk(Output output, ClusterNameRequest ask) {
+        write(output, ask.name());
+    }
+
+    static ClusterNameRequest readAsk(Input input) {
+        return new ClusterNameRequest(read(input));
+    }
+
+    static void writeIs(Output output, ClusterNameReply is) {
+        write(output, is.name());
+    }
+
+    static ClusterNameReply readIs(Input input) {
+        return new ClusterNameReply(read(input));
+    }
+
+    static void writeKeysAsk(Output output, HashKeysRequest ask) {
+        // The request has no fields.
+    }
+
+    static HashKeysRequest readKeysAsk(Input input) {
+        return new HashKeysRequest();
+    }
+
+    static void writeKeys(Output output, HashKeysReply keys) {
+        BoundedInput.writeBytes(output, keys.keys());
+    }
+
+    static HashKeysReply readKeys(Input input) {
+        return new HashKeysReply(BoundedInput.bytes(input, ClusterMessage.KEYS_BYTES));
+    }
+
+    private static void write(Output output, String name) {
+        BoundedInput.writeBytes(output, name.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    private static String read(Input input) {
+        return new String(BoundedInput.bytes(input, ClusterMessage.MAX_NAME), StandardCharsets.US_ASCII);
+    }
+}

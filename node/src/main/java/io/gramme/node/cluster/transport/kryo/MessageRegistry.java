@@ -1,0 +1,143 @@
+package io.gramme.node.cluster.transport.kryo;
+
+import com.esotericsoftware.kryo.Kryo;
+import io.gramme.node.cluster.transport.AccessTokenMessage.AccessTokensPush;
+import io.gramme.node.cluster.transport.AccessTokenMessage.AccessTokensReply;
+import io.gramme.node.cluster.transport.AdminMessage.Explain;
+import io.gramme.node.cluster.transport.AdminMessage.Explained;
+import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminReply;
+import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminRequest;
+import io.gramme.node.cluster.transport.AdminMessage.Scan;
+import io.gramme.node.cluster.transport.AdminMessage.Scanned;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.CompareRoot;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyList;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.LeafKeysRequest;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.LeavesRequest;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.RecordList;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.RecordsRequest;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.TreeNodes;
+import io.gramme.node.cluster.transport.BucketMessage.SettingsPush;
+import io.gramme.node.cluster.transport.BucketMessage.SettingsReply;
+import io.gramme.node.cluster.transport.ClockMessage.ClockReply;
+import io.gramme.node.cluster.transport.ClockMessage.ClockRequest;
+import io.gramme.node.cluster.transport.ClusterMessage.ClusterNameReply;
+import io.gramme.node.cluster.transport.ClusterMessage.ClusterNameRequest;
+import io.gramme.node.cluster.transport.ClusterMessage.HashKeysReply;
+import io.gramme.node.cluster.transport.ClusterMessage.HashKeysRequest;
+import io.gramme.node.cluster.transport.ForwardMessage.Forward;
+import io.gramme.node.cluster.transport.ForwardMessage.Forwarded;
+import io.gramme.node.cluster.transport.GossipMessage.PushPull;
+import io.gramme.node.cluster.transport.GossipMessage.PushPullReply;
+import io.gramme.node.cluster.transport.GossipMessage.TcpPing;
+import io.gramme.node.cluster.transport.GossipMessage.TcpPong;
+import io.gramme.node.cluster.transport.Message;
+import io.gramme.node.cluster.transport.PurgeMessage.HoldingsReport;
+import io.gramme.node.cluster.transport.PurgeMessage.HoldingsRequest;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeApply;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckReply;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckRequest;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeHoldings;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgePrepare;
+import io.gramme.node.cluster.transport.Refusal.NotServed;
+import io.gramme.node.cluster.transport.Refusal.StaleRing;
+import io.gramme.node.cluster.transport.RegisterMessage.RegisterReply;
+import io.gramme.node.cluster.transport.RegisterMessage.RegisterRequest;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadAbsent;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadDigest;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadRecord;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadUnreadable;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
+import io.gramme.node.cluster.transport.ReplicaMessage.WriteAck;
+import io.gramme.node.cluster.transport.RingMessage.RingBody;
+import io.gramme.node.cluster.transport.RingMessage.RingPull;
+import io.gramme.node.cluster.transport.TraceMessage.Traced;
+import io.gramme.node.cluster.transport.TransferMessage.MovesRequest;
+import io.gramme.node.cluster.transport.TransferMessage.MovesState;
+import io.gramme.node.cluster.transport.TransferMessage.Offer;
+import io.gramme.node.cluster.transport.TransferMessage.Page;
+import io.gramme.node.cluster.transport.TransferMessage.SealRequest;
+import io.gramme.node.cluster.transport.TransferMessage.Sealed;
+import io.gramme.node.cluster.transport.TransferMessage.TransferPageRequest;
+import io.gramme.node.cluster.transport.TransferMessage.TreeSums;
+import io.gramme.node.cluster.transport.TransferMessage.TreeSumsRequest;
+import io.gramme.node.cluster.transport.TransferMessage.Wanted;
+import java.util.List;
+
+/**
+ * The permanent number and the serializer of every message. Numbers are never reused and fields never change: a changed
+ * message gets a new number. Families start at multiples of 16; Kryo reserves 0..15.
+ */
+final class MessageRegistry {
+    /** One message type. */
+    record Entry<M extends Message>(
+            int number, Class<M> type, WireSerializer.Writer<M> writer, WireSerializer.Reader<M> reader) {
+        void registerIn(Kryo kryo) {
+            kryo.register(type, new WireSerializer<>(type, writer, reader), number);
+        }
+    }
+
+    static final List<Entry<?>> ENTRIES = List.of(
+            new Entry<>(16, ReplicaWrite.class, ReplicaWire::writeWrite, ReplicaWire::readWrite),
+            new Entry<>(17, WriteAck.class, ReplicaWire::writeAck, ReplicaWire::readAck),
+            new Entry<>(18, ReplicaRead.class, ReplicaWire::writeRead, ReplicaWire::readRead),
+            new Entry<>(19, ReadRecord.class, ReplicaWire::writeRecord, ReplicaWire::readRecord),
+            new Entry<>(20, ReadDigest.class, ReplicaWire::writeDigest, ReplicaWire::readDigest),
+            new Entry<>(21, ReadAbsent.class, ReplicaWire::writeAbsent, ReplicaWire::readAbsent),
+            new Entry<>(22, ReadUnreadable.class, ReplicaWire::writeUnreadable, ReplicaWire::readUnreadable),
+            new Entry<>(32, Forward.class, NodeWire::writeForward, NodeWire::readForward),
+            new Entry<>(33, Forwarded.class, NodeWire::writeForwarded, NodeWire::readForwarded),
+            new Entry<>(48, StaleRing.class, NodeWire::writeStaleRing, NodeWire::readStaleRing),
+            new Entry<>(49, NotServed.class, NodeWire::writeNotServed, NodeWire::readNotServed),
+            new Entry<>(64, RingPull.class, NodeWire::writeRingPull, NodeWire::readRingPull),
+            new Entry<>(65, RingBody.class, NodeWire::writeRingBody, NodeWire::readRingBody),
+            new Entry<>(80, RegisterRequest.class, NodeWire::writeRegister, NodeWire::readRegister),
+            new Entry<>(81, RegisterReply.class, NodeWire::writeRegisterReply, NodeWire::readRegisterReply),
+            new Entry<>(96, PushPull.class, NodeWire::writePushPull, NodeWire::readPushPull),
+            new Entry<>(97, PushPullReply.class, NodeWire::writePushPullReply, NodeWire::readPushPullReply),
+            new Entry<>(98, TcpPing.class, NodeWire::writePing, NodeWire::readPing),
+            new Entry<>(99, TcpPong.class, NodeWire::writePong, NodeWire::readPong),
+            new Entry<>(112, SettingsPush.class, NodeWire::writeSettings, NodeWire::readSettings),
+            new Entry<>(113, SettingsReply.class, NodeWire::writeSettingsReply, NodeWire::readSettingsReply),
+            new Entry<>(160, PurgePrepare.class, PurgeWire::writePrepare, PurgeWire::readPrepare),
+            new Entry<>(161, PurgeApply.class, PurgeWire::writeApply, PurgeWire::readApply),
+            new Entry<>(162, PurgeHoldings.class, PurgeWire::writeHoldings, PurgeWire::readHoldings),
+            new Entry<>(163, HoldingsRequest.class, PurgeWire::writeQuestion, PurgeWire::readQuestion),
+            new Entry<>(164, HoldingsReport.class, PurgeWire::writeReport, PurgeWire::readReport),
+            new Entry<>(165, PurgeCheckRequest.class, PurgeWire::writeRecall, PurgeWire::readRecall),
+            new Entry<>(166, PurgeCheckReply.class, PurgeWire::writeRecalled, PurgeWire::readRecalled),
+            new Entry<>(144, MovesRequest.class, TransferWire::writeMovesAsk, TransferWire::readMovesAsk),
+            new Entry<>(145, MovesState.class, TransferWire::writeMovesState, TransferWire::readMovesState),
+            new Entry<>(146, SealRequest.class, TransferWire::writeSealAsk, TransferWire::readSealAsk),
+            new Entry<>(147, Sealed.class, TransferWire::writeSealed, TransferWire::readSealed),
+            new Entry<>(148, TreeSumsRequest.class, TransferWire::writeSumsAsk, TransferWire::readSumsAsk),
+            new Entry<>(149, TreeSums.class, TransferWire::writeTreeSums, TransferWire::readTreeSums),
+            new Entry<>(150, TransferPageRequest.class, TransferWire::writePageAsk, TransferWire::readPageAsk),
+            new Entry<>(151, Page.class, TransferWire::writePage, TransferWire::readPage),
+            new Entry<>(152, Offer.class, TransferWire::writeOffer, TransferWire::readOffer),
+            new Entry<>(153, Wanted.class, TransferWire::writeWanted, TransferWire::readWanted),
+            new Entry<>(176, Explain.class, AdminWire::writeExplain, AdminWire::readExplain),
+            new Entry<>(177, Explained.class, AdminWire::writeExplained, AdminWire::readExplained),
+            new Entry<>(178, Scan.class, AdminWire::writeScan, AdminWire::readScan),
+            new Entry<>(179, Scanned.class, AdminWire::writeScanned, AdminWire::readScanned),
+            new Entry<>(128, CompareRoot.class, AntiEntropyWire::writeRoot, AntiEntropyWire::readRoot),
+            new Entry<>(129, LeavesRequest.class, AntiEntropyWire::writeLeaves, AntiEntropyWire::readLeaves),
+            new Entry<>(130, TreeNodes.class, AntiEntropyWire::writeNodes, AntiEntropyWire::readNodes),
+            new Entry<>(131, LeafKeysRequest.class, AntiEntropyWire::writeKeys, AntiEntropyWire::readKeys),
+            new Entry<>(132, KeyList.class, AntiEntropyWire::writeKeyList, AntiEntropyWire::readKeyList),
+            new Entry<>(133, RecordsRequest.class, AntiEntropyWire::writeWanted, AntiEntropyWire::readWanted),
+            new Entry<>(134, RecordList.class, AntiEntropyWire::writeRecords, AntiEntropyWire::readRecords),
+            new Entry<>(192, ClockRequest.class, ClockWire::writeAsk, ClockWire::readAsk),
+            new Entry<>(193, ClockReply.class, ClockWire::writeIs, ClockWire::readIs),
+            new Entry<>(208, ForwardedAdminRequest.class, AdminWire::writeAsk, AdminWire::readAsk),
+            new Entry<>(209, ForwardedAdminReply.class, AdminWire::writeAnswer, AdminWire::readAnswer),
+            new Entry<>(224, ClusterNameRequest.class, ClusterWire::writeAsk, ClusterWire::readAsk),
+            new Entry<>(225, ClusterNameReply.class, ClusterWire::writeIs, ClusterWire::readIs),
+            new Entry<>(226, HashKeysRequest.class, ClusterWire::writeKeysAsk, ClusterWire::readKeysAsk),
+            new Entry<>(227, HashKeysReply.class, ClusterWire::writeKeys, ClusterWire::readKeys),
+            new Entry<>(240, AccessTokensPush.class, AccessTokenWire::writePush, AccessTokenWire::readPush),
+            new Entry<>(241, AccessTokensReply.class, AccessTokenWire::writeReply, AccessTokenWire::readReply),
+            new Entry<>(256, Traced.class, TraceWire::write, TraceWire::read));
+
+    private MessageRegistry() {}
+}

@@ -1,0 +1,97 @@
+package io.gramme.node.cluster.transport.vertx;
+
+import io.gramme.node.cluster.transport.wire.Pipe;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandler;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.net.NetSocketInternal;
+import io.vertx.core.net.NetSocket;
+
+/** A {@link Pipe} over a TCP connection. */
+final class SocketPipe implements Pipe {
+    /** The pipe reports that it is full once this many bytes are queued in the socket. */
+    private static final int WRITE_QUEUE_BYTES = 512 * 1024;
+
+    private final NetSocket socket;
+    private final PeerTls.Binding bindingNow;
+    private byte[] binding = {};
+
+    SocketPipe(NetSocket socket, PeerTls.Binding bindingNow) {
+        this.socket = socket;
+        this.bindingNow = bindingNow;
+        socket.setWriteQueueMaxSize(WRITE_QUEUE_BYTES);
+        // The close event that follows a reset reports it.
+        socket.exceptionHandler(failure -> {});
+    }
+
+    @Override
+    public void open(Events events) {
+        socket.closeHandler(ignored -> events.onClosed());
+        socket.drainHandler(ignored -> events.onDrained());
+        socket.handler(buffer -> events.onBytes(new Received(buffer)));
+        socket.exceptionHandler(failure -> {
+            if (failure instanceof DecoderException noTls) {
+                events.onBroken("TLS failed: " + noTls.getCause());
+            }
+        });
+    }
+
+    @Override
+    public void write(byte[] bytes, int length) {
+        socket.write(Buffer.buffer(length).appendBytes(bytes, 0, length));
+    }
+
+    @Override
+    public boolean isFull() {
+        return socket.writeQueueFull();
+    }
+
+    @Override
+    public void pause() {
+        socket.pause();
+    }
+
+    @Override
+    public void resume() {
+        socket.resume();
+    }
+
+    @Override
+    public void close() {
+        ChannelPipeline pipeline =
+                ((NetSocketInternal) socket).channelHandlerContext().pipeline();
+        SslHandler tls = pipeline.get(SslHandler.class);
+        if (tls == null || tls.handshakeFuture().isDone()) {
+            socket.close();
+        } else {
+            // A normal close would wait for queued writes, and therefore for the TLS handshake.
+            pipeline.firstContext().close();
+        }
+    }
+
+    @Override
+    public String remote() {
+        return String.valueOf(socket.remoteAddress());
+    }
+
+    @Override
+    public byte[] binding() {
+        if (binding.length == 0) {
+            binding = bindingNow.now();
+        }
+        return binding;
+    }
+
+    private record Received(Buffer buffer) implements Incoming {
+        @Override
+        public int length() {
+            return buffer.length();
+        }
+
+        @Override
+        public void copy(int from, int to, byte[] into, int at) {
+            buffer.getBytes(from, to, into, at);
+        }
+    }
+}

@@ -1,0 +1,195 @@
+package io.gramme.node.cluster.transport.vertx;
+
+import io.gramme.node.base.metrics.TransportMetrics;
+import io.gramme.node.cluster.transport.Datagrams;
+import io.gramme.node.cluster.transport.PeerAddress;
+import io.gramme.node.cluster.transport.wire.NameLookup;
+import io.gramme.node.cluster.transport.wire.Network;
+import io.gramme.node.cluster.transport.wire.TransportConfig;
+import io.gramme.node.cluster.transport.wire.WireTransport;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.datagram.DatagramSocket;
+import io.vertx.core.net.NetClient;
+import io.vertx.core.net.NetClientOptions;
+import io.vertx.core.net.NetServer;
+import io.vertx.core.net.NetServerOptions;
+import io.vertx.core.net.NetSocket;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's peer sockets. Create this first, pass its {@link #network()} and {@link #datagrams()} to the transport, and
+ * then call {@link #listen}.
+ *
+ * <p>Keep a reference while the node runs: Vert.x closes an unreferenced client and all its connections.
+ */
+public final class VertxSockets {
+    private static final Logger LOG = LoggerFactory.getLogger("io.gramme.transport");
+    private static final int BACKLOG = 1024;
+    private static final int ANY_PORT_TRIES = 8;
+
+    private final Vertx vertx;
+    private final NetClient client;
+    private final UdpDatagrams datagrams;
+    private final TransportConfig.Times times;
+    private final List<NetServer> servers = new ArrayList<>();
+    private volatile @Nullable DatagramSocket socket;
+    private @Nullable PeerTls tls;
+
+    public VertxSockets(Vertx vertx, TransportConfig config, TransportMetrics metrics) {
+        this.vertx = vertx;
+        this.times = config.times();
+        this.client = vertx.createNetClient(new NetClientOptions()
+                .setConnectTimeout(config.times().connect())
+                .setReconnectAttempts(0));
+        this.datagrams = new UdpDatagrams(metrics);
+        LOG.info("peer sockets use {}", vertx.isNativeTransportEnabled() ? "the native transport" : "Java NIO");
+    }
+
+    /** Starts preparing TLS in the background, in parallel with the rest of startup. */
+    public void prepareTls() {
+        vertx.executeBlocking(this::tls, false);
+    }
+
+    /** Resolves names with the system resolver (hosts file, DNS and any other configured source). */
+    public NameLookup names() {
+        return (name, onFound) -> vertx.executeBlocking(() -> InetAddress.getAllByName(name), false)
+                .onComplete(result -> onFound.accept(result.succeeded() ? texts(result.result()) : List.of()));
+    }
+
+    private static List<String> texts(InetAddress[] addresses) {
+        return Arrays.stream(addresses).map(InetAddress::getHostAddress).toList();
+    }
+
+    /** Dials IP addresses. A stream belongs to the event loop that dialed it. */
+    public Network network() {
+        return this::dial;
+    }
+
+    private void dial(PeerAddress address, boolean encrypted, Network.OnDialed onDialed) {
+        if (!IpAddresses.isValid(address.host())) {
+            failLater(onDialed);
+            return;
+        }
+        try {
+            client.connect(address.port(), address.host())
+                    .onComplete(result ->
+                            onDialed.onDialed(result.succeeded() ? dialed(result.result(), encrypted) : null));
+        } catch (IllegalStateException closed) {
+            // Links are closed after the sockets, and keep dialing until then.
+            failLater(onDialed);
+        }
+    }
+
+    private void failLater(Network.OnDialed onDialed) {
+        vertx.getOrCreateContext().runOnContext(later -> onDialed.onDialed(null));
+    }
+
+    private SocketPipe dialed(NetSocket dialed, boolean encrypted) {
+        return new SocketPipe(dialed, encrypted ? tls().dial(dialed) : PeerTls.Binding.PLAIN);
+    }
+
+    private SocketPipe accepted(NetSocket accepted, boolean encrypts) {
+        return new SocketPipe(accepted, encrypts ? tls().accept(accepted) : PeerTls.Binding.PLAIN);
+    }
+
+    /** Created lazily, because a node without a secret does not need it. */
+    private synchronized PeerTls tls() {
+        PeerTls made = tls;
+        if (made == null) {
+            made = new PeerTls(times.handshake());
+            tls = made;
+        }
+        return made;
+    }
+
+    public Datagrams datagrams() {
+        return datagrams;
+    }
+
+    /**
+     * Listens on one port for both TCP and UDP. TCP connections are assigned to the event loops round-robin.
+     *
+     * @param loops the shards' contexts, the control loop's first
+     * @param at the address to bind
+     * @param anyPort use any free port instead of the address's
+     * @return the bound address, or the bind failure
+     */
+    public CompletionStage<PeerAddress> listen(
+            WireTransport transport, List<Context> loops, PeerAddress at, boolean anyPort) {
+        if (transport.encrypts()) {
+            // This is slow, so it must not run on an event loop when the first peer connects.
+            tls();
+        }
+        return bind(transport, loops, at.host(), anyPort ? 0 : at.port(), anyPort ? ANY_PORT_TRIES : 1)
+                .toCompletionStage();
+    }
+
+    /**
+     * Binds UDP first to find a free port. Event loops can share a TCP port only by its number, so the number must be
+     * known before the first of them listens.
+     */
+    private Future<PeerAddress> bind(WireTransport transport, List<Context> loops, String host, int port, int tries) {
+        return on(loops.get(0), () -> datagrams.listen(vertx, host, port)).compose(udp -> {
+            int bound = udp.localAddress().port();
+            Future<Void> serving = Future.succeededFuture();
+            for (int shard = 0; shard < loops.size(); shard++) {
+                int next = shard;
+                serving =
+                        serving.compose(done -> serve(transport, next, loops.get(next), new PeerAddress(host, bound)));
+            }
+            return serving.map(done -> {
+                        socket = udp;
+                        return new PeerAddress(host, bound);
+                    })
+                    .recover(taken -> udp.close()
+                            .compose(done -> tries > 1
+                                    ? bind(transport, loops, host, 0, tries - 1)
+                                    : Future.failedFuture(taken)));
+        });
+    }
+
+    private Future<Void> serve(WireTransport transport, int shard, Context loop, PeerAddress at) {
+        return on(loop, () -> {
+            NetServer server = vertx.createNetServer(new NetServerOptions().setAcceptBacklog(BACKLOG));
+            server.connectHandler(accepted -> transport.accept(shard, accepted(accepted, transport.encrypts())));
+            return server.listen(at.port(), at.host()).map(listening -> {
+                synchronized (servers) {
+                    servers.add(listening);
+                }
+                return null;
+            });
+        });
+    }
+
+    /** Runs an action on a context, because Vert.x assigns a server or socket to the context that creates it. */
+    private static <T> Future<T> on(Context loop, Supplier<Future<T>> action) {
+        Promise<T> promise = Promise.promise();
+        loop.runOnContext(ignored -> action.get().onComplete(promise));
+        return promise.future();
+    }
+
+    /** Stops listening and closes every connection. */
+    public CompletionStage<Void> close() {
+        List<Future<Void>> closing = new ArrayList<>();
+        synchronized (servers) {
+            servers.forEach(server -> closing.add(server.close()));
+        }
+        DatagramSocket bound = socket;
+        if (bound != null) {
+            closing.add(bound.close());
+        }
+        closing.add(client.close());
+        return Future.join(closing).<Void>mapEmpty().toCompletionStage();
+    }
+}

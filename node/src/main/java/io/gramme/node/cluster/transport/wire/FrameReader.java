@@ -1,0 +1,105 @@
+package io.gramme.node.cluster.transport.wire;
+
+import java.util.Arrays;
+import java.util.zip.CRC32C;
+
+/**
+ * Splits a byte stream into frames. Each byte is copied once, into a buffer that holds at most one frame plus one read,
+ * and frames are delivered in place. Not thread-safe.
+ */
+final class FrameReader {
+    private static final int INITIAL_BYTES = 16 * 1024;
+
+    private final CRC32C crc = new CRC32C();
+    private byte[] buffer = new byte[INITIAL_BYTES];
+    private int start;
+    private int end;
+    private int maxBody;
+
+    /** @param maxBody the maximum body size, until {@link #accept} changes it */
+    FrameReader(int maxBody) {
+        this.maxBody = maxBody;
+    }
+
+    /** Sets the maximum body size, starting with the next frame. */
+    void accept(int maxBody) {
+        this.maxBody = maxBody;
+    }
+
+    /**
+     * Consumes bytes and delivers the frames that they complete.
+     *
+     * @throws BrokenStream if a length or checksum is invalid; the rest of the stream cannot be trusted
+     */
+    void feed(Pipe.Incoming bytes, Sink sink) throws BrokenStream {
+        int taken = 0;
+        while (taken < bytes.length()) {
+            makeRoom();
+            int count = Math.min(buffer.length - end, bytes.length() - taken);
+            bytes.copy(taken, taken + count, buffer, end);
+            taken += count;
+            end += count;
+            if (!handOut(sink)) {
+                return;
+            }
+        }
+    }
+
+    private void makeRoom() {
+        int wanted = end - start >= FrameKind.HEADER_BYTES
+                ? FrameKind.HEADER_BYTES + FrameBatch.readInt(buffer, start)
+                : INITIAL_BYTES;
+        if (start > 0) {
+            System.arraycopy(buffer, start, buffer, 0, end - start);
+            end -= start;
+            start = 0;
+        }
+        if (wanted > buffer.length) {
+            buffer = Arrays.copyOf(buffer, Math.max(wanted, buffer.length * 2));
+        }
+    }
+
+    private boolean handOut(Sink sink) throws BrokenStream {
+        while (end - start >= FrameKind.HEADER_BYTES) {
+            int length = FrameBatch.readInt(buffer, start);
+            if (length < 1 || length > maxBody) {
+                throw new BrokenStream(
+                        "frame of " + Integer.toUnsignedString(length) + " bytes, allowed 1.." + maxBody);
+            }
+            int body = start + FrameKind.HEADER_BYTES;
+            if (end - body < length) {
+                break;
+            }
+            crc.reset();
+            crc.update(buffer, body, length);
+            if ((int) crc.getValue() != FrameBatch.readInt(buffer, start + 4)) {
+                throw new BrokenStream("frame checksum mismatch");
+            }
+            start = body + length;
+            if (!sink.onFrame(buffer, body, length)) {
+                return false;
+            }
+        }
+        if (start == end) {
+            start = 0;
+            end = 0;
+        }
+        return true;
+    }
+
+    /** Receives one frame's body in place, starting with its kind. The range is valid only during the call. */
+    @FunctionalInterface
+    interface Sink {
+        /** @return whether to continue; {@code false} drops the rest of the stream */
+        boolean onFrame(byte[] bytes, int offset, int length) throws BrokenStream;
+    }
+
+    /** The stream violates the peer protocol. */
+    static final class BrokenStream extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        BrokenStream(String message) {
+            super(message, null, false, false);
+        }
+    }
+}

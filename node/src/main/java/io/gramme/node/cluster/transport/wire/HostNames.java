@@ -1,0 +1,188 @@
+package io.gramme.node.cluster.transport.wire;
+
+import io.gramme.common.names.DnsCache;
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.cluster.transport.Datagrams;
+import io.gramme.node.cluster.transport.PeerAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Resolves host names between a transport and its sockets, which accept only IP addresses. Peers keep their names but
+ * may return at other addresses; {@link DnsCache} decides when a name is resolved again. Confined to one event loop.
+ */
+public final class HostNames {
+    /** How long to wait for the lookup of a name without cached addresses. */
+    private static final int PATIENCE_MILLIS = 2_000;
+
+    private static final int MOST_WAITING = 256;
+    /** The maximum number of addresses tried in one dial. The next dial starts with other ones. */
+    private static final int MOST_TRIED = 4;
+
+    private final NameLookup lookup;
+    private final Clock clock;
+    private final Timers timers;
+    private final DnsCache book = new DnsCache();
+    private final Map<String, List<Waiter>> waiting = new HashMap<>();
+
+    private static final class Waiter {
+        final Consumer<List<String>> onKnown;
+        boolean told;
+
+        Waiter(Consumer<List<String>> onKnown) {
+            this.onKnown = onKnown;
+        }
+
+        void tell(List<String> addresses) {
+            if (!told) {
+                told = true;
+                onKnown.accept(addresses);
+            }
+        }
+    }
+
+    /** @param timers the event loop's timers */
+    public HostNames(NameLookup lookup, Clock clock, Timers timers) {
+        this.lookup = lookup;
+        this.clock = clock;
+        this.timers = timers;
+    }
+
+    /** Wraps a network so that it accepts host names. */
+    public Network network(Network sockets) {
+        return new Network() {
+            @Override
+            public void dial(PeerAddress peer, boolean encrypted, OnDialed onDialed) {
+                if (isAddress(peer.host())) {
+                    sockets.dial(peer, encrypted, onDialed);
+                } else {
+                    BiConsumer<PeerAddress, OnDialed> connect =
+                            (address, onAnswer) -> sockets.dial(address, encrypted, onAnswer);
+                    resolve(peer.host(), addresses -> new Dial(connect, peer, addresses, onDialed).next());
+                }
+            }
+
+            @Override
+            public boolean doubt(PeerAddress peer) {
+                return !isAddress(peer.host()) && distrusted(peer.host());
+            }
+        };
+    }
+
+    /** Wraps datagrams so that they accept host names. Packets go to the address that was last reached. */
+    public Datagrams datagrams(Datagrams sockets) {
+        return new Datagrams() {
+            @Override
+            public void send(PeerAddress to, byte[] packet) {
+                if (isAddress(to.host())) {
+                    sockets.send(to, packet);
+                } else {
+                    resolve(to.host(), addresses -> {
+                        if (!addresses.isEmpty()) {
+                            sockets.send(new PeerAddress(addresses.get(0), to.port()), packet);
+                        }
+                    });
+                }
+            }
+
+            @Override
+            public void onDatagram(Receiver receiver) {
+                sockets.onDatagram(receiver);
+            }
+        };
+    }
+
+    /** A host of only digits counts as a name, because it may be a container id. */
+    private static boolean isAddress(String host) {
+        return DnsCache.isAddress(host) && (host.contains(".") || host.contains(":"));
+    }
+
+    /** Demotes the name's last used address, and returns whether another address is now tried first. */
+    private boolean distrusted(String name) {
+        List<String> known = book.addresses(name);
+        if (!known.isEmpty()) {
+            book.doubt(name, known.get(0));
+        }
+        refresh(name);
+        return known.size() > 1;
+    }
+
+    /** Delivers cached addresses immediately; otherwise the lookup's result, or an empty list on timeout. */
+    private void resolve(String name, Consumer<List<String>> onKnown) {
+        refresh(name);
+        List<String> known = book.addresses(name);
+        if (!known.isEmpty()) {
+            onKnown.accept(known);
+            return;
+        }
+        Waiter waiter = new Waiter(onKnown);
+        timers.schedule(joins(name, waiter) ? PATIENCE_MILLIS : 0, () -> waiter.tell(List.of()));
+    }
+
+    /** Joins the lookup in progress, if there is one and its waiting list is not full. */
+    private boolean joins(String name, Waiter waiter) {
+        if (!book.isLookedUp(name)) {
+            return false;
+        }
+        List<Waiter> line = waiting.computeIfAbsent(name, first -> new ArrayList<>());
+        return line.size() < MOST_WAITING && line.add(waiter);
+    }
+
+    private void refresh(String name) {
+        if (book.beginLookup(name, clock.monotonicMillis())) {
+            lookup.lookUp(name, found -> {
+                book.found(name, found);
+                List<Waiter> line = waiting.remove(name);
+                if (line != null) {
+                    line.forEach(waiter -> waiter.tell(book.addresses(name)));
+                }
+            });
+        }
+    }
+
+    /** Tries the addresses of one peer in turn. */
+    private final class Dial {
+        private final BiConsumer<PeerAddress, Network.OnDialed> connect;
+        private final PeerAddress peer;
+        private final List<String> addresses;
+        private final Network.OnDialed onDialed;
+        private int tried;
+
+        Dial(
+                BiConsumer<PeerAddress, Network.OnDialed> connect,
+                PeerAddress peer,
+                List<String> addresses,
+                Network.OnDialed onDialed) {
+            this.connect = connect;
+            this.peer = peer;
+            this.addresses = addresses;
+            this.onDialed = onDialed;
+        }
+
+        void next() {
+            if (tried == Math.min(MOST_TRIED, addresses.size())) {
+                onDialed.onDialed(null);
+                return;
+            }
+            String address = addresses.get(tried++);
+            connect.accept(new PeerAddress(address, peer.port()), pipe -> onAnswer(address, pipe));
+        }
+
+        private void onAnswer(String address, @Nullable Pipe pipe) {
+            if (pipe == null) {
+                book.doubt(peer.host(), address);
+                refresh(peer.host());
+                next();
+            } else {
+                book.reached(peer.host(), address);
+                onDialed.onDialed(pipe);
+            }
+        }
+    }
+}

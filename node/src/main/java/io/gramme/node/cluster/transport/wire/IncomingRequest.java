@@ -1,0 +1,61 @@
+package io.gramme.node.cluster.transport.wire;
+
+import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.cluster.transport.Message;
+import io.gramme.node.cluster.transport.Refusal;
+import io.gramme.node.cluster.transport.Reply;
+import io.gramme.node.cluster.transport.Transport.Responder;
+import io.gramme.ring.NodeId;
+
+/** A request that one shard is serving. Its connection may belong to another shard. */
+final class IncomingRequest implements Responder {
+    private final ShardTransport shard;
+    private final Connection connection;
+    private final long id;
+    private final NodeId from;
+    private final long arrivedNanos;
+    private final long deadlineNanos;
+    private boolean answered;
+
+    /** @param shard the serving shard */
+    IncomingRequest(ShardTransport shard, Connection connection, long id, long arrivedNanos, long deadlineNanos) {
+        this.shard = shard;
+        this.connection = connection;
+        this.id = id;
+        this.from = connection.handshake().peer().process().node();
+        this.arrivedNanos = arrivedNanos;
+        this.deadlineNanos = deadlineNanos;
+    }
+
+    @Override
+    public NodeId from() {
+        return from;
+    }
+
+    @Override
+    public long arrivedNanos() {
+        return arrivedNanos;
+    }
+
+    @Override
+    public long deadlineNanos() {
+        return deadlineNanos;
+    }
+
+    @Override
+    public void reply(Reply reply) {
+        answer(reply);
+    }
+
+    @Override
+    public void refuse(Refusal refusal) {
+        answer(refusal);
+    }
+
+    private void answer(Message message) {
+        Invariants.check(
+                !answered, "second reply %s to a request", message.getClass().getSimpleName());
+        answered = true;
+        shard.answer(connection, id, message);
+    }
+}

@@ -1,0 +1,349 @@
+package io.gramme.node.cluster.transport.wire;
+
+import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.cluster.transport.Failure;
+import io.gramme.node.cluster.transport.Failure.Overloaded;
+import io.gramme.node.cluster.transport.Failure.Unreachable;
+import io.gramme.node.cluster.transport.PeerAddress;
+import io.gramme.node.cluster.transport.Request;
+import io.gramme.node.cluster.transport.Transport.OnOutcome;
+import io.gramme.node.cluster.transport.wire.PeerLog.Trouble;
+import io.gramme.node.cluster.transport.wire.PendingRequests.Pending;
+import io.gramme.ring.NodeId;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One shard's outbound link to one peer. It dials on the first request, and reconnects with exponential backoff and
+ * jitter while it is in use. Confined to the shard's event loop.
+ *
+ * <p>Requests wait for the first dial. After a failed dial or a broken connection, they fail immediately as unreachable
+ * until the link reconnects, so that callers can try other peers.
+ */
+final class PeerLink implements Connection.Owner, PendingRequests.Owner {
+    private static final int MAX_WAITING = 256;
+
+    private enum State {
+        IDLE,
+        DIALING,
+        OPEN,
+        BACKING_OFF,
+        CLOSED
+    }
+
+    /** The maximum backoff for links dialed by address. They are few, and their callers are waiting for them. */
+    private static final int SEED_BACKOFF_MAX_MILLIS = 400;
+
+    private record Waiting(Pending pending, Request message, long deadlineMillis) {}
+
+    private final ShardTransport shard;
+    private final PeerAddress address;
+    private final @Nullable NodeId node;
+    private final Deque<Waiting> waiting = new ArrayDeque<>();
+    private final StreamKind kind = new StreamKind();
+    private State state = State.IDLE;
+    private @Nullable Connection connection;
+    private Timers.@Nullable Timer redial;
+    private int inFlight;
+    private int failures;
+    private int dials;
+    private long usedMillis;
+
+    /** @param node the expected node, or {@code null} to accept any */
+    PeerLink(ShardTransport shard, PeerAddress address, @Nullable NodeId node) {
+        this.shard = shard;
+        this.address = address;
+        this.node = node;
+        this.usedMillis = shard.nowMillis();
+    }
+
+    PeerAddress address() {
+        return address;
+    }
+
+    @Override
+    public void onOver(Pending pending) {
+        inFlight--;
+    }
+
+    void request(Request message, int budgetMillis, OnOutcome onOutcome) {
+        usedMillis = shard.nowMillis();
+        if (inFlight >= shard.config().linkInFlight()) {
+            overloaded(onOutcome);
+        } else if (state == State.OPEN) {
+            requestNow(message, budgetMillis, onOutcome);
+        } else if (mayWait()) {
+            requestLater(message, budgetMillis, onOutcome);
+        } else {
+            shard.answerSoon(onOutcome, Unreachable.UNREACHABLE);
+        }
+    }
+
+    private boolean mayWait() {
+        return failures == 0 && (state == State.IDLE || state == State.DIALING);
+    }
+
+    private void overloaded(OnOutcome onOutcome) {
+        shard.metrics().requestOverloaded();
+        shard.answerSoon(onOutcome, Overloaded.OVERLOADED);
+    }
+
+    private void requestNow(Request message, int budgetMillis, OnOutcome onOutcome) {
+        Connection open = openConnection();
+        if (!allows(open, message)) {
+            shard.answerSoon(onOutcome, Unreachable.UNREACHABLE);
+            return;
+        }
+        int length = shard.ports().codec().encodeToBuffer(message);
+        Pending pending = open.hasRoom(length) ? add(budgetMillis, onOutcome) : null;
+        if (pending == null) {
+            overloaded(onOutcome);
+            return;
+        }
+        open.sendRequest(pending.id, budgetMillis, shard.ports().codec().buffer(), length);
+    }
+
+    private void requestLater(Request message, int budgetMillis, OnOutcome onOutcome) {
+        Pending pending = waiting.size() < MAX_WAITING ? add(budgetMillis, onOutcome) : null;
+        if (pending == null) {
+            overloaded(onOutcome);
+            return;
+        }
+        waiting.add(new Waiting(pending, message, shard.nowMillis() + budgetMillis));
+        if (state == State.IDLE) {
+            dial();
+        }
+    }
+
+    private @Nullable Pending add(int budgetMillis, OnOutcome onOutcome) {
+        Pending pending = shard.addPending(budgetMillis, onOutcome, this);
+        if (pending != null) {
+            inFlight++;
+        }
+        return pending;
+    }
+
+    /** Sends a one-way request if the link is connected. Otherwise drops it and starts connecting. */
+    void send(Request message) {
+        usedMillis = shard.nowMillis();
+        if (state == State.OPEN && allows(openConnection(), message)) {
+            int length = shard.ports().codec().encodeToBuffer(message);
+            if (openConnection().hasRoom(length)) {
+                openConnection().sendRequest(0, 0, shard.ports().codec().buffer(), length);
+            }
+        } else if (state == State.IDLE) {
+            dial();
+        }
+    }
+
+    private static boolean allows(Connection open, Request message) {
+        return message.allowedWithoutClusterId() || !open.handshake().lacksClusterId();
+    }
+
+    private Connection openConnection() {
+        return Objects.requireNonNull(connection);
+    }
+
+    private void dial() {
+        state = State.DIALING;
+        redial = null;
+        int dial = ++dials;
+        network().dial(address, isEncrypted(), pipe -> onDialed(dial, pipe));
+    }
+
+    private boolean isEncrypted() {
+        return shard.encrypts() && !(kind.isPlain() && mayBePlain());
+    }
+
+    private boolean mayBePlain() {
+        return shard.oldestVersion() < HelloFrame.ENCRYPTED;
+    }
+
+    /**
+     * Redials immediately, and lets requests wait for that dial despite earlier failures. It also replaces a dial in
+     * progress, which may have started while the peer was down and could take long to fail.
+     */
+    void isBack() {
+        boolean pausing = state == State.BACKING_OFF;
+        if (pausing) {
+            Objects.requireNonNull(redial).cancel();
+        }
+        if (pausing || (state == State.DIALING && connection == null)) {
+            failures = 0;
+            dial();
+        }
+    }
+
+    private void onDialed(int dial, @Nullable Pipe pipe) {
+        if (state != State.DIALING || dial != dials) {
+            if (pipe != null) {
+                pipe.close();
+            }
+            return;
+        }
+        if (pipe == null) {
+            onFailure();
+            return;
+        }
+        connection = shard.dialed(pipe, this, node);
+        connection.start();
+    }
+
+    @Override
+    public void onOpen(Connection open) {
+        if (node == null && shard.isSelf(open.handshake().peer()) && network().doubt(address)) {
+            // All seeds share one host name, which resolved to this node. Try another address.
+            giveUp(open);
+            return;
+        }
+        state = State.OPEN;
+        failures = 0;
+        kind.onOpen();
+        long now = shard.nowMillis();
+        while (!waiting.isEmpty()) {
+            sendWaiting(open, waiting.removeFirst(), now);
+        }
+    }
+
+    private void sendWaiting(Connection open, Waiting next, long now) {
+        int left = (int) (next.deadlineMillis - now);
+        if (left <= 0 || !shard.isPending(next.pending)) {
+            return;
+        }
+        int length = shard.ports().codec().encodeToBuffer(next.message);
+        if (!allows(open, next.message)) {
+            shard.complete(next.pending.id, Unreachable.UNREACHABLE);
+        } else if (!open.hasRoom(length)) {
+            shard.complete(next.pending.id, Overloaded.OVERLOADED);
+        } else {
+            open.sendRequest(next.pending.id, left, shard.ports().codec().buffer(), length);
+        }
+    }
+
+    @Override
+    public void onRequest(Connection from, long id, int budgetMillis, Connection.Body message) {
+        throw new IllegalStateException("request received on a dialed connection");
+    }
+
+    @Override
+    public void onReply(Connection from, long id, Connection.Body message) {
+        shard.onReply(from, id, message);
+    }
+
+    @Override
+    public void onClosed(Connection closed) {
+        shard.forget(closed);
+        if (closed == connection) {
+            connection = null;
+            if (closed.wasWrongKind() && shard.encrypts() && turns(closed)) {
+                dial();
+                return;
+            }
+            network().doubt(address);
+            onFailure();
+        }
+    }
+
+    /** Whether to redial immediately with the other stream kind after the peer rejected this one. */
+    private boolean turns(Connection closed) {
+        if (mayBePlain()) {
+            return kind.turn();
+        }
+        shard.log()
+                .warn(
+                        Trouble.HELLO_REFUSED,
+                        closed.remote(),
+                        "closed the connection during the TLS handshake; " + shard.tooOld());
+        return false;
+    }
+
+    /** Disconnects from an unexpected node, so that the next request uses the name's address at that time. */
+    void onMistaken() {
+        if (state == State.OPEN) {
+            network().doubt(address);
+            giveUp(openConnection());
+        }
+    }
+
+    private void giveUp(Connection open) {
+        connection = null;
+        open.close();
+        onFailure();
+    }
+
+    private Network network() {
+        return shard.ports().network();
+    }
+
+    private void onFailure() {
+        boolean wasOpen = state == State.OPEN;
+        waiting.clear();
+        if (state != State.CLOSED) {
+            backOff();
+        }
+        shard.completeAll(this, wasOpen ? Failure.Lost.LOST : Unreachable.UNREACHABLE);
+    }
+
+    private void backOff() {
+        TransportConfig.Times times = shard.config().times();
+        failures++;
+        if (isUnused(shard.nowMillis())) {
+            rest();
+            return;
+        }
+        state = State.BACKING_OFF;
+        // Initial members start together, so the first one must keep retrying quickly.
+        int longest = node == null ? Math.min(SEED_BACKOFF_MAX_MILLIS, times.backoffMax()) : times.backoffMax();
+        long wait = Math.min(longest, (long) times.backoffMin() << Math.min(failures - 1, 16));
+        long half = wait / 2;
+        redial = shard.ports().timers().schedule(half + shard.ports().jitter().nextInt((int) half + 1), this::dial);
+    }
+
+    private void rest() {
+        state = State.IDLE;
+        failures = 0;
+    }
+
+    private boolean isUnused(long now) {
+        return inFlight == 0 && now - usedMillis > shard.config().times().unused();
+    }
+
+    /** Called periodically. Closes a long-unused connection, and returns whether the link is idle and unused. */
+    boolean restIfUnused(long nowMillis) {
+        if (state == State.IDLE && isUnused(nowMillis)) {
+            return true;
+        }
+        if (state == State.OPEN && isUnused(nowMillis)) {
+            Connection open = openConnection();
+            connection = null;
+            rest();
+            open.close();
+        }
+        return false;
+    }
+
+    /** Reopens a connection that was opened before this node had a cluster id. */
+    void onClusterIdKnown() {
+        if (connection != null && connection.handshake().ownCluster() == null) {
+            connection.close();
+        }
+    }
+
+    /** Closes the link because the peer left or moved. In-flight requests are lost. */
+    void close() {
+        boolean wasOpen = state == State.OPEN;
+        state = State.CLOSED;
+        if (redial != null) {
+            redial.cancel();
+        }
+        Connection open = connection;
+        connection = null;
+        waiting.clear();
+        if (open != null) {
+            open.close();
+        }
+        shard.completeAll(this, wasOpen ? Failure.Lost.LOST : Unreachable.UNREACHABLE);
+    }
+}

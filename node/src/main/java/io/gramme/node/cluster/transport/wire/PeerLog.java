@@ -1,0 +1,45 @@
+package io.gramme.node.cluster.transport.wire;
+
+import io.gramme.node.base.runtime.Clock;
+import java.util.HashMap;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs problems with peers, each kind at most once every ten seconds. Confined to one event loop. */
+final class PeerLog {
+    private static final Logger LOG = LoggerFactory.getLogger("io.gramme.transport");
+    private static final long QUIET_MILLIS = 10_000;
+
+    /** The kinds of problems. The set is closed, which bounds the map. */
+    enum Trouble {
+        BROKEN_STREAM,
+        HELLO_REFUSED,
+        PLAIN,
+        MALFORMED_MESSAGE,
+        IDLE,
+        NOT_READING,
+        TOO_MANY_CONNECTIONS
+    }
+
+    private record LastWarning(long atMillis, int unsaid) {}
+
+    private final Clock clock;
+    private final Map<Trouble, LastWarning> said = new HashMap<>();
+
+    PeerLog(Clock clock) {
+        this.clock = clock;
+    }
+
+    void warn(Trouble trouble, String remote, String what) {
+        long now = clock.monotonicMillis();
+        LastWarning last = said.get(trouble);
+        if (last != null && now - last.atMillis < QUIET_MILLIS) {
+            said.put(trouble, new LastWarning(last.atMillis, last.unsaid + 1));
+            return;
+        }
+        said.put(trouble, new LastWarning(now, 0));
+        String more = last != null && last.unsaid > 0 ? " (" + last.unsaid + " similar messages suppressed)" : "";
+        LOG.warn("peer {}: {}{}", remote, what, more);
+    }
+}

@@ -1,0 +1,105 @@
+package io.gramme.node.cluster.transport.wire;
+
+import io.gramme.node.base.runtime.SerialExecutor;
+import io.gramme.node.cluster.transport.Datagrams;
+import io.gramme.node.cluster.transport.EncryptedDatagrams;
+import io.gramme.node.cluster.transport.Hello;
+import io.gramme.node.cluster.transport.NodeTransport;
+import io.gramme.node.cluster.transport.PeerDirectory;
+import io.gramme.node.cluster.transport.Shards;
+import io.gramme.node.cluster.transport.Transport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** A node's transport over the {@link Network} that its shards are given. */
+public final class WireTransport implements NodeTransport {
+    private final NodePorts ports;
+    private final EncryptedDatagrams datagrams;
+    private final Shards shards;
+    private final List<ShardTransport> transports = new ArrayList<>();
+
+    /** @param shards the ports of each shard; the first is the control loop's */
+    public WireTransport(NodePorts ports, List<ShardPorts> shards, Datagrams datagrams, Hello hello) {
+        this.ports = ports;
+        this.datagrams = new EncryptedDatagrams(datagrams, ports.secret(), ports.challenges());
+        this.shards = new Shards(shards.size());
+        for (ShardPorts shard : shards) {
+            transports.add(new ShardTransport(this, shard, hello));
+        }
+    }
+
+    /** Starts every shard's keep-alive. Call after registering the handlers and before peers can connect. */
+    public void start() {
+        onEach(ShardTransport::start);
+    }
+
+    /** Whether peers encrypt their connections to this node. */
+    public boolean encrypts() {
+        return transports.get(Shards.CONTROL).encrypts();
+    }
+
+    /** See {@link ShardTransport#speakUpTo}. For tests of clusters with older releases. */
+    void speakUpTo(int version) {
+        transports.forEach(shard -> shard.speakUpTo(version));
+    }
+
+    /** Accepts an inbound stream. Call on that shard's event loop. */
+    public void accept(int shard, Pipe pipe) {
+        transports.get(shard).accept(pipe);
+    }
+
+    /** Closes all connections. In-flight requests are lost. */
+    public void close() {
+        onEach(ShardTransport::close);
+    }
+
+    @Override
+    public Transport shard(int shard) {
+        return transports.get(shard);
+    }
+
+    @Override
+    public Datagrams datagrams() {
+        return datagrams;
+    }
+
+    @Override
+    public void publish(PeerDirectory directory) {
+        onEach(shard -> shard.onDirectory(directory));
+    }
+
+    @Override
+    public void announce(Hello hello) {
+        onEach(shard -> shard.onHello(hello));
+    }
+
+    @Override
+    public void encryptedOnly(String release) {
+        onEach(shard -> shard.encryptedOnly(release));
+        datagrams.seal();
+    }
+
+    @Override
+    public void drain() {
+        onEach(ShardTransport::drain);
+    }
+
+    private void onEach(Consumer<ShardTransport> change) {
+        for (ShardTransport shard : transports) {
+            shard.ports().executor().execute(() -> change.accept(shard));
+        }
+    }
+
+    NodePorts ports() {
+        return ports;
+    }
+
+    SerialExecutor control() {
+        return transports.get(Shards.CONTROL).ports().executor();
+    }
+
+    ShardTransport shardOf(int partition) {
+        return transports.get(shards.of(partition));
+    }
+}

@@ -1,4 +1,0 @@
-package io.gramme.node.config;
-
-/** A setting's unparsed value and its origin. */
-record RawValue(String text, String origin) {}

@@ -1,8 +1,0 @@
-/**
- * The coordinator's entry points: one coordinator per shard, and routing to the shard that owns a key. Thread rule:
- * each instance is confined to its shard's event loop.
- */
-@NullMarked
-package io.gramme.node.coordinator.service;
-
-import org.jspecify.annotations.NullMarked;

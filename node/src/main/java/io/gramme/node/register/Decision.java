@@ -1,9 +1,0 @@
-package io.gramme.node.register;
-
-/** The value that a register has decided. A decision is final. */
-public record Decision(RegisterId id, Value value) {
-    /** Whether this decision closes that register: it belongs to the same cluster and its id is not higher. */
-    boolean settles(RegisterId other) {
-        return id.sameCluster(other) && other.compareTo(id) <= 0;
-    }
-}

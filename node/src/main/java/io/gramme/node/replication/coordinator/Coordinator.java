@@ -1,0 +1,25 @@
+package io.gramme.node.replication.coordinator;
+
+import io.gramme.ring.Key;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes client reads and writes for any key. It may be called on any shard's event loop; the callback runs on the
+ * same loop, exactly once, within the request's time budget. Expected failures are returned as results, not thrown.
+ */
+public interface Coordinator {
+    void read(ReadRequest request, Consumer<ReadResult> onResult);
+
+    void write(WriteRequest request, Consumer<WriteResult> onResult);
+
+    /** Lists one page of a bucket's keys. */
+    void list(ListRequest request, Consumer<ListResult> onResult);
+
+    /**
+     * Queries every replica of a key for its stored state, for diagnostics. Changes nothing.
+     *
+     * @param onExplained receives {@code null} if no ring is known yet
+     */
+    void explain(Key key, int budgetMillis, Consumer<@Nullable Explanation> onExplained);
+}

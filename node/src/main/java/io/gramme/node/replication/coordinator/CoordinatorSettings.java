@@ -1,0 +1,17 @@
+package io.gramme.node.replication.coordinator;
+
+/**
+ * A node's default quorums and replica timeouts.
+ *
+ * @param r responses that a read needs, unless the request or the bucket sets R
+ * @param w acknowledgements that a write needs, unless the request or the bucket sets W
+ * @param pr how many of R must be owners
+ * @param pw how many of W must be owners
+ * @param sloppy whether fallbacks may replace unreachable owners
+ * @param replicaMillis the timeout for one replica
+ * @param slowMillis how long to wait for owners before fallbacks are contacted
+ */
+public record CoordinatorSettings(int r, int w, int pr, int pw, boolean sloppy, int replicaMillis, int slowMillis) {
+    /** N=3, R=W=2, sloppy quorum; 1.5 s replica timeout; fallbacks are contacted after 250 ms. */
+    public static final CoordinatorSettings DEFAULT = new CoordinatorSettings(2, 2, 0, 0, true, 1_500, 250);
+}

@@ -1,0 +1,101 @@
+package io.gramme.node.replication.coordinator;
+
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.Dot;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.SiblingsMode;
+import io.gramme.node.store.storage.Space;
+import java.util.List;
+
+/**
+ * Everything that one node stores for a key, except the values.
+ *
+ * @param copies the readable copies, at most one per key space
+ * @param unreadable a short description of each unreadable copy, with the reason
+ * @param purged whether the key is in the purge ledger
+ * @param vote how this node's responses count towards R
+ * @param lastRepairMillis wall-clock time of the partition's last anti-entropy exchange; 0 if there was none since the
+ *     process started
+ */
+public record KeyReplicaState(
+        List<Copy> copies, List<String> unreadable, boolean purged, long lastRepairMillis, Vote vote) {
+    public KeyReplicaState {
+        copies = List.copyOf(copies);
+        unreadable = List.copyOf(unreadable);
+    }
+
+    /** How a node's read responses for a partition count towards R. The codes must not change. */
+    public enum Vote {
+        /** All responses count. */
+        FULL(0),
+        /** Records count, but not-found does not, because keys may have been lost. */
+        NO_ABSENCE(1),
+        /** The disk was restored; no response counts until an exchange with each other owner has finished. */
+        NONE(2);
+
+        private final int code;
+
+        Vote(int code) {
+            this.code = code;
+        }
+
+        public int code() {
+            return code;
+        }
+
+        public static Vote ofCode(int code) throws MalformedRecordException {
+            for (Vote each : values()) {
+                if (each.code == code) {
+                    return each;
+                }
+            }
+            throw new MalformedRecordException("unknown vote code " + code);
+        }
+    }
+
+    /**
+     * A record in one key space.
+     *
+     * @param versionHash the hash that replicas use to compare records
+     * @param bytes the size of the encoded record, including values
+     * @param durable whether it has been fsynced
+     * @param keptFor for a hint, the node indices of its owners; otherwise empty
+     */
+    public record Copy(
+            Space space,
+            long versionHash,
+            int bytes,
+            boolean durable,
+            SiblingsMode mode,
+            CausalContext context,
+            List<Version> versions,
+            List<Integer> keptFor) {
+        public Copy {
+            versions = List.copyOf(versions);
+            keptFor = List.copyOf(keptFor);
+        }
+    }
+
+    /**
+     * A sibling without its value.
+     *
+     * @param hlc the hybrid logical clock timestamp
+     * @param bytes the size of the value
+     * @param expiryMillis the absolute expiry time, 0 for none
+     * @param aliases the number of other dots of the same write
+     */
+    public record Version(
+            Dot dot,
+            long hlc,
+            boolean tombstone,
+            int bytes,
+            String contentType,
+            long lastModifiedMillis,
+            long expiryMillis,
+            int aliases) {}
+
+    /** Returns the copy in the given key space, or {@code null}. */
+    public @org.jspecify.annotations.Nullable Copy in(Space space) {
+        return copies.stream().filter(copy -> copy.space() == space).findFirst().orElse(null);
+    }
+}

@@ -1,0 +1,45 @@
+package io.gramme.node.replication.coordinator;
+
+import io.gramme.node.base.requests.Phases;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.ring.Key;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client's read.
+ *
+ * @param key the key to read
+ * @param r an explicit number of required responses, or {@code null} for the default of the bucket or the replica set
+ * @param pr how many of R must be owners, or {@code null} for the default
+ * @param budgetMillis the remaining time
+ * @param consistent whether R owners must store the merged record before the coordinator responds
+ * @param readAfter a context that the result must cover, or {@code null}
+ * @param requestId identifies the request in logs; at most 64 characters
+ * @param phases records the request's timings
+ */
+public record ReadRequest(
+        Key key,
+        @Nullable Integer r,
+        @Nullable Integer pr,
+        int budgetMillis,
+        boolean consistent,
+        @Nullable CausalContext readAfter,
+        String requestId,
+        Phases phases) {
+    /** Creates a request whose timings are discarded. */
+    public ReadRequest(
+            Key key,
+            @Nullable Integer r,
+            @Nullable Integer pr,
+            int budgetMillis,
+            boolean consistent,
+            @Nullable CausalContext readAfter,
+            String requestId) {
+        this(key, r, pr, budgetMillis, consistent, readAfter, requestId, new Phases());
+    }
+
+    /** Returns a copy of this read that records its timings separately. */
+    public ReadRequest again(Phases itsPhases) {
+        return new ReadRequest(key, r, pr, budgetMillis, consistent, readAfter, requestId, itsPhases);
+    }
+}

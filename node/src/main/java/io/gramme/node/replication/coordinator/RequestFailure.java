@@ -1,0 +1,76 @@
+package io.gramme.node.replication.coordinator;
+
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.ring.Epoch;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An expected failure of a read or a write.
+ *
+ * @param reason the kind of failure
+ * @param needed responses or acknowledgements required, 0 if not applicable
+ * @param got responses or acknowledgements counted, 0 if not applicable
+ * @param failed the nodes that failed, with reasons, in the order in which they were contacted
+ * @param outcome whether a write may have taken effect
+ * @param detail a human-readable sentence
+ * @param context the context that the client needs to retry (conflict, too many siblings), or {@code null}
+ * @param etag the current ETag after a failed precondition, or {@code null}
+ * @param retryAfterMillis the suggested retry delay, 0 for none
+ * @param epoch the ring version that the request used, or {@link Epoch#NONE} if none was known
+ */
+public record RequestFailure(
+        Reason reason,
+        int needed,
+        int got,
+        List<FailedNode> failed,
+        Outcome outcome,
+        String detail,
+        @Nullable CausalContext context,
+        @Nullable String etag,
+        int retryAfterMillis,
+        Epoch epoch)
+        implements ReadResult, WriteResult, ListResult {
+    public RequestFailure {
+        failed = List.copyOf(failed);
+    }
+
+    /** Creates a failure without counts, context or ETag. */
+    public static RequestFailure of(Reason reason, Outcome outcome, String detail) {
+        return new RequestFailure(reason, 0, 0, List.of(), outcome, detail, null, null, 0, Epoch.NONE);
+    }
+
+    /** The name of a node that failed, with a short reason. */
+    public record FailedNode(String node, String reason) {}
+
+    /** The kind of failure. The API uses these names in lower case with dashes. */
+    public enum Reason {
+        NOT_ENOUGH_REPLICAS("not-enough-replicas"),
+        QUORUM_FAILED("quorum-failed"),
+        QUORUM_TIMEOUT("quorum-timeout"),
+        PRIMARIES_UNAVAILABLE("primaries-unavailable"),
+        OVERLOADED("overloaded"),
+        STARTING("starting"),
+        DRAINING("draining"),
+        DISK_FULL("disk-full"),
+        PRECONDITION_FAILED("precondition-failed"),
+        CONTEXT_REQUIRED("context-required"),
+        CONFLICT("conflict"),
+        TOO_MANY_SIBLINGS("too-many-siblings"),
+        STALE("stale"),
+        INVALID_CONTEXT("invalid-context"),
+        INVALID_PARAMETER("invalid-parameter"),
+        VALUE_TOO_LARGE("value-too-large");
+
+        private final String text;
+
+        Reason(String text) {
+            this.text = text;
+        }
+
+        /** The problem type in the API; must not change. */
+        public String text() {
+            return text;
+        }
+    }
+}

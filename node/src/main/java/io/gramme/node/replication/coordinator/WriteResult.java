@@ -1,0 +1,24 @@
+package io.gramme.node.replication.coordinator;
+
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.Dot;
+import io.gramme.node.store.causality.LiveView;
+import org.jspecify.annotations.Nullable;
+
+/** The result of a write: {@link Written} or {@link RequestFailure}. */
+public sealed interface WriteResult permits WriteResult.Written, RequestFailure {
+    /**
+     * The write reached W replicas.
+     *
+     * @param dot identifies the write
+     * @param context the client's context plus the new dot; with {@code returnBody}, the merged record's context
+     * @param etag the ETag of the coordinator's current record
+     * @param view the merged record, only with {@code returnBody}
+     */
+    record Written(
+            Dot dot,
+            CausalContext context,
+            String etag,
+            @Nullable LiveView view,
+            AchievedQuorum achieved) implements WriteResult {}
+}

@@ -1,0 +1,42 @@
+package io.gramme.node.replication.coordinator.quorum;
+
+import io.gramme.ring.Ring;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caches each partition's fallback order. Computing it costs one logarithm per member, and a ring change would
+ * otherwise recompute all partitions at about the same time. An entry survives a ring change that leaves the members
+ * and the partition's replica sets unchanged.
+ */
+public final class FallbackOrder {
+    private @Nullable Ring ring;
+    private int[] @Nullable [] byPartition = new int[0][];
+
+    @SuppressWarnings("ReferenceEquality") // rings are shared snapshots; a different instance is checked again
+    public int[] of(Ring asked, int partition) {
+        if (ring != asked) {
+            byPartition = kept(ring, asked);
+            ring = asked;
+        }
+        int[] order = byPartition[partition];
+        if (order == null) {
+            order = asked.fallbacks(partition);
+            byPartition[partition] = order;
+        }
+        return order;
+    }
+
+    private int[] @Nullable [] kept(@Nullable Ring before, Ring next) {
+        int[] @Nullable [] kept = new int[next.shape().partitions().count()][];
+        if (before != null
+                && before.shape().equals(next.shape())
+                && before.members().equals(next.members())) {
+            for (int p = 0; p < kept.length; p++) {
+                boolean same = before.current(p).equals(next.current(p))
+                        && before.target(p).equals(next.target(p));
+                kept[p] = same ? byPartition[p] : null;
+            }
+        }
+        return kept;
+    }
+}

@@ -1,0 +1,88 @@
+package io.gramme.node.replication.coordinator.quorum;
+
+import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.replication.coordinator.CoordinatorSettings;
+import io.gramme.node.replication.coordinator.Outcome;
+import io.gramme.node.replication.coordinator.ReadRequest;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.RequestFailure.Reason;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.ring.Ring;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Resolves a request's consistency level from the request, then the bucket, then the node's defaults. For a replica set
+ * smaller than N, the default is a majority of the set. An explicit R or W that exceeds the replica set is rejected,
+ * not lowered.
+ */
+public final class Quorums {
+    /** Either a consistency level or a failure. */
+    public record Result(
+            @Nullable ConsistencyLevel level, @Nullable RequestFailure failure) {}
+
+    /** The explicit values of R and PR, or of W and PW; {@code null} if unset. */
+    private record Named(
+            String name, @Nullable Integer count, @Nullable Integer owners) {}
+
+    private Quorums() {}
+
+    public static Result read(ReadRequest request, BucketSettings bucket, CoordinatorSettings settings, Route route) {
+        Named named = new Named("r", first(request.r(), bucket.r()), first(request.pr(), bucket.pr()));
+        return resolve(named, new ConsistencyLevel(settings.r(), settings.pr(), sloppy(bucket, settings)), route);
+    }
+
+    public static Result write(
+            WriteRequest.Options options, BucketSettings bucket, CoordinatorSettings settings, Route route) {
+        Named named = new Named("w", first(options.w(), bucket.w()), first(options.pw(), bucket.pw()));
+        return resolve(named, new ConsistencyLevel(settings.w(), settings.pw(), sloppy(bucket, settings)), route);
+    }
+
+    /** Returns the owners that must respond per partition of a listing. The caller rejects an excessive value. */
+    public static int listing(
+            @Nullable Integer r, BucketSettings bucket, CoordinatorSettings settings, int row, int replicas) {
+        Integer named = first(r, bucket.r());
+        int byDefault = row < replicas ? row / 2 + 1 : Math.min(settings.r(), row);
+        return Math.max(1, named != null ? named : byDefault);
+    }
+
+    private static @Nullable Integer first(@Nullable Integer request, @Nullable Integer bucket) {
+        return request != null ? request : bucket;
+    }
+
+    private static boolean sloppy(BucketSettings bucket, CoordinatorSettings settings) {
+        Boolean sloppy = bucket.sloppy();
+        return sloppy != null ? sloppy : settings.sloppy();
+    }
+
+    private static Result resolve(Named named, ConsistencyLevel defaults, Route route) {
+        Ring ring = route.ring();
+        int row = route.preferences().current().size();
+        int replicas = ring.shape().replicas();
+        Integer count = named.count();
+        Integer owners = named.owners();
+        if ((count != null && (count < 1 || count > replicas))
+                || (owners != null && (owners < 0 || owners > replicas))) {
+            String range = count != null && (count < 1 || count > replicas)
+                    ? named.name() + "=" + count + ", allowed 1.." + replicas
+                    : "p" + named.name() + "=" + owners + ", allowed 0.." + replicas;
+            return refused(Reason.INVALID_PARAMETER, 0, 0, range, route);
+        }
+        int most = Math.max(count == null ? 0 : count, owners == null ? 0 : owners);
+        if (most > row) {
+            String detail =
+                    "the partition has " + row + " owners, fewer than N=" + replicas + "; " + most + " were requested";
+            return refused(Reason.NOT_ENOUGH_REPLICAS, most, row, detail, route);
+        }
+        int byDefault = row < replicas ? row / 2 + 1 : Math.min(defaults.count(), row);
+        int needed = count != null ? count : byDefault;
+        int primaries = owners != null ? owners : Math.min(defaults.owners(), row);
+        return new Result(new ConsistencyLevel(Math.max(needed, primaries), primaries, defaults.sloppy()), null);
+    }
+
+    private static Result refused(Reason reason, int needed, int got, String detail, Route route) {
+        return new Result(
+                null,
+                new RequestFailure(reason, needed, got, List.of(), Outcome.NONE, detail, null, null, 0, route.epoch()));
+    }
+}

@@ -1,0 +1,348 @@
+package io.gramme.node.replication.coordinator.read;
+
+import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
+import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.Phases.ReplicaAction;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadAbsent;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadDigest;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadMode;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadRecord;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
+import io.gramme.node.cluster.transport.ReplicaMessage.WriteAck;
+import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
+import io.gramme.node.cluster.transport.Reply;
+import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
+import io.gramme.node.replication.coordinator.quorum.PreferenceList;
+import io.gramme.node.replication.coordinator.quorum.QuorumResult;
+import io.gramme.node.replication.coordinator.quorum.Route;
+import io.gramme.node.replication.coordinator.read.ReadEffect.Answer;
+import io.gramme.node.replication.coordinator.read.ReadEffect.Ask;
+import io.gramme.node.replication.coordinator.read.ReadEffect.Repair;
+import io.gramme.node.replication.coordinator.shard.Failures;
+import io.gramme.node.replication.coordinator.shard.LocalCopy;
+import io.gramme.node.replication.coordinator.shard.RequestTimer;
+import io.gramme.node.replication.coordinator.shard.Shard;
+import io.gramme.node.replication.coordinator.shard.ShardStore;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.ring.Key;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One read in flight. Turns the effects of its {@link ReadCore} into messages and local lookups. It outlives the
+ * client's response until every replica has replied and read repair has finished. Confined to the shard's event loop.
+ */
+public final class ReadOperation implements RequestTimer.Timed {
+    private static final int[] OWNER = {};
+    /** Time reserved for a replica's response to arrive before the request's deadline. */
+    private static final int MARGIN_MILLIS = 20;
+
+    private final Shard shard;
+    private final Route route;
+    private final Key key;
+    private final boolean consistent;
+    private final ReadCore core;
+    private final Consumer<QuorumRead> onRead;
+    private final long slowNanos;
+    private final long deadlineNanos;
+    private final Query query;
+    private boolean slow;
+    /** The version hash of the local record if this node is an owner, otherwise 0. */
+    private long ownHash;
+
+    private @Nullable KeyRecord own;
+
+    private boolean restarted;
+    private boolean awaitsRing;
+    private boolean mayRepair;
+    private boolean repairRefused;
+    private @Nullable KeyRecord encoded;
+    private byte @Nullable [] encodedBytes;
+
+    public ReadOperation(Shard shard, Route route, Query query, Consumer<QuorumRead> onRead) {
+        this.shard = shard;
+        this.route = route;
+        this.query = query;
+        this.key = query.key();
+        this.consistent = query.options().consistent();
+        this.onRead = onRead;
+        ShardStore store = shard.store();
+        ReadCore.Options options = store != null
+                ? query.options()
+                : new ReadCore.Options(consistent, query.options().readAfter(), false);
+        this.core = new ReadCore(
+                query.level(),
+                route.preferences(),
+                options,
+                store == null ? record -> 0 : record -> hashOf(store, record));
+        long now = shard.nowNanos();
+        this.slowNanos = now + shard.settings.slowMillis() * 1_000_000L;
+        this.deadlineNanos = now + query.budgetMillis() * 1_000_000L;
+    }
+
+    /** The key, the requirements on the result, and the recorder of timings. */
+    public record Query(Key key, ConsistencyLevel level, ReadCore.Options options, int budgetMillis, Phases phases) {}
+
+    /** Returns a record's version hash, using the value from the index for the local copy. */
+    @SuppressWarnings("ReferenceEquality") // the cached hash belongs to that instance only
+    private long hashOf(ShardStore store, KeyRecord record) {
+        return record == own && ownHash != 0 ? ownHash : store.records().versionHash(record);
+    }
+
+    private Phases.PendingReplicaRequest asked(int node) {
+        PreferenceList preferences = route.preferences();
+        boolean owner =
+                preferences.current().contains(node) || preferences.target().contains(node);
+        return asked(owner ? ReplicaAction.READ : ReplicaAction.READ_HINT, node);
+    }
+
+    private Phases.PendingReplicaRequest asked(ReplicaAction deed, int node) {
+        return query.phases().ask(deed, route.view().name(node), shard.nowNanos());
+    }
+
+    public void start() {
+        QuorumResult refusal = core.refusal();
+        if (refusal != null) {
+            miss(refusal);
+            return;
+        }
+        shard.timer.add(this);
+        List<ReadEffect> effects = core.start();
+        ReadEffect own = null;
+        for (ReadEffect effect : effects) {
+            if (effect instanceof Ask ask && ask.node() == route.preferences().self()) {
+                own = effect;
+            }
+        }
+        // Read the local copy first, so that replicas with the same versions can respond with a digest.
+        if (own != null) {
+            apply(own);
+        }
+        for (ReadEffect effect : effects) {
+            if (effect != own) {
+                apply(effect);
+            }
+        }
+    }
+
+    private void apply(List<ReadEffect> effects) {
+        if (restarted) {
+            return;
+        }
+        for (int i = 0; i < effects.size(); i++) {
+            apply(effects.get(i));
+        }
+        if (mayRepair && core.isAnswered() && core.isSettled()) {
+            mayRepair = false;
+            shard.endRepair(key);
+        }
+    }
+
+    private void apply(ReadEffect effect) {
+        if (effect instanceof Ask ask) {
+            ask(ask);
+        } else if (effect instanceof Repair repair) {
+            repair(repair);
+        } else if (effect instanceof Answer answer) {
+            answer(answer);
+        }
+    }
+
+    private void ask(Ask ask) {
+        if (ask.node() == route.preferences().self()) {
+            askSelf();
+            return;
+        }
+        ReadMode mode = ask.full() ? ReadMode.FULL : ownHash != 0 ? ReadMode.UNLESS_KNOWN : ReadMode.DIGEST;
+        ReplicaRead read = new ReplicaRead(route.partition(), route.rows(), mode, ownHash, key);
+        Phases.PendingReplicaRequest asked = asked(ask.node());
+        shard.ask(route, ask.node(), Shard.traced(route, asked, read), budgetMillis(), new Shard.OnAnswer() {
+            @Override
+            public void onReply(Reply reply) {
+                asked.answered(shard.nowNanos());
+                apply(replied(ask.node(), reply));
+            }
+
+            @Override
+            public void onFailure(String reason, boolean ambiguous) {
+                asked.failed(shard.nowNanos(), reason);
+                if (!reason.equals(Shard.NEWER_RING) || !awaitRing()) {
+                    apply(core.onError(ask.node(), reason));
+                }
+            }
+        });
+    }
+
+    /** Waits for the newer ring that a replica reported, then restarts the read unless it has completed. */
+    private boolean awaitRing() {
+        if (!awaitsRing && !core.isAnswered()) {
+            awaitsRing = shard.awaitRing(route.epoch(), this::restart);
+        }
+        return awaitsRing && !core.isAnswered();
+    }
+
+    private void restart() {
+        long left = (deadlineNanos - shard.nowNanos()) / 1_000_000;
+        Route next = shard.route(key);
+        if (!core.isAnswered() && left > 0 && next != null) {
+            restarted = true;
+            Query rest = new Query(key, query.level(), query.options(), (int) left, query.phases());
+            new ReadOperation(shard, next, rest, onRead).start();
+        }
+    }
+
+    private long budgetMillis() {
+        long left = (deadlineNanos - shard.nowNanos()) / 1_000_000 - MARGIN_MILLIS;
+        return core.isAnswered() ? shard.settings.replicaMillis() : Math.min(left, shard.settings.replicaMillis());
+    }
+
+    private List<ReadEffect> replied(int node, Reply reply) {
+        if (reply instanceof ReadRecord record) {
+            try {
+                return core.onRecord(node, record.keptFor(), RecordCodec.decode(record.record()));
+            } catch (MalformedRecordException malformed) {
+                return core.onError(node, "sent no record");
+            }
+        } else if (reply instanceof ReadDigest digest) {
+            return core.onDigest(node, digest.keptFor(), digest.versionHash(), digest.hlc());
+        } else if (reply instanceof ReadAbsent) {
+            return core.onAbsent(node);
+        }
+        return core.onError(node, "cannot read its copy");
+    }
+
+    private void askSelf() {
+        int self = route.preferences().self();
+        ShardStore store = shard.store();
+        if (store == null) {
+            apply(core.onError(self, "not a ring member"));
+            return;
+        }
+        Phases.PendingReplicaRequest asked = asked(self);
+        LocalCopy.Vote vote = shard.localCopy(store, route, key, 0).vote();
+        if (vote instanceof LocalCopy.NoVote none) {
+            asked.failed(shard.nowNanos(), none.reason());
+        } else {
+            asked.answered(shard.nowNanos());
+        }
+        if (vote instanceof LocalCopy.Holds holds) {
+            ownHash = holds.versionHash();
+            own = holds.record();
+            apply(core.onRecord(self, holds.keptFor(), holds.record()));
+        } else if (vote instanceof LocalCopy.NoVote none) {
+            apply(core.onError(self, none.reason()));
+        } else {
+            apply(core.onAbsent(self));
+        }
+    }
+
+    private void repair(Repair repair) {
+        if (!consistent && !admitRepair()) {
+            apply(core.onRepaired(repair.node(), false));
+        } else if (repair.node() == route.preferences().self()) {
+            repairSelf(repair);
+        } else {
+            ReplicaWrite write = new ReplicaWrite(
+                    route.partition(),
+                    route.rows(),
+                    WriteKind.READ_REPAIR,
+                    OWNER,
+                    0,
+                    false,
+                    key,
+                    encoded(repair.merged()));
+            Phases.PendingReplicaRequest asked = asked(ReplicaAction.REPAIR, repair.node());
+            shard.ask(route, repair.node(), Shard.traced(route, asked, write), budgetMillis(), new Shard.OnAnswer() {
+                @Override
+                public void onReply(Reply reply) {
+                    asked.answered(shard.nowNanos());
+                    boolean held = reply instanceof WriteAck ack && ack.status().isStored();
+                    repaired(repair.node(), held);
+                }
+
+                @Override
+                public void onFailure(String reason, boolean ambiguous) {
+                    asked.failed(shard.nowNanos(), reason);
+                    repaired(repair.node(), false);
+                }
+            });
+        }
+    }
+
+    /**
+     * Limits read repair to one read per key and a few keys at a time. A skipped repair is left to the next read or to
+     * anti-entropy.
+     */
+    private boolean admitRepair() {
+        if (!mayRepair && !repairRefused) {
+            mayRepair = shard.beginRepair(key);
+            repairRefused = !mayRepair;
+        }
+        return mayRepair;
+    }
+
+    private void repairSelf(Repair repair) {
+        ShardStore store = shard.store();
+        if (store == null) {
+            repaired(repair.node(), false);
+            return;
+        }
+        LocalCopy.Received received = shard.ownedCopy(store, route.partition(), key)
+                .receive(Storage.WriteKind.RELIEF, repair.merged(), durability -> repaired(repair.node(), true));
+        if (received.refusal() != null || received.reached() != null) {
+            repaired(repair.node(), received.refusal() == null);
+        }
+    }
+
+    private void repaired(int node, boolean held) {
+        if (held) {
+            shard.ports.metrics().readRepaired(1);
+        }
+        apply(core.onRepaired(node, held));
+    }
+
+    @SuppressWarnings("ReferenceEquality") // encodes each instance only once
+    private byte[] encoded(KeyRecord record) {
+        byte[] bytes = encodedBytes;
+        if (bytes == null || encoded != record) {
+            bytes = RecordCodec.encode(record);
+            encoded = record;
+            encodedBytes = bytes;
+        }
+        return bytes;
+    }
+
+    private void answer(Answer answer) {
+        QuorumResult result = answer.result();
+        if (result.failure() == null) {
+            onRead.accept(new QuorumRead.Merged(answer.merged(), core.achieved(route.epoch())));
+            return;
+        }
+        miss(result);
+    }
+
+    private void miss(QuorumResult result) {
+        shard.ports.metrics().quorumMissed(Operation.GET, Failures.missOf(result));
+        onRead.accept(new QuorumRead.Missed(Failures.missed(result, core.replicas(), route)));
+    }
+
+    @Override
+    public boolean onTick(long nowNanos) {
+        if (restarted) {
+            return false;
+        }
+        if (!slow && nowNanos - slowNanos >= 0) {
+            slow = true;
+            apply(core.onSlow());
+        }
+        if (!core.isAnswered() && nowNanos - deadlineNanos >= 0) {
+            apply(core.onDeadline());
+        }
+        return !core.isAnswered() || !(core.isSettled() || awaitsRing);
+    }
+}

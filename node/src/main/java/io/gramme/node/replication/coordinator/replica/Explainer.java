@@ -1,0 +1,221 @@
+package io.gramme.node.replication.coordinator.replica;
+
+import io.gramme.node.cluster.transport.AdminMessage.Explain;
+import io.gramme.node.cluster.transport.AdminMessage.Explained;
+import io.gramme.node.cluster.transport.Refusal;
+import io.gramme.node.cluster.transport.Reply;
+import io.gramme.node.cluster.transport.Transport.Responder;
+import io.gramme.node.replication.coordinator.Explanation;
+import io.gramme.node.replication.coordinator.Explanation.Replica;
+import io.gramme.node.replication.coordinator.Explanation.Role;
+import io.gramme.node.replication.coordinator.KeyReplicaState;
+import io.gramme.node.replication.coordinator.KeyReplicaState.Copy;
+import io.gramme.node.replication.coordinator.KeyReplicaState.Version;
+import io.gramme.node.replication.coordinator.quorum.Route;
+import io.gramme.node.replication.coordinator.shard.HintStore;
+import io.gramme.node.replication.coordinator.shard.Shard;
+import io.gramme.node.replication.coordinator.shard.ShardStore;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.causality.Sibling;
+import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.Storage.Durability;
+import io.gramme.ring.Key;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntToLongFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports a shard's stored state for a key, and collects that state from all replicas. It is read-only and triggers no
+ * repair. Confined to the shard's event loop.
+ */
+public final class Explainer {
+    /** Maximum nodes queried for one key: up to 14 owners, then fallbacks in preference order. */
+    static final int MAX_ASKED = 64;
+
+    private final Shard shard;
+    private IntToLongFunction lastRepair = partition -> 0;
+
+    public Explainer(Shard shard) {
+        this.shard = shard;
+    }
+
+    public void listen() {
+        shard.ports.transport().handle(Explain.class, this::onExplain);
+    }
+
+    public void lastRepair(IntToLongFunction millisOfPartition) {
+        lastRepair = millisOfPartition;
+    }
+
+    private void onExplain(Explain explain, Responder responder) {
+        KeyReplicaState account = account(explain.partition(), explain.key());
+        if (account == null) {
+            responder.refuse(new Refusal.NotServed(Refusal.Reason.NOT_READY));
+        } else {
+            responder.reply(new Explained(KeyReplicaStateCodec.encode(account)));
+        }
+    }
+
+    private @Nullable KeyReplicaState account(int partition, Key key) {
+        ShardStore store = shard.store();
+        if (store == null) {
+            return null;
+        }
+        List<Copy> copies = new ArrayList<>();
+        List<String> unreadable = new ArrayList<>();
+        for (Space space : List.of(Space.LIVE, Space.RETIRED)) {
+            RecordStore.Lookup lookup = store.records().lookup(space, key);
+            if (lookup instanceof RecordStore.Held held) {
+                Kept kept = new Kept(held.stored(), held.entry().payload().length, List.of());
+                copies.add(copy(store, space, key, kept));
+            } else if (lookup instanceof RecordStore.Broken broken) {
+                unreadable.add(named(space, broken.reason()));
+            }
+        }
+        HintStore.Lookup hint = store.hints().lookup(key);
+        if (hint instanceof HintStore.Held held) {
+            List<Integer> owners = IntStream.of(held.owners()).boxed().toList();
+            int bytes = RecordCodec.encode(held.stored().record()).length;
+            copies.add(copy(store, Space.HINT, key, new Kept(held.stored(), bytes, owners)));
+        } else if (hint instanceof HintStore.Broken broken) {
+            unreadable.add(named(Space.HINT, broken.reason()));
+        }
+        Storage.HeaderOutcome ledger = store.records().storage().header(Space.LEDGER, key);
+        return new KeyReplicaState(
+                copies,
+                unreadable,
+                ledger instanceof Storage.HeaderFound,
+                lastRepair.applyAsLong(partition),
+                vote(partition));
+    }
+
+    private KeyReplicaState.Vote vote(int partition) {
+        if (shard.trust().canVoteNotFound(partition)) {
+            return KeyReplicaState.Vote.FULL;
+        }
+        return shard.trust().canVote(partition) ? KeyReplicaState.Vote.NO_ABSENCE : KeyReplicaState.Vote.NONE;
+    }
+
+    private static String named(Space space, String reason) {
+        String text = space.text() + ": " + reason;
+        return text.length() > 250 ? text.substring(0, 250) : text;
+    }
+
+    private record Kept(StoredRecord stored, int bytes, List<Integer> keptFor) {}
+
+    private static Copy copy(ShardStore store, Space space, Key key, Kept kept) {
+        KeyRecord record = kept.stored.record();
+        List<Version> versions = new ArrayList<>();
+        for (Sibling sibling : record.siblings()) {
+            versions.add(new Version(
+                    sibling.dot(),
+                    sibling.hlc(),
+                    sibling.content().tombstone(),
+                    sibling.content().value().length(),
+                    sibling.content().contentType(),
+                    sibling.content().lastModifiedMillis(),
+                    sibling.content().expiryMillis(),
+                    sibling.aliases().size()));
+        }
+        Durability reached = store.records().storage().settled(space, key, durability -> {});
+        return new Copy(
+                space,
+                store.records().versionHash(record),
+                kept.bytes,
+                reached != null && reached.isDurable(),
+                record.mode(),
+                record.context(),
+                versions,
+                kept.keptFor);
+    }
+
+    /** Queries every replica of a key. The callback receives {@code null} if no ring is known yet. */
+    public void explain(Key key, int budgetMillis, Consumer<@Nullable Explanation> onExplained) {
+        Route route = shard.route(key);
+        if (route == null) {
+            onExplained.accept(null);
+            return;
+        }
+        new ExplainQuery(route, key, onExplained).start(Math.min(budgetMillis, shard.settings.replicaMillis()));
+    }
+
+    /** One query in flight. Every node responds or fails within the time budget. */
+    private final class ExplainQuery {
+        private final Route route;
+        private final Key key;
+        private final Consumer<@Nullable Explanation> onExplained;
+        private final List<@Nullable Replica> answers = new ArrayList<>();
+        private int left;
+        private int notAsked;
+
+        ExplainQuery(Route route, Key key, Consumer<@Nullable Explanation> onExplained) {
+            this.route = route;
+            this.key = key;
+            this.onExplained = onExplained;
+        }
+
+        void start(int budgetMillis) {
+            int[] owners = route.preferences().owners();
+            int[] fallbacks = IntStream.of(route.preferences().fallbacks())
+                    .filter(node -> !route.preferences().target().contains(node))
+                    .toArray();
+            int[] nodes = IntStream.concat(IntStream.of(owners), IntStream.of(fallbacks))
+                    .limit(MAX_ASKED)
+                    .toArray();
+            notAsked = owners.length + fallbacks.length - nodes.length;
+            left = nodes.length;
+            for (int i = 0; i < nodes.length; i++) {
+                answers.add(null);
+            }
+            for (int i = 0; i < nodes.length; i++) {
+                ask(i, nodes[i], budgetMillis);
+            }
+        }
+
+        private void ask(int at, int node, int budgetMillis) {
+            if (node == route.preferences().self()) {
+                answer(at, node, account(route.partition(), key), "not ready");
+                return;
+            }
+            shard.ask(route, node, new Explain(route.partition(), key), budgetMillis, new Shard.OnAnswer() {
+                @Override
+                public void onReply(Reply reply) {
+                    answer(at, node, decoded(reply), "sent no key state");
+                }
+
+                @Override
+                public void onFailure(String reason, boolean ambiguous) {
+                    answer(at, node, null, reason);
+                }
+            });
+        }
+
+        private static @Nullable KeyReplicaState decoded(Reply reply) {
+            try {
+                return reply instanceof Explained explained ? KeyReplicaStateCodec.decode(explained.body()) : null;
+            } catch (MalformedRecordException malformed) {
+                return null;
+            }
+        }
+
+        private void answer(int at, int node, @Nullable KeyReplicaState account, String failure) {
+            Role role = route.preferences().current().contains(node)
+                    ? Role.OWNER
+                    : route.preferences().target().contains(node) ? Role.TARGET : Role.FALLBACK;
+            answers.set(at, new Replica(node, role, account, account == null ? failure : ""));
+            if (--left == 0) {
+                List<Replica> all = new ArrayList<>();
+                answers.forEach(all::add);
+                onExplained.accept(new Explanation(route.epoch(), route.partition(), all, notAsked));
+            }
+        }
+    }
+}

@@ -1,0 +1,305 @@
+package io.gramme.node.replication.coordinator.replica;
+
+import io.gramme.node.base.metrics.AdmissionMetrics.Kind;
+import io.gramme.node.base.requests.Phases.ReplicaAction;
+import io.gramme.node.base.traces.OpenSpan;
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.RingDeltas;
+import io.gramme.node.cluster.transport.Refusal;
+import io.gramme.node.cluster.transport.Refusal.NotServed;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadAbsent;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadDigest;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadMode;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadRecord;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadUnreadable;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
+import io.gramme.node.cluster.transport.ReplicaMessage.WriteAck;
+import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
+import io.gramme.node.cluster.transport.ReplicaMessage.WriteStatus;
+import io.gramme.node.cluster.transport.ReplicaSetVersion;
+import io.gramme.node.cluster.transport.Reply;
+import io.gramme.node.cluster.transport.Request;
+import io.gramme.node.cluster.transport.Transport.Responder;
+import io.gramme.node.replication.coordinator.shard.HintStore;
+import io.gramme.node.replication.coordinator.shard.LocalCopy;
+import io.gramme.node.replication.coordinator.shard.Shard;
+import io.gramme.node.replication.coordinator.shard.ShardStore;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.Storage.Durability;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.Key;
+import io.gramme.ring.Ring;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replica's side of reads and writes: merges incoming records into this node's owned copies or hints, and returns
+ * the stored ones. Confined to the shard's event loop.
+ *
+ * <p>Invariants: a write is acknowledged as durable only after its fsync. An unreadable record is never reported as
+ * absent. A request based on outdated replica sets is rejected; one based on replica sets that this node does not know
+ * yet waits for the newer ring.
+ */
+public final class ReplicaService {
+    /** A record up to this size is sent in place of a digest, which saves a second round trip. */
+    static final int FULL_BYTES = 4096;
+    /** Maximum requests that wait for a newer ring. */
+    private static final int MAX_PARKED = 1024;
+
+    private static final int[] OWNER = {};
+
+    private final Shard shard;
+    private final RingDeltas deltas = new RingDeltas();
+    private List<Parked> parked = new ArrayList<>();
+
+    private record Parked(Epoch epoch, Responder responder, Runnable again) {}
+
+    public ReplicaService(Shard shard) {
+        this.shard = shard;
+    }
+
+    /** Starts handling requests for this shard's partitions. */
+    public void listen() {
+        shard.ports.transport().handle(ReplicaWrite.class, this::onWrite);
+        shard.ports.transport().handle(ReplicaRead.class, this::onRead);
+        shard.ports.views().onChange((before, after) -> {
+            Ring ring = after.ring();
+            if (ring != null) {
+                deltas.add(ring);
+            }
+            retryParked();
+        });
+    }
+
+    /** @param span the span for this node's work, or {@code null} if it is not traced */
+    public void serve(Request request, @Nullable OpenSpan span, Responder responder) {
+        if (request instanceof ReplicaWrite write) {
+            onWrite(write, span == null ? responder : new TracedReplica(shard, span, nameOf(write), responder));
+        } else if (request instanceof ReplicaRead read) {
+            ReplicaAction deed = isMine(read.partition(), false) ? ReplicaAction.READ : ReplicaAction.READ_HINT;
+            onRead(read, span == null ? responder : new TracedReplica(shard, span, deed.text(), responder));
+        }
+    }
+
+    private static String nameOf(ReplicaWrite write) {
+        boolean repairs = write.kind() == WriteKind.READ_REPAIR;
+        return (write.isHint() ? ReplicaAction.WRITE_HINT : repairs ? ReplicaAction.REPAIR : ReplicaAction.WRITE)
+                .text();
+    }
+
+    private void retryParked() {
+        List<Parked> waiting = parked;
+        parked = new ArrayList<>();
+        for (Parked each : waiting) {
+            each.again.run();
+        }
+    }
+
+    /** Returns whether the request can be served now. If not, it has been rejected or parked. */
+    private boolean admit(int partition, ReplicaSetVersion rows, Responder responder, Runnable again) {
+        Ring ring = shard.ports.views().current().ring();
+        if (shard.store() == null || ring == null) {
+            responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
+        } else if (shard.ports.gate().isExpired(responder.deadlineNanos(), shard.nowNanos())) {
+            responder.refuse(new NotServed(Refusal.Reason.EXPIRED));
+        } else if (rows.ring().packed() < ring.changedAt(partition)) {
+            shard.ports.metrics().staleRing();
+            responder.refuse(new Refusal.StaleRing(ring.epoch(), deltas.since(rows.ring())));
+        } else if (rows.isAheadOf(ring.epoch())) {
+            park(new Parked(rows.ring(), responder, again));
+        } else if (!shard.ports.gate().enter(Kind.REPLICA)) {
+            int retry = shard.ports.gate().retryAfterMillis();
+            responder.refuse(new NotServed(Refusal.Reason.OVERLOADED, retry));
+        } else {
+            if (rows.ring().isAfter(ring.epoch())) {
+                shard.ports.views().wantRing(rows.ring(), responder.from());
+            }
+            return true;
+        }
+        return false;
+    }
+
+    private void park(Parked waiting) {
+        shard.ports.metrics().staleRing();
+        if (parked.size() >= MAX_PARKED) {
+            long now = shard.nowNanos();
+            parked.removeIf(each -> now - each.responder.deadlineNanos() >= 0);
+        }
+        if (parked.size() >= MAX_PARKED) {
+            waiting.responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
+            return;
+        }
+        parked.add(waiting);
+        shard.ports.views().wantRing(waiting.epoch, waiting.responder.from());
+    }
+
+    private void reply(Responder responder, Reply reply) {
+        shard.ports.gate().leave(Kind.REPLICA);
+        responder.reply(reply);
+    }
+
+    private void refuse(Responder responder, Refusal refusal) {
+        shard.ports.gate().leave(Kind.REPLICA);
+        responder.refuse(refusal);
+    }
+
+    void onWrite(ReplicaWrite write, Responder responder) {
+        ShardStore store = shard.store();
+        // A hint identifies its owners by their node indices in the sender's ring.
+        ReplicaSetVersion rows = write.isHint() ? write.rows().exact() : write.rows();
+        if (!admit(write.partition(), rows, responder, () -> onWrite(write, responder)) || store == null) {
+            return;
+        }
+        KeyRecord record;
+        try {
+            record = RecordCodec.decode(write.record());
+        } catch (MalformedRecordException malformed) {
+            refuse(responder, new NotServed(Refusal.Reason.MALFORMED));
+            return;
+        }
+        LocalCopy copy = write.isHint()
+                ? shard.hintCopy(
+                        store,
+                        write.key(),
+                        new HintStore.Obligation(write.partition(), write.keptFor(), write.needed()))
+                : shard.ownedCopy(store, write.partition(), write.key());
+        if (write.isHint() ? !copy.isWritable() : !isMine(write.partition(), true)) {
+            refuse(
+                    responder,
+                    new Refusal.StaleRing(epoch(), deltas.since(write.rows().ring())));
+        } else if (!copy.isWritable()) {
+            refuse(responder, new NotServed(Refusal.Reason.NOT_READY));
+        } else if (write.targetMissed()) {
+            store.misses().note(write.partition(), noted -> {
+                if (noted) {
+                    receive(copy, write, record, responder);
+                } else {
+                    reply(responder, new WriteAck(WriteStatus.MARK_REFUSED, false));
+                }
+            });
+        } else {
+            receive(copy, write, record, responder);
+        }
+    }
+
+    private boolean isMine(int partition, boolean targetsToo) {
+        ClusterView view = shard.ports.views().current();
+        Ring ring = view.ring();
+        if (ring == null) {
+            return false;
+        }
+        return targetsToo
+                ? ring.isOwnerOrTarget(partition, view.selfIndex())
+                : ring.isOwner(partition, view.selfIndex());
+    }
+
+    private Epoch epoch() {
+        Ring ring = shard.ports.views().current().ring();
+        return ring == null ? Epoch.NONE : ring.epoch();
+    }
+
+    private void receive(LocalCopy copy, ReplicaWrite write, KeyRecord record, Responder responder) {
+        LocalCopy.Received received = copy.receive(
+                roomFor(write, record), record, durability -> ack(responder, WriteStatus.STORED, durability));
+        LocalCopy.Refusal refusal = received.refusal();
+        Durability reached = received.reached();
+        if (refusal != null) {
+            refused(responder, refusal);
+        } else if (reached != null) {
+            ack(responder, WriteStatus.KNOWN, reached);
+        }
+    }
+
+    /** Deletes, repairs and delivered hints reduce the backlog; writes that only add data stop at the watermark. */
+    private static Storage.WriteKind roomFor(ReplicaWrite write, KeyRecord record) {
+        boolean adds = write.kind() == WriteKind.FOREGROUND || write.kind() == WriteKind.TRANSFER;
+        return adds && !record.holdsOnlyTombstones() ? Storage.WriteKind.ORDINARY : Storage.WriteKind.RELIEF;
+    }
+
+    private void ack(Responder responder, WriteStatus status, Durability durability) {
+        reply(responder, new WriteAck(status, durability.isDurable()));
+    }
+
+    private void refused(Responder responder, LocalCopy.Refusal refusal) {
+        switch (refusal) {
+            case DISK_FULL -> reply(responder, new WriteAck(WriteStatus.DISK_FULL, false));
+            case HINTS_FULL -> reply(responder, new WriteAck(WriteStatus.HINTS_FULL, false));
+            case TOO_LARGE -> reply(responder, new WriteAck(WriteStatus.TOO_LARGE, false));
+            case UNREADABLE -> reply(responder, new WriteAck(WriteStatus.UNREADABLE, false));
+            case OVERLOADED ->
+                refuse(
+                        responder,
+                        new NotServed(
+                                Refusal.Reason.OVERLOADED, shard.ports.gate().retryAfterMillis()));
+            case STOPPED -> refuse(responder, new NotServed(Refusal.Reason.DRAINING));
+        }
+    }
+
+    void onRead(ReplicaRead read, Responder responder) {
+        ShardStore store = shard.store();
+        if (!admit(read.partition(), read.rows(), responder, () -> onRead(read, responder)) || store == null) {
+            return;
+        }
+        reply(responder, isMine(read.partition(), false) ? votes(store, read) : hinted(store, read.key()));
+    }
+
+    /** Serves a read as an owner. An untrusted copy is reported as unreadable, so that it does not count. */
+    private Reply votes(ShardStore store, ReplicaRead read) {
+        if (!shard.trust().canVote(read.partition())) {
+            return new ReadUnreadable(false);
+        }
+        Reply reply = owned(store, read);
+        boolean denies = reply instanceof ReadAbsent && !shard.trust().canVoteNotFound(read.partition());
+        return denies ? new ReadUnreadable(false) : reply;
+    }
+
+    /**
+     * Returns the stored bytes without decoding them. If the coordinator already has the same versions, the index entry
+     * is sufficient and the record is not read.
+     */
+    private static Reply owned(ShardStore store, ReplicaRead read) {
+        if (read.mode() == ReadMode.UNLESS_KNOWN
+                && store.records().storage().header(Space.LIVE, read.key()) instanceof Storage.HeaderFound found
+                && found.header().versionHash() == read.known()) {
+            return new ReadDigest(
+                    OWNER, read.known(), found.payloadBytes(), found.header().hlc());
+        }
+        Storage.ReadOutcome outcome = store.records().storage().read(Space.LIVE, read.key());
+        if (outcome instanceof Storage.Absent) {
+            KeyRecord purged = store.records().purged(read.key());
+            return purged == null ? new ReadAbsent(false) : new ReadRecord(OWNER, RecordCodec.encode(purged));
+        }
+        if (!(outcome instanceof Storage.Found found)) {
+            return new ReadUnreadable(false);
+        }
+        try {
+            ValueBytes wire = RecordCodec.wireOf(found.entry().payload());
+            if (read.mode() == ReadMode.FULL || wire.length() <= FULL_BYTES) {
+                return new ReadRecord(OWNER, wire.toByteArray());
+            }
+            return new ReadDigest(
+                    OWNER,
+                    found.entry().header().versionHash(),
+                    wire.length(),
+                    found.entry().header().hlc());
+        } catch (MalformedRecordException malformed) {
+            return new ReadUnreadable(false);
+        }
+    }
+
+    private static Reply hinted(ShardStore store, Key key) {
+        HintStore.Lookup lookup = store.hints().lookup(key);
+        if (lookup instanceof HintStore.Held held) {
+            return new ReadRecord(
+                    held.owners(), RecordCodec.encode(held.stored().record()));
+        }
+        return lookup instanceof HintStore.Missing ? new ReadAbsent(true) : new ReadUnreadable(true);
+    }
+}

@@ -1,0 +1,77 @@
+package io.gramme.node.replication.coordinator.replica;
+
+import io.gramme.node.base.traces.OpenSpan;
+import io.gramme.node.cluster.transport.Refusal;
+import io.gramme.node.cluster.transport.Refusal.NotServed;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadUnreadable;
+import io.gramme.node.cluster.transport.ReplicaMessage.WriteAck;
+import io.gramme.node.cluster.transport.ReplicaMessage.WriteStatus;
+import io.gramme.node.cluster.transport.Reply;
+import io.gramme.node.cluster.transport.Transport.Responder;
+import io.gramme.node.replication.coordinator.shard.Shard;
+import io.gramme.node.replication.coordinator.shard.ShardStore;
+import io.gramme.ring.NodeId;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A responder that ends the replica's span of a traced request when the response is sent. */
+final class TracedReplica implements Responder {
+    private final Shard shard;
+    private final OpenSpan span;
+    private final String name;
+    private final Responder responder;
+    private final long begunNanos;
+
+    /** @param name the span name */
+    TracedReplica(Shard shard, OpenSpan span, String name, Responder responder) {
+        this.shard = shard;
+        this.span = span;
+        this.name = name;
+        this.responder = responder;
+        this.begunNanos = shard.nowNanos();
+    }
+
+    @Override
+    public NodeId from() {
+        return responder.from();
+    }
+
+    @Override
+    public long arrivedNanos() {
+        return responder.arrivedNanos();
+    }
+
+    @Override
+    public long deadlineNanos() {
+        return responder.deadlineNanos();
+    }
+
+    @Override
+    public void reply(Reply reply) {
+        ShardStore store = shard.store();
+        if (store != null && reply instanceof WriteAck ack && ack.status() == WriteStatus.STORED) {
+            store.traceFsync(span);
+        }
+        end(failure(reply));
+        responder.reply(reply);
+    }
+
+    private static @Nullable String failure(Reply reply) {
+        if (reply instanceof WriteAck ack && !ack.status().isStored()) {
+            return ack.status().text();
+        }
+        return reply instanceof ReadUnreadable ? "cannot read its copy" : null;
+    }
+
+    @Override
+    public void refuse(Refusal refusal) {
+        end(refusal instanceof NotServed why ? why.reason().text() : Shard.NEWER_RING);
+        responder.refuse(refusal);
+    }
+
+    private void end(@Nullable String failure) {
+        long queuedMicros = (begunNanos - responder.arrivedNanos()) / 1_000;
+        span.end(
+                name, responder.arrivedNanos(), shard.nowNanos(), Map.of("gramme.queue.micros", queuedMicros), failure);
+    }
+}

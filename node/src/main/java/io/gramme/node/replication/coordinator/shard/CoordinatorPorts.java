@@ -1,0 +1,50 @@
+package io.gramme.node.replication.coordinator.shard;
+
+import io.gramme.node.base.admission.AdmissionGate;
+import io.gramme.node.base.metrics.CoordinatorMetrics;
+import io.gramme.node.base.requests.RecentRequests;
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.base.traces.Tracer;
+import io.gramme.node.cluster.buckets.BucketViews;
+import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.node.cluster.transport.Transport;
+import java.util.function.LongSupplier;
+
+/**
+ * The dependencies of one shard's coordinator. All are confined to the shard's event loop.
+ *
+ * @param gate limits concurrent requests
+ * @param peersMillis this node's estimate of its peers' wall clock, negative if unknown; a node whose own clock is far
+ *     ahead of it issues no timestamps
+ * @param recent is notified of every request for a key of the shard
+ * @param tracer continues traces that other nodes started
+ */
+public record CoordinatorPorts(
+        Clock clock,
+        Timers timers,
+        Transport transport,
+        ClusterViews views,
+        BucketViews buckets,
+        Randomness randomness,
+        AdmissionGate gate,
+        CoordinatorMetrics metrics,
+        LongSupplier peersMillis,
+        RecentRequests recent,
+        Tracer tracer) {
+    /** Creates ports without tracing. */
+    public CoordinatorPorts(
+            Clock clock,
+            Timers timers,
+            Transport transport,
+            ClusterViews views,
+            BucketViews buckets,
+            Randomness randomness,
+            AdmissionGate gate,
+            CoordinatorMetrics metrics,
+            LongSupplier peersMillis,
+            RecentRequests recent) {
+        this(clock, timers, transport, views, buckets, randomness, gate, metrics, peersMillis, recent, Tracer.OFF);
+    }
+}

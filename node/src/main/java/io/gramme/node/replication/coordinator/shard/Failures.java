@@ -1,0 +1,128 @@
+package io.gramme.node.replication.coordinator.shard;
+
+import io.gramme.node.base.metrics.CoordinatorMetrics.Miss;
+import io.gramme.node.replication.coordinator.Outcome;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.RequestFailure.FailedNode;
+import io.gramme.node.replication.coordinator.RequestFailure.Reason;
+import io.gramme.node.replication.coordinator.quorum.QuorumResult;
+import io.gramme.node.replication.coordinator.quorum.QuorumTracker;
+import io.gramme.node.replication.coordinator.quorum.Route;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Builds the failures that are returned to clients. */
+public final class Failures {
+    /** The suggested retry delay when too few owners are reachable. */
+    private static final int RETRY_MILLIS = 1_000;
+
+    private Failures() {}
+
+    /** A missed quorum, with the failure of each contacted node. */
+    public static RequestFailure missed(QuorumResult result, List<? extends QuorumTracker.Replica> asked, Route route) {
+        List<FailedNode> failed = new ArrayList<>();
+        for (QuorumTracker.Replica replica : asked) {
+            String reason = replica.isPending() ? "no response yet" : replica.failure();
+            if (!reason.isEmpty()) {
+                failed.add(new FailedNode(route.view().name(replica.node()), reason));
+            }
+        }
+        return of(result, failed, route);
+    }
+
+    /** A missed quorum. Currently unreachable owners are added to the failed nodes. */
+    public static RequestFailure of(QuorumResult result, List<FailedNode> failed, Route route) {
+        Reason reason = result.failure() == null ? Reason.QUORUM_FAILED : result.failure();
+        String detail = switch (reason) {
+            case NOT_ENOUGH_REPLICAS -> "only " + result.got() + " of " + result.needed() + " replicas can be reached";
+            case PRIMARIES_UNAVAILABLE -> "only " + result.got() + " of " + result.needed() + " owners responded";
+            case QUORUM_TIMEOUT -> "only " + result.got() + " of " + result.needed() + " replicas responded in time";
+            case STALE -> "no reachable replica has the versions that the read must include";
+            default -> "only " + result.got() + " of " + result.needed() + " replicas responded";
+        };
+        int retry = reason == Reason.QUORUM_TIMEOUT ? 0 : RETRY_MILLIS;
+        return new RequestFailure(
+                reason,
+                result.needed(),
+                result.got(),
+                withUnreachable(failed, route),
+                result.outcome(),
+                detail,
+                null,
+                null,
+                retry,
+                route.epoch());
+    }
+
+    /** This node's clock is too far ahead to coordinate the write, and no other coordinator is reachable. */
+    public static RequestFailure clockAhead(List<FailedNode> failed, Route route) {
+        String detail = "this node's clock is far ahead of its peers' clocks, and no other coordinator can be reached";
+        return new RequestFailure(
+                Reason.NOT_ENOUGH_REPLICAS,
+                1,
+                0,
+                withUnreachable(failed, route),
+                Outcome.NONE,
+                detail,
+                null,
+                null,
+                RETRY_MILLIS,
+                route.epoch());
+    }
+
+    /** No eligible coordinator has disk space for the write; nothing was applied. */
+    public static RequestFailure diskFull(List<FailedNode> failed, Route route, boolean delete) {
+        List<FailedNode> all = withUnreachable(failed, route);
+        String each =
+                all.stream().map(node -> node.node() + ": " + node.reason()).collect(Collectors.joining("; "));
+        return new RequestFailure(
+                Reason.DISK_FULL,
+                0,
+                0,
+                all,
+                Outcome.NONE,
+                "no node that can coordinate this write has enough disk space (" + each + "); "
+                        + (delete ? "reads still work" : "reads and deletes still work"),
+                null,
+                null,
+                RETRY_MILLIS,
+                route.epoch());
+    }
+
+    /** Lists each node once with its last failure, unreachable owners first. */
+    private static List<FailedNode> withUnreachable(List<FailedNode> failed, Route route) {
+        Map<String, FailedNode> byName = new LinkedHashMap<>();
+        for (int owner : route.preferences().owners()) {
+            if (!route.preferences().isUsable(owner)) {
+                String name = route.view().name(owner);
+                byName.put(name, new FailedNode(name, "unreachable"));
+            }
+        }
+        failed.forEach(node -> byName.put(node.node(), node));
+        return List.copyOf(byName.values());
+    }
+
+    /** Returns the metric label for a missed quorum. */
+    public static Miss missOf(QuorumResult result) {
+        Reason reason = result.failure();
+        if (reason == null) {
+            return Miss.QUORUM_FAILED;
+        }
+        return switch (reason) {
+            case NOT_ENOUGH_REPLICAS -> Miss.NOT_ENOUGH_REPLICAS;
+            case PRIMARIES_UNAVAILABLE -> Miss.PRIMARIES_UNAVAILABLE;
+            case QUORUM_TIMEOUT -> Miss.TIMEOUT;
+            case STALE -> Miss.STALE;
+            default -> Miss.QUORUM_FAILED;
+        };
+    }
+
+    /** A rejection before anything was sent or applied. */
+    public static RequestFailure refused(Reason reason, String detail, int retryAfterMillis, Route route) {
+        return new RequestFailure(
+                reason, 0, 0, List.of(), Outcome.NONE, detail, null, null, retryAfterMillis, route.epoch());
+    }
+}

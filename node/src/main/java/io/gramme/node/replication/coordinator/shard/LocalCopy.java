@@ -1,0 +1,114 @@
+package io.gramme.node.replication.coordinator.shard;
+
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.Storage.Durability;
+import io.gramme.node.store.storage.Storage.OnDurable;
+import io.gramme.node.store.storage.Storage.Reservation;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's copy of one key: an owner's record ({@link OwnedCopy}) or a fallback's hint ({@link HintCopy}). Created
+ * per request. Calls and callbacks run on the shard's event loop.
+ */
+public interface LocalCopy {
+    /** Whether the copy currently accepts records. */
+    boolean isWritable();
+
+    /** Returns the record that a write builds on: empty if there is none, {@code null} if it is unreadable. */
+    @Nullable
+    StoredRecord lookup();
+
+    /** Returns this node's response to a read. */
+    Vote vote();
+
+    /** Reserves space for a record that this node coordinates. */
+    Room reserve(Storage.WriteKind kind, int bytes);
+
+    /** Releases an unused reservation. */
+    void release(Reservation room);
+
+    /**
+     * Stores a write built on the {@link #lookup} of the same event loop task, and consumes the reservation.
+     *
+     * @return the encoded record to send to the other replicas
+     */
+    byte[] store(Reservation room, StoredRecord coordinated, OnDurable onDurable);
+
+    /**
+     * Merges a record into the copy.
+     *
+     * @param onDurable called once if the {@link Received} has neither a refusal nor a durability; otherwise never
+     */
+    Received receive(Storage.WriteKind kind, KeyRecord record, OnDurable onDurable);
+
+    /** The reason that a copy rejected a record. Nothing was changed. */
+    enum Refusal {
+        DISK_FULL("disk full"),
+        HINTS_FULL("hints full"),
+        TOO_LARGE("too large"),
+        OVERLOADED("overloaded"),
+        STOPPED("stopped"),
+        UNREADABLE("unreadable");
+
+        private final String text;
+
+        Refusal(String text) {
+            this.text = text;
+        }
+
+        static Refusal of(Storage.RefusalReason reason) {
+            return switch (reason) {
+                case DISK_FULL -> DISK_FULL;
+                case OVERLOADED -> OVERLOADED;
+                case TOO_LARGE -> TOO_LARGE;
+                case STOPPED -> STOPPED;
+            };
+        }
+
+        /** The text used in problem responses. */
+        public String text() {
+            return text;
+        }
+    }
+
+    /** Exactly one of a reservation and a refusal. */
+    record Room(@Nullable Reservation reservation, @Nullable Refusal refusal) {}
+
+    /**
+     * The result of merging a record.
+     *
+     * @param reached its current durability; {@code null} if the callback will report it or the record was rejected
+     */
+    record Received(@Nullable Refusal refusal, @Nullable Durability reached) {
+        static final Received CALLS_BACK = new Received(null, null);
+
+        static Received refused(Refusal refusal) {
+            return new Received(refusal, null);
+        }
+
+        static Received reached(@Nullable Durability durability) {
+            return durability == null ? CALLS_BACK : new Received(null, durability);
+        }
+    }
+
+    /** A node's response to a read. */
+    sealed interface Vote {}
+
+    /**
+     * The node has a record.
+     *
+     * @param keptFor the owners that a hint is for; empty for an owner
+     * @param versionHash the hash used to compare an owner's stored copy with others, or 0 if there is none
+     */
+    record Holds(int[] keptFor, KeyRecord record, long versionHash) implements Vote {}
+
+    /** The node has no record of the key. */
+    record Absent() implements Vote {
+        static final Absent ABSENT = new Absent();
+    }
+
+    /** The response does not count, because the copy is unreadable or may have lost data. */
+    record NoVote(String reason) implements Vote {}
+}

@@ -1,0 +1,308 @@
+package io.gramme.node.replication.coordinator.shard;
+
+import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.traces.OpenSpan;
+import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.node.cluster.transport.Failure;
+import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.Refusal;
+import io.gramme.node.cluster.transport.Reply;
+import io.gramme.node.cluster.transport.Request;
+import io.gramme.node.cluster.transport.TraceMessage;
+import io.gramme.node.cluster.transport.TraceMessage.Traced;
+import io.gramme.node.cluster.transport.Transport;
+import io.gramme.node.cluster.transport.WireLimits;
+import io.gramme.node.replication.coordinator.CoordinatorSettings;
+import io.gramme.node.replication.coordinator.quorum.FallbackOrder;
+import io.gramme.node.replication.coordinator.quorum.PreferenceList;
+import io.gramme.node.replication.coordinator.quorum.Route;
+import io.gramme.node.store.causality.HybridClock;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.LiveView;
+import io.gramme.node.store.causality.SiblingsMode;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.Key;
+import io.gramme.ring.Member;
+import io.gramme.ring.NodeId;
+import io.gramme.ring.ReplicaSet;
+import io.gramme.ring.Ring;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The state that all operations of one shard share. Confined to the shard's event loop. */
+public final class Shard {
+    /** Maximum keys under read repair at a time. */
+    private static final int MAX_REPAIRS = 64;
+    /** Maximum requests that wait for a newer ring. */
+    private static final int MAX_AWAITING_RING = 1024;
+    /** The failure reason for a request that was rejected because its ring is stale. */
+    public static final String NEWER_RING = "newer ring";
+
+    public final CoordinatorPorts ports;
+    public final CoordinatorSettings settings;
+    public final RequestTimer timer;
+    public final PauseDetector pauses;
+    public final HybridClock stamps = new HybridClock(0);
+
+    private final RecentFailures failures = new RecentFailures();
+    private final FallbackOrder fallbacks = new FallbackOrder();
+    private final Set<Key> repairing = new HashSet<>();
+    private List<Runnable> awaitingRing = new ArrayList<>();
+    private int[] outstanding = {};
+    private @Nullable ShardStore store;
+    private ReadTrust trust = ReadTrust.FULL;
+
+    public Shard(CoordinatorPorts ports, CoordinatorSettings settings) {
+        this.ports = ports;
+        this.settings = settings;
+        this.timer = new RequestTimer(ports.clock(), ports.timers());
+        this.pauses = new PauseDetector(ports.clock(), ports.timers());
+        ports.views().onChange((before, after) -> ringChanged(before.ring(), after.ring()));
+    }
+
+    @SuppressWarnings("ReferenceEquality") // rings are shared snapshots
+    private void ringChanged(@Nullable Ring before, @Nullable Ring after) {
+        if (before != after) {
+            List<Runnable> waiting = awaitingRing;
+            awaitingRing = new ArrayList<>();
+            waiting.forEach(Runnable::run);
+        }
+    }
+
+    /**
+     * Runs a task once a ring newer than the given epoch is known, never within this call. The ring may already have
+     * arrived before the rejection that reported it. Returns {@code false} if too many tasks are waiting.
+     */
+    public boolean awaitRing(Epoch newerThan, Runnable task) {
+        if (ports.views().current().epoch().isAfter(newerThan)) {
+            ports.timers().schedule(0, task);
+            return true;
+        }
+        return awaitingRing.size() < MAX_AWAITING_RING && awaitingRing.add(task);
+    }
+
+    @Nullable
+    public ShardStore store() {
+        return store;
+    }
+
+    /** Called once this node is a ring member and its store is open. */
+    public void open(ShardStore opened) {
+        store = opened;
+    }
+
+    /** Whether this node's copies count in reads. */
+    public ReadTrust trust() {
+        return trust;
+    }
+
+    public void trust(ReadTrust newTrust) {
+        trust = newTrust;
+    }
+
+    public long nowNanos() {
+        return ports.clock().monotonicNanos();
+    }
+
+    /** Returns the versions that a reader sees now, according to the bucket's settings. */
+    public LiveView view(KeyRecord record, BucketSettings bucket) {
+        return record.liveAt(ports.clock().wallMillis(), siblingsOf(bucket, record));
+    }
+
+    /**
+     * Returns how a bucket handles concurrent writes. If the bucket has no setting here, an LWW flag on the record
+     * means that the setting has not reached this node yet, because it cannot be unset.
+     */
+    public static SiblingsMode siblingsOf(BucketSettings bucket, KeyRecord record) {
+        BucketSettings.Siblings set = bucket.siblings();
+        boolean lastWins = set == null
+                ? record.mode() == SiblingsMode.LWW && !record.siblings().isEmpty()
+                : set == BucketSettings.Siblings.LWW;
+        return lastWins ? SiblingsMode.LWW : SiblingsMode.KEEP;
+    }
+
+    /** Returns the key's current route, or {@code null} if no ring is known yet. */
+    @Nullable
+    public Route route(Key key) {
+        ClusterView view = ports.views().current();
+        Ring ring = view.ring();
+        if (ring == null) {
+            return null;
+        }
+        int partition = ring.partition(key);
+        ReplicaSet target = ring.target(partition);
+        PreferenceList preferences = new PreferenceList(
+                ring.current(partition),
+                target,
+                store == null ? ClusterView.NOT_JOINED : view.selfIndex(),
+                fallbacks.of(ring, partition),
+                this::isUsable);
+        return new Route(view, ring, partition, preferences);
+    }
+
+    /**
+     * Whether a node may be tried: membership considers it reachable, or no attempt failed within the last second. The
+     * failure detector alone therefore never causes a request to be rejected.
+     */
+    boolean isUsable(int node) {
+        return ports.views().current().peer(node).reachable() || !failures.failedLately(node, nowNanos());
+    }
+
+    /** Whether this node may issue dots: writes are not blocked, and its clock is not far ahead of its peers. */
+    public boolean mayIssueDots(Route route) {
+        return route.view().mayCoordinate() && mayStamp();
+    }
+
+    /**
+     * Returns this node's copy of a key: the owned copy, or otherwise a hint for all owners.
+     *
+     * @param needed W for a write, 0 for a read
+     */
+    public LocalCopy localCopy(ShardStore open, Route route, Key key, int needed) {
+        return route.preferences().selfIsOwner()
+                ? ownedCopy(open, route.partition(), key)
+                : hintCopy(
+                        open,
+                        key,
+                        new HintStore.Obligation(
+                                route.partition(), route.preferences().owners(), needed));
+    }
+
+    public LocalCopy ownedCopy(ShardStore open, int partition, Key key) {
+        return new OwnedCopy(open, trust, partition, key);
+    }
+
+    public LocalCopy hintCopy(ShardStore open, Key key, HintStore.Obligation obligation) {
+        return new HintCopy(this, open.hints(), key, obligation);
+    }
+
+    /**
+     * Whether this node may act as a fallback. A leaving member accepts no new hints, because it is removed from the
+     * ring as soon as it has none.
+     */
+    public boolean mayActAsFallback() {
+        ClusterView view = ports.views().current();
+        Ring ring = view.ring();
+        Member self = ring == null ? null : ring.member(view.selfIndex());
+        return self != null && self.activeInRing();
+    }
+
+    /** Whether this node may issue timestamps, because its clock is not far ahead of its peers. */
+    public boolean mayStamp() {
+        return HybridClock.mayStamp(
+                ports.clock().ownWallMillis(), ports.peersMillis().getAsLong());
+    }
+
+    /** Returns this shard's in-flight requests to a node, as a local estimate of its load. */
+    public int outstanding(int node) {
+        return node < outstanding.length ? outstanding[node] : 0;
+    }
+
+    /** Receives the result of a request to a member: a {@link Reply} or a short failure reason. */
+    public interface OnAnswer {
+        void onReply(Reply reply);
+
+        /** @param ambiguous whether the member may have executed the request despite the failure */
+        void onFailure(String reason, boolean ambiguous);
+    }
+
+    /** Attaches the trace context to a request, if it is traced and all members support tracing. */
+    public static Request traced(Route route, Phases.PendingReplicaRequest asked, Request request) {
+        OpenSpan span = asked.span();
+        return span == null || route.ring().level().number() < TraceMessage.LEVEL
+                ? request
+                : new Traced(span.context(), request);
+    }
+
+    /** Sends a request to a member of the route's ring. */
+    public void ask(Route route, int node, Request request, long budgetMillis, OnAnswer onAnswer) {
+        ask(route.ring(), node, request, budgetMillis, onAnswer);
+    }
+
+    /** Sends a request to a member of the given ring. */
+    public void ask(Ring ring, int node, Request request, long budgetMillis, OnAnswer onAnswer) {
+        Member member = ring.member(node);
+        if (member == null) {
+            onAnswer.onFailure("no member", false);
+            return;
+        }
+        if (node >= outstanding.length) {
+            outstanding = Arrays.copyOf(outstanding, node + 1);
+        }
+        outstanding[node]++;
+        int budget = (int) Math.max(1, Math.min(budgetMillis, WireLimits.MAX_BUDGET_MILLIS));
+        ports.transport().request(member.id(), request, budget, new Answering(member, onAnswer));
+    }
+
+    private final class Answering implements Transport.OnOutcome {
+        private final Member member;
+        private final OnAnswer onAnswer;
+
+        Answering(Member member, OnAnswer onAnswer) {
+            this.member = member;
+            this.onAnswer = onAnswer;
+        }
+
+        @Override
+        public void onOutcome(Outcome outcome) {
+            outstanding[member.index()]--;
+            observe(outcome);
+            if (outcome instanceof Reply reply) {
+                onAnswer.onReply(reply);
+            } else {
+                onAnswer.onFailure(reasonOf((Failure) outcome), isAmbiguous((Failure) outcome));
+            }
+        }
+
+        private void observe(Outcome outcome) {
+            ClusterViews views = ports.views();
+            NodeId id = member.id();
+            if (outcome instanceof Reply || outcome instanceof Failure.Refused) {
+                failures.arrived(member.index());
+                views.peerOutcome(id, true);
+                if (outcome instanceof Failure.Refused refused
+                        && refused.refusal() instanceof Refusal.StaleRing stale) {
+                    ports.metrics().staleRing();
+                    views.offerRing(stale.epoch(), stale.delta(), id);
+                }
+            } else if (!(outcome instanceof Failure.Overloaded)) {
+                failures.failed(member.index(), nowNanos());
+                views.peerOutcome(id, false);
+            }
+        }
+    }
+
+    private static boolean isAmbiguous(Failure failure) {
+        return failure instanceof Failure.Lost || failure instanceof Failure.TimedOut;
+    }
+
+    private static String reasonOf(Failure failure) {
+        if (failure instanceof Failure.Unreachable) {
+            return "unreachable";
+        } else if (failure instanceof Failure.Lost) {
+            return "connection lost";
+        } else if (failure instanceof Failure.TimedOut) {
+            return "timed out";
+        } else if (failure instanceof Failure.Overloaded) {
+            return "too many requests queued for this node";
+        } else if (failure instanceof Failure.Refused refused && refused.refusal() instanceof Refusal.NotServed why) {
+            return why.reason().text();
+        }
+        return NEWER_RING;
+    }
+
+    /** Admits a read repair: one per key, for a bounded number of keys. */
+    public boolean beginRepair(Key key) {
+        return repairing.size() < MAX_REPAIRS && repairing.add(key);
+    }
+
+    public void endRepair(Key key) {
+        repairing.remove(key);
+    }
+}

@@ -1,0 +1,35 @@
+package io.gramme.node.replication.coordinator.shard;
+
+import io.gramme.node.base.traces.OpenSpan;
+import io.gramme.node.store.causality.Coordination;
+import io.gramme.node.store.causality.ShardActorNumbers;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Storage;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The resources of a ring member's shard: its records, its hints, and the actor numbers for new dots.
+ *
+ * @param epochs actor numbers, refilled from the node's counter range; while they are exhausted, writes that need a new
+ *     actor are rejected
+ * @param misses records writes that missed the target replica set
+ */
+public record ShardStore(
+        RecordStore records,
+        HintStore hints,
+        ShardActorNumbers epochs,
+        TargetMisses misses,
+        Coordination coordination) {
+    public ShardStore(RecordStore records, HintStore hints, ShardActorNumbers epochs, TargetMisses misses) {
+        this(records, hints, epochs, misses, new Coordination(records.identity(), epochs));
+    }
+
+    /** Adds the reported fsync to a traced request as a span. Call only within a storage callback. */
+    public void traceFsync(@Nullable OpenSpan span) {
+        Storage.Fsync fsync = span == null ? null : records.storage().fsync();
+        if (span != null && fsync != null) {
+            span.step().end("fsync", fsync.beganNanos(), fsync.endedNanos(), Map.of(), null);
+        }
+    }
+}

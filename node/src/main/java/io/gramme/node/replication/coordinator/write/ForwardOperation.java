@@ -1,0 +1,329 @@
+package io.gramme.node.replication.coordinator.write;
+
+import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.runtime.Timers.Timer;
+import io.gramme.node.cluster.membership.Condition;
+import io.gramme.node.cluster.membership.Liveness;
+import io.gramme.node.cluster.transport.ForwardMessage.Forward;
+import io.gramme.node.cluster.transport.ForwardMessage.Forwarded;
+import io.gramme.node.cluster.transport.Reply;
+import io.gramme.node.replication.coordinator.Outcome;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.RequestFailure.FailedNode;
+import io.gramme.node.replication.coordinator.RequestFailure.Reason;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.replication.coordinator.quorum.PreferenceList;
+import io.gramme.node.replication.coordinator.quorum.QuorumResult;
+import io.gramme.node.replication.coordinator.quorum.Route;
+import io.gramme.node.replication.coordinator.shard.Failures;
+import io.gramme.node.replication.coordinator.shard.Shard;
+import io.gramme.node.replication.coordinator.shard.ShardStore;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.RequestId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Forwards a write that this node cannot coordinate. The candidates are the live owners by ascending load, then
+ * suspected owners, then reachable fallbacks, which may include this node. Confined to the shard's event loop.
+ *
+ * <p>If a candidate fails, the next one is tried. This is safe even after an ambiguous failure, because the request id
+ * makes the write idempotent. A slow candidate gets only a share of the time budget; then the next one is tried in
+ * parallel, and the first success wins.
+ */
+public final class ForwardOperation {
+    private static final int MARGIN_MILLIS = 20;
+    /** Divisors of the remaining budget: a live node gets half of it, any other node a quarter. */
+    private static final int ALIVE_SHARE = 2;
+
+    private static final int SUSPECT_SHARE = 4;
+
+    private final Shard shard;
+    private final Route route;
+    private final WriteRequest request;
+    private final RequestId id;
+    private final boolean sloppy;
+    private final Consumer<WriteResult> onResult;
+    private final long deadlineNanos;
+    private final List<Integer> candidates = new ArrayList<>();
+    private final List<FailedNode> failed = new ArrayList<>();
+    private int next;
+    private int pending;
+    private boolean doubtful;
+    /** Whether a candidate reported a full disk. */
+    private boolean full;
+
+    private boolean done;
+    private byte @Nullable [] body;
+
+    /** @param sloppy whether a fallback may coordinate */
+    public ForwardOperation(
+            Shard shard, Route route, WriteRequest request, boolean sloppy, Consumer<WriteResult> onResult) {
+        this(shard, route, request, sloppy, shard.nowNanos() + request.budgetMillis() * 1_000_000L, onResult);
+    }
+
+    private ForwardOperation(
+            Shard shard,
+            Route route,
+            WriteRequest request,
+            boolean sloppy,
+            long deadlineNanos,
+            Consumer<WriteResult> onResult) {
+        this.shard = shard;
+        this.route = route;
+        this.request = request;
+        RequestId given = request.id();
+        this.id = given != null
+                ? given
+                : new RequestId(
+                        shard.ports.randomness().nextLong(),
+                        shard.ports.randomness().nextLong());
+        this.sloppy = sloppy;
+        this.onResult = onResult;
+        this.deadlineNanos = deadlineNanos;
+    }
+
+    /**
+     * Wraps the callback of a write that this node coordinates as an owner. If the local disk is full and nothing was
+     * applied, the write is forwarded to another node.
+     */
+    public static Consumer<WriteResult> elsewhereIfFull(
+            Shard shard, Route route, WriteRequest request, boolean sloppy, Consumer<WriteResult> onResult) {
+        long deadlineNanos = shard.nowNanos() + request.budgetMillis() * 1_000_000L;
+        return result -> {
+            if (result instanceof RequestFailure failure
+                    && failure.reason() == Reason.DISK_FULL
+                    && failure.outcome() == Outcome.NONE) {
+                ForwardOperation elsewhere =
+                        new ForwardOperation(shard, route, request, sloppy, deadlineNanos, onResult);
+                elsewhere.refused(route.preferences().self(), failure);
+                elsewhere.start();
+            } else {
+                onResult.accept(result);
+            }
+        };
+    }
+
+    private void refused(int node, RequestFailure failure) {
+        full |= failure.reason() == Reason.DISK_FULL;
+        failed.add(new FailedNode(route.view().name(node), failure.detail()));
+    }
+
+    public void start() {
+        RequestFailure blind = WriteConditions.lackOfContext(request, route);
+        if (blind != null) {
+            finish(blind);
+            return;
+        }
+        PreferenceList preferences = route.preferences();
+        List<Integer> outOfReach = new ArrayList<>();
+        for (int slot = 0; slot < preferences.current().size(); slot++) {
+            int owner = preferences.current().owner(slot);
+            if (owner != preferences.self() && preferences.isUsable(owner)) {
+                (isInReach(owner) ? candidates : outOfReach).add(owner);
+            }
+        }
+        candidates.sort(Comparator.comparing(this::isSuspectOrDead)
+                .thenComparing(this::saysItIsFull)
+                .thenComparingInt(shard::outstanding));
+        for (int fallback : sloppy ? preferences.fallbacks() : new int[0]) {
+            if (preferences.isUsable(fallback)) {
+                (isInReach(fallback) ? candidates : outOfReach).add(fallback);
+            }
+        }
+        candidates.addAll(outOfReach);
+        tryNext();
+    }
+
+    /** Unreachable nodes are tried last, because waiting for each would leave no time for the others. */
+    private boolean isInReach(int node) {
+        return node == route.preferences().self() || route.view().peer(node).reachable();
+    }
+
+    private boolean isSuspectOrDead(int node) {
+        return !isInReach(node) || route.view().peer(node).liveness() == Liveness.SUSPECT;
+    }
+
+    private boolean saysItIsFull(int node) {
+        return route.view().peer(node).conditions().contains(Condition.DISK_FULL);
+    }
+
+    private void tryNext() {
+        if (done) {
+            return;
+        }
+        long left = (deadlineNanos - shard.nowNanos()) / 1_000_000 - MARGIN_MILLIS;
+        if (next == candidates.size() || left <= 0) {
+            if (pending == 0 || left <= 0) {
+                finish(exhausted(left <= 0));
+            }
+            return;
+        }
+        int node = candidates.get(next++);
+        if (node == route.preferences().self()) {
+            coordinateHere((int) left);
+        } else {
+            ask(node, left);
+        }
+    }
+
+    private void ask(int node, long leftMillis) {
+        byte[] bytes = body;
+        if (bytes == null) {
+            bytes = ForwardCodec.encode(request, id);
+            body = bytes;
+        }
+        shard.ports.metrics().forwarded();
+        Asked asked = new Asked(node);
+        pending++;
+        long budget = Math.min(leftMillis, shard.settings.replicaMillis());
+        Forward forward = new Forward(route.partition(), bytes);
+        shard.ask(route, node, Shard.traced(route, asked.asked, forward), budget, asked);
+        if (next < candidates.size()) {
+            long patience = leftMillis / (isSuspectOrDead(node) ? SUSPECT_SHARE : ALIVE_SHARE);
+            asked.patience = shard.ports.timers().schedule(patience, asked::onPatience);
+        }
+    }
+
+    /** One attempt. It starts the next attempt exactly once, when it fails or its share of time ends. */
+    private final class Asked implements Shard.OnAnswer {
+        private final int node;
+        private final Phases.PendingReplicaRequest asked;
+        private @Nullable Timer patience;
+        private boolean followed;
+
+        Asked(int node) {
+            this.node = node;
+            this.asked = request.phases()
+                    .ask(Phases.ReplicaAction.FORWARD, route.view().name(node), shard.nowNanos());
+        }
+
+        void onPatience() {
+            doubtful = true;
+            follow("slow");
+        }
+
+        @Override
+        public void onReply(Reply reply) {
+            asked.answered(shard.nowNanos());
+            answered();
+            onForwarded(reply);
+        }
+
+        @Override
+        public void onFailure(String reason, boolean ambiguous) {
+            asked.failed(shard.nowNanos(), reason);
+            answered();
+            doubtful |= ambiguous;
+            follow(reason);
+        }
+
+        private void answered() {
+            pending--;
+            Timer running = patience;
+            if (running != null) {
+                running.cancel();
+            }
+        }
+
+        private void onForwarded(Reply reply) {
+            try {
+                WriteResult result =
+                        reply instanceof Forwarded forwarded ? ForwardedCodec.decode(forwarded.body()) : null;
+                if (result instanceof RequestFailure failure && (followed || mayPassOn(failure))) {
+                    full |= failure.reason() == Reason.DISK_FULL;
+                    follow(failure.detail());
+                } else if (result != null) {
+                    finish(result);
+                } else {
+                    onNoResult();
+                }
+            } catch (MalformedRecordException malformed) {
+                onNoResult();
+            }
+        }
+
+        private void onNoResult() {
+            doubtful = true;
+            follow("sent no result");
+        }
+
+        private void follow(String reason) {
+            if (!followed) {
+                followed = true;
+                failed.add(new FailedNode(route.view().name(node), reason));
+                tryNext();
+            } else if (next == candidates.size() && pending == 0) {
+                tryNext();
+            }
+        }
+    }
+
+    private void coordinateHere(int budgetMillis) {
+        ShardStore store = shard.store();
+        if (store == null || !shard.mayIssueDots(route)) {
+            tryNext();
+            return;
+        }
+        WriteRequest named = new WriteRequest(
+                request.key(),
+                request.content(),
+                request.context(),
+                id,
+                request.options(),
+                budgetMillis,
+                request.requestId(),
+                request.phases());
+        pending++;
+        new WriteOperation(shard, store, route, named, result -> {
+                    pending--;
+                    if (result instanceof RequestFailure failure && mayPassOn(failure)) {
+                        refused(route.preferences().self(), failure);
+                        tryNext();
+                    } else {
+                        finish(result);
+                    }
+                })
+                .start();
+    }
+
+    /** Whether the node applied nothing for a local reason, so that another node may succeed. */
+    private static boolean mayPassOn(RequestFailure failure) {
+        return failure.outcome() == Outcome.NONE
+                && switch (failure.reason()) {
+                    case OVERLOADED, STARTING, DRAINING, DISK_FULL -> true;
+                    default -> false;
+                };
+    }
+
+    /** Returns a node's result, unless it reports no effect and an earlier attempt may have had one. */
+    private void finish(WriteResult result) {
+        if (done) {
+            return;
+        }
+        done = true;
+        if (doubtful && result instanceof RequestFailure failure && failure.outcome() == Outcome.NONE) {
+            onResult.accept(exhausted(false));
+        } else {
+            onResult.accept(result);
+        }
+    }
+
+    private RequestFailure exhausted(boolean late) {
+        boolean unknown = doubtful;
+        if (!unknown && !late && route.preferences().self() >= 0 && !shard.mayStamp()) {
+            failed.add(new FailedNode(route.view().name(route.preferences().self()), "its clock is far ahead"));
+            return Failures.clockAhead(failed, route);
+        }
+        if (!unknown && full) {
+            return Failures.diskFull(failed, route, request.content().tombstone());
+        }
+        Reason reason = unknown || late ? Reason.QUORUM_TIMEOUT : Reason.NOT_ENOUGH_REPLICAS;
+        QuorumResult result = new QuorumResult(reason, 1, 0, unknown ? Outcome.UNKNOWN : Outcome.NONE);
+        return Failures.of(result, failed, route);
+    }
+}

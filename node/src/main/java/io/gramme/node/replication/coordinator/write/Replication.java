@@ -1,0 +1,358 @@
+package io.gramme.node.replication.coordinator.write;
+
+import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
+import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.Phases.ReplicaAction;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
+import io.gramme.node.cluster.transport.ReplicaMessage.WriteAck;
+import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
+import io.gramme.node.cluster.transport.Reply;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
+import io.gramme.node.replication.coordinator.quorum.PreferenceList;
+import io.gramme.node.replication.coordinator.quorum.QuorumResult;
+import io.gramme.node.replication.coordinator.quorum.Route;
+import io.gramme.node.replication.coordinator.shard.Failures;
+import io.gramme.node.replication.coordinator.shard.HintStore;
+import io.gramme.node.replication.coordinator.shard.LocalCopy;
+import io.gramme.node.replication.coordinator.shard.RequestTimer;
+import io.gramme.node.replication.coordinator.shard.Shard;
+import io.gramme.node.replication.coordinator.write.WriteEffect.Answer;
+import io.gramme.node.replication.coordinator.write.WriteEffect.KeepHint;
+import io.gramme.node.replication.coordinator.write.WriteEffect.SendMarked;
+import io.gramme.node.replication.coordinator.write.WriteEffect.SendToFallback;
+import io.gramme.node.replication.coordinator.write.WriteEffect.SendToOwner;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.Dot;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.LiveView;
+import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.causality.WriteOutcome;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.Storage.Durability;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replicates one version: stores it locally, sends it to the other replicas, and responds to the client when its
+ * {@link WriteCore} has decided. It outlives the response until every replica has replied, so that each owner that
+ * missed the write gets a hint. If a replica reports a newer ring, the same record is sent to that ring's owners.
+ * Confined to the shard's event loop.
+ */
+final class Replication implements RequestTimer.Timed {
+    private static final int[] OWNER = {};
+    /** Time reserved for a replica's response to arrive before the client's deadline. */
+    private static final int MARGIN_MILLIS = 20;
+
+    private final ClientWrite write;
+    private final Shard shard;
+    private final ConsistencyLevel level;
+    private final Version version;
+    /** Replicas that reported a newer ring, while this node waits for that ring. */
+    private final Set<Integer> refusing = new TreeSet<>();
+
+    private Round round;
+    private byte[] wire = {};
+    private @Nullable Durability stored;
+    /** Whether the local copy rejected the record. */
+    private boolean refused;
+
+    private boolean awaitsRing;
+    private boolean slow;
+    private boolean over;
+
+    /** The state for one ring version: the route, this node's copy, and the decision core. */
+    record Round(Route route, LocalCopy copy, WriteCore core) {}
+
+    /** The record to replicate, and the context to return to the client. */
+    private record Version(KeyRecord record, Dot dot, CausalContext context) {}
+
+    private Replication(ClientWrite write, ConsistencyLevel level, Round round, Version version) {
+        this.write = write;
+        this.shard = write.shard();
+        this.level = level;
+        this.round = round;
+        this.version = version;
+    }
+
+    /** Replicates a new version. It is stored locally before it is sent. */
+    static void ofNew(ClientWrite write, ConsistencyLevel level, Round round, VersionAssigner.New fresh) {
+        StoredRecord stored =
+                write.store().records().trimmed(write.key(), fresh.write().stored());
+        Version version =
+                new Version(stored.record(), fresh.write().dot(), fresh.write().context());
+        Replication replication = new Replication(write, level, round, version);
+        replication.wire =
+                round.copy.store(fresh.room(), stored, replication.onStored(round.copy, replication.askedOwn()));
+        replication.send();
+    }
+
+    /** Replicates a retry: no new dot is issued, the record is resent, and W is counted again. */
+    static void ofKnown(ClientWrite write, ConsistencyLevel level, Round round, WriteOutcome.Known known) {
+        KeyRecord record = known.record();
+        write.shard().ports.metrics().retried(record.sibling(known.dot()) != null);
+        Replication replication =
+                new Replication(write, level, round, new Version(record, known.dot(), known.context()));
+        replication.wire = RecordCodec.encode(record);
+        replication.send();
+        replication.storeAgain();
+    }
+
+    private void send() {
+        shard.timer.add(this);
+        apply(round.core.start());
+    }
+
+    private void storeAgain() {
+        int self = round.route.preferences().self();
+        stored = null;
+        refused = !round.copy.isWritable();
+        if (refused) {
+            apply(round.core.onFailed(self, "not ready", false));
+            return;
+        }
+        Phases.PendingReplicaRequest asked = askedOwn();
+        LocalCopy.Received received =
+                round.copy.receive(Storage.WriteKind.ORDINARY, version.record, onStored(round.copy, asked));
+        LocalCopy.Refusal refusal = received.refusal();
+        Durability reached = received.reached();
+        if (refusal != null) {
+            refused = true;
+            asked.failed(shard.nowNanos(), refusal.text());
+            apply(round.core.onFailed(self, refusal.text(), false));
+        } else if (reached != null) {
+            asked.answered(shard.nowNanos());
+            ackOwn(reached);
+        }
+    }
+
+    /** Counts the local copy only in the role in which it was stored; a newer ring may have changed that role. */
+    @SuppressWarnings("ReferenceEquality") // copies are compared by identity
+    private Storage.OnDurable onStored(LocalCopy copy, Phases.PendingReplicaRequest asked) {
+        return durability -> {
+            write.store().traceFsync(asked.span());
+            asked.answered(shard.nowNanos());
+            if (round.copy == copy) {
+                ackOwn(durability);
+            }
+        };
+    }
+
+    /** Starts timing the local write, from its append to the end of its fsync. */
+    private Phases.PendingReplicaRequest askedOwn() {
+        PreferenceList preferences = round.route.preferences();
+        return asked(preferences.selfIsOwner() ? ReplicaAction.WRITE : ReplicaAction.WRITE_HINT, preferences.self());
+    }
+
+    private Phases.PendingReplicaRequest asked(ReplicaAction deed, int node) {
+        return write.request().phases().ask(deed, round.route.view().name(node), shard.nowNanos());
+    }
+
+    private void ackOwn(Durability durability) {
+        stored = durability;
+        apply(round.core.onAck(round.route.preferences().self(), durability.isDurable()));
+    }
+
+    private void apply(List<WriteEffect> effects) {
+        for (int i = 0; i < effects.size(); i++) {
+            WriteEffect effect = effects.get(i);
+            if (effect instanceof SendToOwner send) {
+                send(send.node(), OWNER, false);
+            } else if (effect instanceof SendToFallback send) {
+                send(send.node(), send.keptFor(), false);
+            } else if (effect instanceof KeepHint hint) {
+                keepHint(hint.owners());
+            } else if (effect instanceof SendMarked send) {
+                sendMarked(send.node());
+            } else if (effect instanceof Answer answer) {
+                answer(answer.result());
+            }
+        }
+    }
+
+    private void send(int node, int[] keptFor, boolean marked) {
+        Round current = round;
+        ReplicaWrite message = new ReplicaWrite(
+                current.route.partition(),
+                current.route.rows(),
+                WriteKind.FOREGROUND,
+                keptFor,
+                keptFor.length == 0 ? 0 : level.count(),
+                marked,
+                write.key(),
+                wire);
+        Phases.PendingReplicaRequest asked =
+                asked(keptFor.length == 0 ? ReplicaAction.WRITE : ReplicaAction.WRITE_HINT, node);
+        shard.ask(
+                current.route,
+                node,
+                Shard.traced(current.route, asked, message),
+                replicaMillis(),
+                new Shard.OnAnswer() {
+                    @Override
+                    public void onReply(Reply reply) {
+                        if (reply instanceof WriteAck ack && !ack.status().isStored()) {
+                            asked.failed(shard.nowNanos(), ack.status().text());
+                        } else {
+                            asked.answered(shard.nowNanos());
+                        }
+                        if (isCurrent(current)) {
+                            apply(answered(current.core, node, marked, reply));
+                        }
+                    }
+
+                    @Override
+                    public void onFailure(String reason, boolean ambiguous) {
+                        asked.failed(shard.nowNanos(), reason);
+                        if (isCurrent(current) && !(reason.equals(Shard.NEWER_RING) && awaitRing(node))) {
+                            apply(
+                                    marked
+                                            ? current.core.onMarked(node, false)
+                                            : current.core.onFailed(node, reason, ambiguous));
+                        }
+                    }
+                });
+    }
+
+    @SuppressWarnings("ReferenceEquality") // rounds are compared by identity
+    private boolean isCurrent(Round one) {
+        return round == one;
+    }
+
+    private static List<WriteEffect> answered(WriteCore core, int node, boolean marked, Reply reply) {
+        if (!(reply instanceof WriteAck ack)) {
+            return marked ? core.onMarked(node, false) : core.onFailed(node, "sent no acknowledgement", true);
+        }
+        if (marked) {
+            return core.onMarked(node, ack.status().isStored());
+        }
+        if (ack.status().isStored()) {
+            return core.onAck(node, ack.durable());
+        }
+        return core.onFailed(node, ack.status().text(), false);
+    }
+
+    /**
+     * Returns the replica timeout. A write sent near the client's deadline gets the full timeout, for the sake of
+     * hints.
+     */
+    private long replicaMillis() {
+        long left = write.leftMillis() - MARGIN_MILLIS;
+        return left <= 0 ? shard.settings.replicaMillis() : Math.min(left, shard.settings.replicaMillis());
+    }
+
+    private void sendMarked(int node) {
+        Round current = round;
+        if (node != current.route.preferences().self()) {
+            send(node, OWNER, true);
+            return;
+        }
+        write.store().misses().note(current.route.partition(), noted -> {
+            if (isCurrent(current)) {
+                apply(current.core.onMarked(node, noted));
+            }
+        });
+    }
+
+    /** Stores a hint next to the local copy. It does not count towards W, so its fsync is not awaited. */
+    private void keepHint(int[] owners) {
+        if (round.copy.isWritable()) {
+            HintStore.Obligation obligation = new HintStore.Obligation(round.route.partition(), owners, level.count());
+            shard.hintCopy(write.store(), write.key(), obligation)
+                    .receive(Storage.WriteKind.ORDINARY, version.record, durability -> {});
+        }
+    }
+
+    /** Waits for the newer ring that a replica reported, then sends the record to that ring's owners. */
+    private boolean awaitRing(int node) {
+        if (!awaitsRing && !round.core.isAnswered()) {
+            awaitsRing = shard.awaitRing(round.route.epoch(), this::reroute);
+        }
+        boolean waits = awaitsRing && !round.core.isAnswered();
+        if (waits) {
+            refusing.add(node);
+        }
+        return waits;
+    }
+
+    private void reroute() {
+        awaitsRing = false;
+        List<Integer> waiting = List.copyOf(refusing);
+        refusing.clear();
+        Round before = round;
+        Route next = shard.route(write.key());
+        if (over) {
+            return;
+        }
+        if (before.core.isAnswered() || next == null) {
+            waiting.forEach(node -> apply(before.core.onRefused(node, Shard.NEWER_RING)));
+            return;
+        }
+        boolean sameRole =
+                next.preferences().selfIsOwner() == before.route.preferences().selfIsOwner();
+        boolean keepsCopy = sameRole && !refused;
+        LocalCopy copy = keepsCopy ? before.copy : shard.localCopy(write.store(), next, write.key(), level.count());
+        round = new Round(next, copy, new WriteCore(level, next.preferences()));
+        apply(round.core.start());
+        if (!keepsCopy) {
+            storeAgain();
+        } else if (stored != null) {
+            ackOwn(stored);
+        }
+    }
+
+    private void answer(QuorumResult result) {
+        WriteCore core = round.core;
+        if (result.failure() != null) {
+            shard.ports.metrics().quorumMissed(Operation.PUT, Failures.missOf(result));
+            write.onResult().accept(Failures.missed(result, core.replicas(), round.route));
+            return;
+        }
+        LiveView view = shard.view(version.record, write.bucket());
+        boolean body = write.request().options().returnBody();
+        write.onResult()
+                .accept(new WriteResult.Written(
+                        version.dot,
+                        body ? version.record.context() : version.context,
+                        view.etag(),
+                        body ? view : null,
+                        core.achieved(round.route.epoch())));
+    }
+
+    @Override
+    public boolean onTick(long nowNanos) {
+        if (!slow && nowNanos - write.slowNanos() >= 0) {
+            slow = true;
+            apply(round.core.onSlow());
+        }
+        if (!round.core.isAnswered() && nowNanos - write.deadlineNanos() >= 0) {
+            apply(round.core.onDeadline());
+        }
+        over = round.core.isAnswered() && (round.core.isSettled() || awaitsRing);
+        if (over && !refusing.isEmpty()) {
+            keepForRefusing();
+        }
+        return !over;
+    }
+
+    /**
+     * Stores a hint for the slots of the refusing replicas, because a completed write no longer waits for the newer
+     * ring.
+     */
+    private void keepForRefusing() {
+        int[] owners = round.core.replicas().stream()
+                .filter(replica -> refusing.contains(replica.node()) && !replica.isAcked())
+                .flatMapToInt(
+                        replica -> IntStream.of(replica.isFallback() ? replica.keptFor : new int[] {replica.node()}))
+                .distinct()
+                .toArray();
+        refusing.clear();
+        if (owners.length > 0) {
+            keepHint(owners);
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package io.gramme.node.replication.coordinator.write;
+
+import io.gramme.node.replication.coordinator.quorum.QuorumTracker;
+import io.gramme.node.replication.coordinator.quorum.SlotTally;
+
+/** The state that a {@link WriteCore} keeps for one recipient of the record, or for the coordinator. */
+final class SentReplica implements QuorumTracker.Replica {
+    private static final int[] OWNER = {};
+
+    private final int node;
+    /** The owners that this fallback covers; empty for an owner. */
+    final int[] keptFor;
+
+    /** The state of resending the record with the "target missed" mark. */
+    State mark = State.NONE;
+
+    private State state = State.PENDING;
+    private boolean durable;
+    private boolean ambiguous;
+    private String failure = "";
+
+    enum State {
+        NONE,
+        PENDING,
+        ACKED,
+        FAILED
+    }
+
+    private SentReplica(int node, int[] keptFor) {
+        this.node = node;
+        this.keptFor = keptFor;
+    }
+
+    static SentReplica owner(int node) {
+        return new SentReplica(node, OWNER);
+    }
+
+    static SentReplica fallback(int node, int[] owners) {
+        return new SentReplica(node, owners);
+    }
+
+    void acked(boolean onDisk) {
+        state = State.ACKED;
+        durable = onDisk;
+    }
+
+    /** @param mayHold whether the node may have stored the record despite the failure */
+    void failed(String reason, boolean mayHold) {
+        state = State.FAILED;
+        failure = reason;
+        ambiguous = mayHold;
+    }
+
+    @Override
+    public int node() {
+        return node;
+    }
+
+    boolean isFallback() {
+        return keptFor.length > 0;
+    }
+
+    boolean isAcked() {
+        return state == State.ACKED;
+    }
+
+    boolean isDurable() {
+        return durable;
+    }
+
+    boolean hasFailed() {
+        return state == State.FAILED;
+    }
+
+    /** Whether it failed ambiguously and may have stored the record. */
+    boolean isAmbiguousFailure() {
+        return state == State.FAILED && ambiguous;
+    }
+
+    @Override
+    public String failure() {
+        return state == State.ACKED ? "" : failure;
+    }
+
+    @Override
+    public boolean isPending() {
+        return state == State.PENDING || mark == State.PENDING;
+    }
+
+    @Override
+    public boolean mayCount() {
+        return state == State.PENDING;
+    }
+
+    @Override
+    public void countIn(SlotTally tally) {
+        if (isFallback()) {
+            tally.fallback(node, keptFor);
+        } else {
+            tally.owner(node);
+        }
+    }
+}

@@ -1,0 +1,184 @@
+package io.gramme.node.replication.coordinator.write;
+
+import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.replication.coordinator.Outcome;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.RequestFailure.Reason;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.quorum.Route;
+import io.gramme.node.replication.coordinator.shard.Failures;
+import io.gramme.node.replication.coordinator.shard.LocalCopy;
+import io.gramme.node.replication.coordinator.shard.Shard;
+import io.gramme.node.replication.coordinator.shard.ShardStore;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.Content;
+import io.gramme.node.store.causality.Coordination;
+import io.gramme.node.store.causality.HybridClock;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.LiveView;
+import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.causality.RequestId;
+import io.gramme.node.store.causality.RequestTag;
+import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.causality.Write;
+import io.gramme.node.store.causality.WriteOutcome;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.Storage.Reservation;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates a write's new version: checks the preconditions against the coordinator's copy, reserves space and issues the
+ * dot. Everything from the lookup to the store runs in one event loop task, so no other operation on the key can
+ * interleave.
+ */
+final class VersionAssigner {
+    /** Space for the siblings that a write replaces and retires, of which at most 8 are remembered. */
+    private static final int RETIRED_BYTES = 64 * (KeyRecord.MAX_RETIRED + 1) + 64;
+
+    private static final int BUSY_MILLIS = 100;
+
+    private final Shard shard;
+    private final ShardStore store;
+    private final Route route;
+    private final WriteRequest request;
+    private final BucketSettings bucket;
+    private final LocalCopy copy;
+    /** Cached, because it hashes the whole value. */
+    private @Nullable RequestTag tag;
+
+    VersionAssigner(ClientWrite write, Route route, LocalCopy copy) {
+        this.shard = write.shard();
+        this.store = write.store();
+        this.route = route;
+        this.request = write.request();
+        this.bucket = write.bucket();
+        this.copy = copy;
+    }
+
+    /** The result of {@link #assign}. */
+    sealed interface Assigned {}
+
+    /** A new record, with the space reserved for it. */
+    record New(Reservation room, WriteOutcome.Accepted write) implements Assigned {}
+
+    /** A retry of a write that the record already contains. */
+    record Repeated(WriteOutcome.Known write) implements Assigned {}
+
+    /** The write was rejected, and no dot was issued. */
+    record Refused(RequestFailure failure) implements Assigned {}
+
+    /** Whether the record contains this write from an earlier attempt. */
+    boolean knows(StoredRecord base) {
+        Write write =
+                write(base.record(), CausalContext.EMPTY, shard.ports.clock().wallMillis());
+        return Coordination.retryOf(base.record(), write) != null;
+    }
+
+    /**
+     * Creates the new version on top of a record.
+     *
+     * @param base this node's latest applied record, merged with the result of the quorum read if there was one
+     * @param shown the context from that quorum read, or {@code null} if there was none
+     */
+    Assigned assign(StoredRecord base, @Nullable CausalContext shown) {
+        long wall = shard.ports.clock().wallMillis();
+        KeyRecord local = base.record();
+        CausalContext context = request.context() != null ? request.context() : shown;
+        Write write = write(local, context == null ? CausalContext.EMPTY : context, wall);
+        // Check retries with the client's own context: the retry's quorum read may differ from the first attempt's.
+        CausalContext own = request.context();
+        CausalContext given = own == null ? CausalContext.EMPTY : own;
+        WriteOutcome.Known retry = Coordination.retryOf(local, write(local, given, wall));
+        if (retry != null) {
+            return new Repeated(retry);
+        }
+        LiveView view = shard.view(local, bucket);
+        RequestFailure unwanted = WriteConditions.judge(request, view, route);
+        boolean overwrites = context == null && !view.isNotFound();
+        if (unwanted == null && overwrites && Boolean.TRUE.equals(bucket.requireContext())) {
+            unwanted =
+                    refused(Reason.CONTEXT_REQUIRED, "this bucket requires the current context to overwrite a key", 0);
+        }
+        if (unwanted != null) {
+            return new Refused(unwanted);
+        }
+        if (!shard.mayStamp()) {
+            return new Refused(
+                    refused(Reason.OVERLOADED, "this node's clock is far ahead of its peers' clocks", BUSY_MILLIS));
+        }
+        if (store.epochs().isExhausted()) {
+            return new Refused(
+                    refused(Reason.OVERLOADED, "waiting for a new counter range to be reserved", BUSY_MILLIS));
+        }
+        long bytes = RecordCodec.sizeBound(local)
+                + RecordCodec.sizeBound(write.content())
+                + 28L * write.context().size()
+                + RETIRED_BYTES;
+        Storage.WriteKind kind = request.content().tombstone() ? Storage.WriteKind.RELIEF : Storage.WriteKind.ORDINARY;
+        LocalCopy.Room room = copy.reserve(kind, (int) Math.min(bytes, Integer.MAX_VALUE));
+        Reservation reservation = room.reservation();
+        return reservation == null
+                ? new Refused(noRoom(Invariants.present(room.refusal(), "neither reservation nor refusal")))
+                : issue(reservation, base, write, wall);
+    }
+
+    private Assigned issue(Reservation room, StoredRecord base, Write write, long wall) {
+        HybridClock.Stamp stamp = shard.stamps.stamp(wall, Coordination.stampFloor(base.record(), write));
+        WriteOutcome outcome = store.coordination().write(base, write, stamp.hlc());
+        if (outcome instanceof WriteOutcome.Accepted accepted) {
+            for (int i = 0; i < accepted.discarded(); i++) {
+                shard.ports.metrics().concurrentVersionDropped();
+            }
+            return new New(room, accepted);
+        }
+        copy.release(room);
+        if (outcome instanceof WriteOutcome.Known known) {
+            return new Repeated(known);
+        }
+        WriteOutcome.TooManySiblings crowded = (WriteOutcome.TooManySiblings) outcome;
+        String detail = "the write would leave " + crowded.siblings() + " siblings"
+                + (crowded.recordBytes() > 0 ? " and " + crowded.recordBytes() + " bytes" : "")
+                + "; read, merge and write with the context";
+        return new Refused(new RequestFailure(
+                Reason.TOO_MANY_SIBLINGS,
+                0,
+                0,
+                List.of(),
+                Outcome.NONE,
+                detail,
+                crowded.context(),
+                null,
+                0,
+                route.epoch()));
+    }
+
+    private Write write(KeyRecord local, CausalContext context, long wall) {
+        Content content = request.content();
+        Long ttl = bucket.ttlMillis();
+        if (ttl != null && ttl > 0 && !content.tombstone() && content.expiryMillis() == 0) {
+            content = content.expiringAt(wall + ttl);
+        }
+        RequestId id = request.id();
+        if (tag == null && id != null) {
+            tag = RequestTag.of(id, content);
+        }
+        return new Write(content, context, tag, Shard.siblingsOf(bucket, local));
+    }
+
+    private RequestFailure noRoom(LocalCopy.Refusal refusal) {
+        return switch (refusal) {
+            case DISK_FULL ->
+                refused(Reason.DISK_FULL, store.records().storage().room(), 0);
+            case HINTS_FULL -> refused(Reason.DISK_FULL, "no space left for hints", BUSY_MILLIS);
+            case OVERLOADED -> refused(Reason.OVERLOADED, "too many writes are waiting for the disk", BUSY_MILLIS);
+            case TOO_LARGE -> refused(Reason.VALUE_TOO_LARGE, "the record would exceed the maximum record size", 0);
+            case STOPPED, UNREADABLE -> refused(Reason.DRAINING, "the node is stopping", 0);
+        };
+    }
+
+    private RequestFailure refused(Reason reason, String detail, int retryAfterMillis) {
+        return Failures.refused(reason, detail, retryAfterMillis, route);
+    }
+}

@@ -1,0 +1,80 @@
+package io.gramme.node.replication.coordinator.write;
+
+import io.gramme.node.replication.coordinator.Outcome;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.RequestFailure.Reason;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.quorum.Route;
+import io.gramme.node.replication.coordinator.shard.Failures;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.LiveView;
+import io.gramme.node.store.causality.Sibling;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Evaluates a write's preconditions against a quorum read and again against the coordinator's own copy. Conditions are
+ * best effort: two coordinators may evaluate them concurrently, which results in siblings.
+ */
+final class WriteConditions {
+    private WriteConditions() {}
+
+    /** Rejects a delete that has neither a context nor force. Returns {@code null} for any other write. */
+    static @Nullable RequestFailure lackOfContext(WriteRequest request, Route route) {
+        boolean blind = request.content().tombstone() && request.context() == null;
+        if (!blind || request.options().force()) {
+            return null;
+        }
+        String detail = "a delete needs the Gramme-Context from a read of the key; use force=true to delete the"
+                + " current versions";
+        return Failures.refused(Reason.CONTEXT_REQUIRED, detail, 0, route);
+    }
+
+    /** Whether the write needs a quorum read first. */
+    static boolean needRead(WriteRequest request) {
+        WriteRequest.Options options = request.options();
+        boolean blindDelete = request.content().tombstone() && request.context() == null && options.force();
+        return !options.ifMatch().isEmpty() || options.ifNoneMatchAny() || options.rejectSiblings() || blindDelete;
+    }
+
+    /** Returns the failure if a precondition does not hold for the view, otherwise {@code null}. */
+    static @Nullable RequestFailure judge(WriteRequest request, LiveView view, Route route) {
+        WriteRequest.Options options = request.options();
+        if (options.ifNoneMatchAny() && !view.isNotFound()) {
+            return failed(Reason.PRECONDITION_FAILED, "the key exists", view, route);
+        }
+        if (!options.ifMatch().isEmpty() && !matches(options.ifMatch(), view)) {
+            return failed(Reason.PRECONDITION_FAILED, "the key has a different ETag", view, route);
+        }
+        if (options.rejectSiblings() && leavesSiblings(request, view)) {
+            return failed(
+                    Reason.CONFLICT,
+                    "the write would create a sibling, because its context does not cover all current versions",
+                    view,
+                    route);
+        }
+        return null;
+    }
+
+    private static boolean matches(List<String> tags, LiveView view) {
+        return !view.isNotFound() && (tags.contains("*") || tags.contains(view.etag()));
+    }
+
+    private static boolean leavesSiblings(WriteRequest request, LiveView view) {
+        CausalContext context = request.context() == null ? CausalContext.EMPTY : request.context();
+        for (Sibling sibling : view.siblings()) {
+            boolean covered =
+                    context.covers(sibling.dot()) || sibling.aliases().stream().anyMatch(context::covers);
+            if (!covered) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static RequestFailure failed(Reason reason, String detail, LiveView view, Route route) {
+        String etag = view.isNotFound() ? null : view.etag();
+        return new RequestFailure(
+                reason, 0, 0, List.of(), Outcome.NONE, detail, view.context(), etag, 0, route.epoch());
+    }
+}

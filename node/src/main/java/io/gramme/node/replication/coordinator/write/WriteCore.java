@@ -1,0 +1,292 @@
+package io.gramme.node.replication.coordinator.write;
+
+import io.gramme.node.replication.coordinator.AchievedQuorum;
+import io.gramme.node.replication.coordinator.Outcome;
+import io.gramme.node.replication.coordinator.RequestFailure.Reason;
+import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
+import io.gramme.node.replication.coordinator.quorum.PreferenceList;
+import io.gramme.node.replication.coordinator.quorum.QuorumResult;
+import io.gramme.node.replication.coordinator.quorum.QuorumTracker;
+import io.gramme.node.replication.coordinator.quorum.SlotTally;
+import io.gramme.node.replication.coordinator.write.WriteEffect.Answer;
+import io.gramme.node.replication.coordinator.write.WriteEffect.KeepHint;
+import io.gramme.node.replication.coordinator.write.WriteEffect.SendToFallback;
+import io.gramme.node.replication.coordinator.write.WriteEffect.SendToOwner;
+import io.gramme.ring.Epoch;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The decision core of a write (Dynamo 2007 §4.5, §4.6). It chooses the owners and fallbacks that receive the record,
+ * and decides when W is reached or has become unreachable. It uses no clock, network or storage: acknowledgements and
+ * failures go in, effects come out.
+ *
+ * <p>W counts acknowledgements from distinct nodes in distinct owner slots, in both the current and the target replica
+ * set. Every owner that does not acknowledge gets a hint, before or after the client's response. A fallback stores the
+ * hint if one is available; otherwise the coordinator does. If the target replica set cannot reach W, the record is
+ * resent to the current owners with the "target missed" mark, and W of those are sufficient.
+ *
+ * <p>Confined to one event loop.
+ */
+final class WriteCore {
+    private final ConsistencyLevel level;
+    private final PreferenceList preferences;
+    private final QuorumTracker<SentReplica> sent;
+    private final @Nullable TargetQuorum target;
+    private boolean slow;
+    private boolean answered;
+
+    WriteCore(ConsistencyLevel level, PreferenceList preferences) {
+        this.level = level;
+        this.preferences = preferences;
+        this.sent = new QuorumTracker<>(level, preferences, preferences.fallbacks().length);
+        this.target = preferences.target().isEmpty() ? null : new TargetQuorum(level, preferences, sent);
+    }
+
+    /**
+     * Checks whether the level is reachable before a dot is issued or anything is sent. Returns the failure, or
+     * {@code null} if it is reachable.
+     */
+    @Nullable
+    QuorumResult refusal() {
+        return sent.refusal();
+    }
+
+    /** Sends the record that the coordinator has stored. Its own acknowledgement arrives like any other. */
+    List<WriteEffect> start() {
+        List<WriteEffect> effects = new ArrayList<>(4);
+        int[] owners = preferences.owners();
+        int[] absent = absentOf(owners);
+        if (!preferences.selfIsOwner()) {
+            // The hint covers all owners, even those that may still respond, so one that fails already has a fallback.
+            sent.ask(SentReplica.fallback(preferences.self(), owners));
+        }
+        for (int owner : owners) {
+            if (owner == preferences.self()) {
+                if (preferences.selfIsOwner()) {
+                    sent.ask(SentReplica.owner(owner));
+                }
+            } else if (preferences.isUsable(owner)) {
+                sent.ask(SentReplica.owner(owner));
+                effects.add(new SendToOwner(owner));
+            }
+        }
+        assignFallbacks(absent, true, effects);
+        decide(effects);
+        return effects;
+    }
+
+    /**
+     * Returns the owners that are not sent the record. This includes this node if it is only in the target replica set,
+     * because it then stores a hint.
+     */
+    private int[] absentOf(int[] owners) {
+        int[] absent = new int[owners.length];
+        int size = 0;
+        for (int owner : owners) {
+            if (!preferences.isUsable(owner) || (owner == preferences.self() && !preferences.selfIsOwner())) {
+                absent[size++] = owner;
+            }
+        }
+        return Arrays.copyOf(absent, size);
+    }
+
+    /** Handles an acknowledgement. A duplicate from the same node is ignored. */
+    List<WriteEffect> onAck(int node, boolean durable) {
+        List<WriteEffect> effects = new ArrayList<>(1);
+        SentReplica replica = sent.replica(node);
+        if (replica != null && !replica.isAcked()) {
+            replica.acked(durable);
+            sent.count(replica);
+            if (target != null) {
+                target.onAck(replica, effects);
+            }
+            decide(effects);
+        }
+        return effects;
+    }
+
+    /**
+     * Handles a node that did not store the record, or may not have.
+     *
+     * @param reason a short description
+     * @param ambiguous whether the node may have stored the record despite the failure
+     */
+    List<WriteEffect> onFailed(int node, String reason, boolean ambiguous) {
+        List<WriteEffect> effects = new ArrayList<>(2);
+        SentReplica replica = sent.replica(node);
+        if (replica != null && replica.mayCount()) {
+            replica.failed(reason, ambiguous);
+            assignFallbacks(replica.isFallback() ? replica.keptFor : new int[] {node}, true, effects);
+            decide(effects);
+        }
+        return effects;
+    }
+
+    /** Handles a replica's rejection of the record or the mark, whichever was sent last. */
+    List<WriteEffect> onRefused(int node, String reason) {
+        List<WriteEffect> effects = onFailed(node, reason, false);
+        effects.addAll(onMarked(node, false));
+        return effects;
+    }
+
+    /** Handles slow owners by sending the record to fallbacks. Late owners still count towards W. */
+    List<WriteEffect> onSlow() {
+        List<WriteEffect> effects = new ArrayList<>(2);
+        slow = true;
+        if (!answered && level.sloppy() && !sent.isReached()) {
+            for (int i = 0, asked = sent.replicas().size(); i < asked; i++) {
+                SentReplica replica = sent.replicas().get(i);
+                if (replica.mayCount() && !replica.isFallback() && replica.node() != preferences.self()) {
+                    assignFallbacks(new int[] {replica.node()}, false, effects);
+                }
+            }
+        }
+        decide(effects);
+        return effects;
+    }
+
+    /** Handles the client's deadline. Later responses still determine which owners need hints. */
+    List<WriteEffect> onDeadline() {
+        List<WriteEffect> effects = new ArrayList<>(1);
+        if (!answered) {
+            answer(new QuorumResult(Reason.QUORUM_TIMEOUT, level.count(), sent.count(), Outcome.UNKNOWN), effects);
+        }
+        return effects;
+    }
+
+    /** Handles the result of a marked resend. */
+    List<WriteEffect> onMarked(int node, boolean held) {
+        List<WriteEffect> effects = new ArrayList<>(1);
+        SentReplica replica = sent.replica(node);
+        if (target != null && replica != null && target.onMarked(replica, held)) {
+            decide(effects);
+        }
+        return effects;
+    }
+
+    /** Assigns each absent owner its own fallback while any remain; the coordinator stores hints for the rest. */
+    private void assignFallbacks(int[] owners, boolean atAnyCost, List<WriteEffect> effects) {
+        List<Integer> left = new ArrayList<>(0);
+        for (int owner : owners) {
+            if (hasFallback(owner) || isAcked(owner)) {
+                continue;
+            }
+            int fallback = sent.takeFallback();
+            if (fallback >= 0) {
+                int[] keptFor = {owner};
+                sent.ask(SentReplica.fallback(fallback, keptFor));
+                effects.add(new SendToFallback(fallback, keptFor));
+            } else if (atAnyCost) {
+                left.add(owner);
+            }
+        }
+        if (!left.isEmpty()) {
+            effects.add(new KeepHint(left.stream().mapToInt(Integer::intValue).toArray()));
+        }
+    }
+
+    private boolean hasFallback(int owner) {
+        for (SentReplica replica : sent.replicas()) {
+            boolean other = replica.node() != preferences.self() && !replica.hasFailed();
+            if (other && contains(replica.keptFor, owner)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isAcked(int node) {
+        SentReplica replica = sent.replica(node);
+        return replica != null && replica.isAcked();
+    }
+
+    private static boolean contains(int[] nodes, int node) {
+        for (int each : nodes) {
+            if (each == node) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void decide(List<WriteEffect> effects) {
+        if (answered) {
+            return;
+        }
+        if (!sent.isReached()) {
+            if (isTimeToFail() && !sent.isReachable()) {
+                answer(sent.missed(outcome(sent.best())), effects);
+            }
+        } else if (target == null || target.isReached()) {
+            answer(QuorumResult.reached(level.count(), sent.count()), effects);
+        } else {
+            target.markWhereMissed(effects);
+            if (isTimeToFail() && target.isOutOfReach()) {
+                Outcome outcome = outcome(target.bestMarked());
+                answer(new QuorumResult(Reason.QUORUM_FAILED, level.count(), target.marked(), outcome), effects);
+            }
+        }
+    }
+
+    /**
+     * Delays the failure of an unreachable quorum until every node has responded or is slow, so that the response can
+     * list which nodes stored the record and which failed.
+     */
+    private boolean isTimeToFail() {
+        return slow || isSettled();
+    }
+
+    /** The outcome is unknown if the nodes that failed ambiguously could have completed the quorum. */
+    private Outcome outcome(SlotTally best) {
+        boolean doubtful = false;
+        for (SentReplica replica : sent.replicas()) {
+            if (replica.isAmbiguousFailure()) {
+                replica.countIn(best);
+                doubtful = true;
+            }
+        }
+        boolean unknown = doubtful && best.count() >= level.count() && best.owners() >= level.owners();
+        return unknown ? Outcome.UNKNOWN : Outcome.PARTIAL;
+    }
+
+    private void answer(QuorumResult result, List<WriteEffect> effects) {
+        answered = true;
+        effects.add(new Answer(result));
+    }
+
+    /** Whether no response is pending. */
+    boolean isSettled() {
+        return sent.isSettled();
+    }
+
+    boolean isAnswered() {
+        return answered;
+    }
+
+    /** All recipients of the record, including the coordinator, in the order of sending. */
+    List<SentReplica> replicas() {
+        return sent.replicas();
+    }
+
+    /**
+     * Returns the counts achieved so far. The owner count includes only copies that reads will still find after a
+     * switch.
+     */
+    AchievedQuorum achieved(Epoch epoch) {
+        int replies = 0;
+        int durable = 0;
+        int hinted = 0;
+        for (SentReplica replica : sent.replicas()) {
+            if (replica.isAcked()) {
+                replies++;
+                durable += replica.isDurable() ? 1 : 0;
+                hinted += replica.isFallback() ? 1 : 0;
+            }
+        }
+        int owners = target == null ? sent.owners() : target.ownersAfterSwitch(sent.owners());
+        return new AchievedQuorum(replies, sent.replicas().size(), owners, durable, hinted, epoch);
+    }
+}

@@ -1,0 +1,65 @@
+package io.gramme.node.replication.handoff;
+
+import io.gramme.node.base.background.Background;
+import io.gramme.node.base.metrics.BackgroundMetrics.Task;
+import io.gramme.ring.Key;
+import java.util.HashSet;
+import java.util.Set;
+
+/** Limits a shard's hints in flight to a fixed window, which is filled as the background budget allows. */
+final class DeliveryWindow {
+    static final int MAX_IN_FLIGHT = 64;
+    static final long MAX_IN_FLIGHT_BYTES = 256 * 1024;
+
+    /** Bytes requested from the background budget at a time. */
+    private static final long STEP_BYTES = 64 * 1024;
+
+    private final Background background;
+    private final Runnable onRoom;
+    private final Set<InFlight> inFlight = new HashSet<>();
+    private long bytesInFlight;
+    private long allowance;
+    private boolean asking;
+
+    private record InFlight(int node, Key key) {}
+
+    /** @param onRoom called when the budget grants a request */
+    DeliveryWindow(Background background, Runnable onRoom) {
+        this.background = background;
+        this.onRoom = onRoom;
+    }
+
+    /** Whether a hint of this size may be sent now. */
+    boolean hasRoom(long bytes) {
+        return hasAllowance()
+                && (inFlight.isEmpty()
+                        || (inFlight.size() < MAX_IN_FLIGHT && bytesInFlight + bytes <= MAX_IN_FLIGHT_BYTES));
+    }
+
+    /** Whether any granted bytes remain. If not, requests more. */
+    private boolean hasAllowance() {
+        if (allowance <= 0 && !asking) {
+            asking = background.request(Task.HINTS, STEP_BYTES, () -> {
+                asking = false;
+                allowance += STEP_BYTES;
+                onRoom.run();
+            });
+        }
+        return allowance > 0;
+    }
+
+    /** Returns {@code false} if this hint is already in flight to this node. */
+    boolean begin(HintTransfer transfer) {
+        if (!inFlight.add(new InFlight(transfer.node(), transfer.key()))) {
+            return false;
+        }
+        bytesInFlight += transfer.record().length;
+        allowance -= transfer.record().length;
+        return true;
+    }
+
+    void complete(HintTransfer transfer) {
+        inFlight.remove(new InFlight(transfer.node(), transfer.key()));
+        bytesInFlight -= transfer.record().length;
+    }
+}

@@ -1,0 +1,130 @@
+package io.gramme.node.replication.handoff;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+
+/**
+ * Counts a shard's hints by target node and partition, so that delivery scans only partitions that have hints. Memory
+ * grows with targets times partitions and with the number of minutes in which hints were created, not with the number
+ * of hints. Confined to the shard's event loop.
+ */
+final class HintCounts {
+    private static final long MINUTE_MILLIS = 60_000;
+
+    private final TreeMap<Integer, Target> targets = new TreeMap<>();
+    private long pending;
+    private long bytes;
+
+    private static final class Target {
+        private final TreeMap<Integer, Part> partitions = new TreeMap<>();
+        private final TreeMap<Long, Minute> minutes = new TreeMap<>();
+        private long pending;
+        private long bytes;
+    }
+
+    /** The number of hints created within one minute, and the creation time of the first. */
+    private record Minute(long hints, long firstMillis) {}
+
+    /**
+     * The number of hints in one partition, and the earliest creation time since it was last empty. Delivery empties a
+     * partition before it continues, so this is almost always the oldest remaining hint.
+     */
+    private record Part(int hints, long oldestMillis) {
+        Part and(Part other) {
+            return new Part(hints + other.hints, Math.min(oldestMillis, other.oldestMillis));
+        }
+    }
+
+    /** The number of hints, each counted once. */
+    long pending() {
+        return pending;
+    }
+
+    /** Their payload bytes, each hint counted once. */
+    long bytes() {
+        return bytes;
+    }
+
+    /** The nodes with pending hints, ascending. A live view: do not iterate while hints change. */
+    NavigableSet<Integer> targets() {
+        return targets.navigableKeySet();
+    }
+
+    /** Returns the partitions with hints for a node, ordered by their oldest hint. */
+    int[] oldestFirst(int node) {
+        Target target = targets.get(node);
+        if (target == null) {
+            return new int[0];
+        }
+        return target.partitions.entrySet().stream()
+                .sorted(Comparator.comparingLong(each -> each.getValue().oldestMillis))
+                .mapToInt(Map.Entry::getKey)
+                .toArray();
+    }
+
+    /** Whether a partition has hints for a node. */
+    boolean keeps(int node, int partition) {
+        Target target = targets.get(node);
+        return target != null && target.partitions.containsKey(partition);
+    }
+
+    /**
+     * Returns the wall-clock creation time of a node's oldest hint, accurate to a minute, or {@code Long.MAX_VALUE} if
+     * it has none.
+     */
+    long oldestMillis(int node) {
+        Target target = targets.get(node);
+        return target == null ? Long.MAX_VALUE : target.minutes.firstEntry().getValue().firstMillis;
+    }
+
+    void add(int partition, HintDeliveryState terms, int payloadBytes) {
+        pending++;
+        bytes += payloadBytes;
+        long created = terms.createdMillis();
+        for (int node : terms.owners().toArray()) {
+            Target target = targets.computeIfAbsent(node, ignored -> new Target());
+            target.pending++;
+            target.bytes += payloadBytes;
+            target.partitions.merge(partition, new Part(1, created), Part::and);
+            target.minutes.merge(
+                    created / MINUTE_MILLIS,
+                    new Minute(1, created),
+                    (one, other) -> new Minute(one.hints + other.hints, Math.min(one.firstMillis, other.firstMillis)));
+        }
+    }
+
+    void remove(int partition, HintDeliveryState terms, int payloadBytes) {
+        pending--;
+        bytes -= payloadBytes;
+        for (int node : terms.owners().toArray()) {
+            Target target = targets.get(node);
+            if (target == null) {
+                continue;
+            }
+            target.pending--;
+            target.bytes -= payloadBytes;
+            target.partitions.computeIfPresent(
+                    partition, (ignored, part) -> part.hints == 1 ? null : new Part(part.hints - 1, part.oldestMillis));
+            target.minutes.computeIfPresent(
+                    terms.createdMillis() / MINUTE_MILLIS,
+                    (ignored, minute) -> minute.hints == 1 ? null : new Minute(minute.hints - 1, minute.firstMillis));
+            if (target.pending == 0) {
+                targets.remove(node);
+            }
+        }
+    }
+
+    /** Every target, by ascending node index. */
+    List<HintTarget> view(long nowMillis) {
+        List<HintTarget> view = new ArrayList<>();
+        targets.forEach((node, target) -> {
+            long age = Math.max(0, nowMillis - oldestMillis(node));
+            view.add(new HintTarget(node, target.pending, target.bytes, age / 1000));
+        });
+        return view;
+    }
+}

@@ -1,0 +1,362 @@
+package io.gramme.node.replication.handoff;
+
+import io.gramme.node.base.background.Background;
+import io.gramme.node.base.metrics.HandoffMetrics.Drop;
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.ClusterView.PeerView;
+import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.node.cluster.membership.Liveness;
+import io.gramme.node.cluster.transport.Failure;
+import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.Refusal;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
+import io.gramme.node.cluster.transport.ReplicaMessage.WriteAck;
+import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
+import io.gramme.node.cluster.transport.ReplicaMessage.WriteStatus;
+import io.gramme.node.cluster.transport.ReplicaSetVersion;
+import io.gramme.node.cluster.transport.Transport;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.Storage.Cursor;
+import io.gramme.node.store.storage.Storage.Durability;
+import io.gramme.ring.Key;
+import io.gramme.ring.Member;
+import io.gramme.ring.Ring;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delivers one shard's hints to their owners, or to the current owners if the ring has changed. Its timer runs only
+ * while there are hints. Confined to the shard's event loop.
+ *
+ * <p>Target nodes are served round-robin, two at a time. A node's turn visits the partitions with hints for it, oldest
+ * hint first, and ends after the last partition or at a failure; a back-off follows. Reordering and duplicates are
+ * harmless, because records are merged. An acknowledgement applies only to the version that was sent, not to a hint
+ * that has changed meanwhile.
+ */
+public final class HintDelivery {
+    static final long TICK_MILLIS = 200;
+    private static final int MAX_TURNS = 2;
+    private static final int MAX_LOOKED_AT = 256;
+    private static final int BUDGET_MILLIS = 5_000;
+    private static final long WELL_NANOS = 1_000_000_000L;
+    private static final long REST_NANOS = 1_000_000_000L;
+    /** The back-off for a node that acknowledges without an fsync although this node requires one. */
+    private static final long LONG_REST_NANOS = 10_000_000_000L;
+
+    /** The interval between scans of an unreachable node's hints for droppable ones. */
+    private static final long SWEEP_NANOS = 60_000_000_000L;
+
+    private static final int[] OWNER = {};
+
+    private final Hints hints;
+    private final Ports ports;
+    private final HandoffSettings settings;
+    private final TreeMap<Integer, DeliveryTarget> targets = new TreeMap<>();
+    private final DeliveryWindow window;
+    private boolean stopped;
+    private int lastTurn = -1;
+    private Timers.@Nullable Timer timer;
+
+    /**
+     * The dependencies of a shard's hint delivery. All are confined to the shard's event loop.
+     *
+     * @param holdsBack whether a partition's hints must wait because they may predate purges
+     */
+    public record Ports(
+            Clock clock,
+            Timers timers,
+            Transport transport,
+            ClusterViews views,
+            Background background,
+            IntPredicate holdsBack) {}
+
+    public HintDelivery(Hints hints, Ports ports, HandoffSettings settings) {
+        this.hints = hints;
+        this.ports = ports;
+        this.settings = settings;
+        this.window = new DeliveryWindow(ports.background(), this::deliverMore);
+    }
+
+    /** Starts delivery, which runs until the node stops. */
+    public void start() {
+        hints.onWork(this::wake);
+        ports.views().onChange((before, after) -> observe(after));
+        wake();
+    }
+
+    /** Stops delivery before the store closes. */
+    public void stop() {
+        stopped = true;
+    }
+
+    private void wake() {
+        if (!stopped && timer == null && hints.counts().pending() > 0) {
+            timer = ports.timers().schedule(TICK_MILLIS, this::tick);
+        }
+    }
+
+    private void tick() {
+        timer = null;
+        if (stopped) {
+            return;
+        }
+        for (int node : hints.counts().targets()) {
+            targets.computeIfAbsent(node, DeliveryTarget::new);
+        }
+        targets.keySet().removeIf(node -> !hints.counts().targets().contains(node));
+        observe(ports.views().current());
+        schedule();
+        deliverMore();
+        wake();
+    }
+
+    private void observe(ClusterView view) {
+        for (DeliveryTarget target : targets.values()) {
+            PeerView peer = view.peer(target.node);
+            boolean well = target.node == view.selfIndex() || (peer.liveness() == Liveness.ALIVE && peer.reachable());
+            target.seen(well, now());
+        }
+    }
+
+    private long now() {
+        return ports.clock().monotonicNanos();
+    }
+
+    private void schedule() {
+        int free = MAX_TURNS
+                - (int) targets.values().stream()
+                        .filter(target -> target.active)
+                        .count();
+        List<DeliveryTarget> order =
+                new ArrayList<>(targets.tailMap(lastTurn, false).values());
+        order.addAll(targets.headMap(lastTurn, true).values());
+        for (DeliveryTarget target : order) {
+            if (free > 0 && !target.active && !target.isResting(now())) {
+                target.active = true;
+                if (target.passOver) {
+                    target.passOver = false;
+                    target.begin(
+                            hints.counts().oldestFirst(target.node),
+                            hints.mayHaveDroppable(target.node),
+                            SWEEP_NANOS,
+                            now());
+                }
+                lastTurn = target.node;
+                free--;
+            }
+        }
+    }
+
+    private void deliverMore() {
+        ClusterView view = ports.views().current();
+        Ring ring = view.ring();
+        if (stopped || ring == null || view.selfIndex() == ClusterView.NOT_JOINED) {
+            return;
+        }
+        for (DeliveryTarget target : List.copyOf(targets.values())) {
+            int looked = 0;
+            while (target.active && looked < MAX_LOOKED_AT && window.hasRoom(1)) {
+                looked += 1 + deliverNext(ring, target);
+            }
+        }
+    }
+
+    /** Continues a node's pass and returns the number of hints visited. */
+    private int deliverNext(Ring ring, DeliveryTarget target) {
+        int partition = target.partition();
+        if (partition < 0) {
+            target.passOver = true;
+            target.rest(now() + REST_NANOS);
+            return 0;
+        }
+        if (!hints.counts().keeps(target.node, partition) || ports.holdsBack().test(partition)) {
+            target.nextPartition();
+            return 0;
+        }
+        boolean owns = ring.isOwnerOrTarget(partition, target.node);
+        if (owns && !target.sweeps && !target.isWellFor(WELL_NANOS, now())) {
+            target.nextPartition();
+            return 0;
+        }
+        List<Key> keys = nextKeys(target);
+        if (keys.isEmpty()) {
+            target.nextPartition();
+        }
+        for (Key key : keys) {
+            if (!target.active || !window.hasRoom(sizeOf(key))) {
+                return keys.size();
+            }
+            target.after = key;
+            handle(ring, target, key);
+        }
+        return keys.size();
+    }
+
+    private long sizeOf(Key key) {
+        return hints.storage().header(Space.HINT, key) instanceof Storage.HeaderFound found ? found.payloadBytes() : 0;
+    }
+
+    private List<Key> nextKeys(DeliveryTarget target) {
+        List<Key> keys = new ArrayList<>();
+        try (Cursor cursor = hints.storage().scan(Space.HINT, target.partition(), target.after)) {
+            while (keys.size() < DeliveryWindow.MAX_IN_FLIGHT && cursor.next()) {
+                keys.add(cursor.key());
+            }
+        }
+        return keys;
+    }
+
+    private void handle(Ring ring, DeliveryTarget target, Key key) {
+        Hints.Current hint = hints.current(key);
+        if (hint == null || !hint.hint().terms().owners().contains(target.node)) {
+            return;
+        }
+        int partition = target.partition();
+        HintDeliveryState terms = hint.hint().terms();
+        Drop drop = hints.wouldDrop(terms);
+        if (drop != null && HintRecipients.isCovered(ring, partition, terms)) {
+            hints.drop(drop, key, partition, hint);
+        } else if (!ring.isOwnerOrTarget(partition, target.node) || target.isWellFor(WELL_NANOS, now())) {
+            deliver(ring, target, key, hint);
+        }
+    }
+
+    private void deliver(Ring ring, DeliveryTarget target, Key key, Hints.Current hint) {
+        int partition = target.partition();
+        HintDeliveryState terms = hint.hint().terms();
+        NodeSet recipients = HintRecipients.of(ring, partition, terms);
+        if (recipients.isEmpty()) {
+            hints.removeDelivered(key, partition, hint);
+        } else if (!recipients.equals(terms.owners())
+                && !hints.amend(key, partition, hint, terms.keptFor(recipients))) {
+            target.rest(now() + REST_NANOS);
+        } else if (recipients.contains(target.node)) {
+            send(ring, target, new HintTransfer(target.node, partition, key, encode(hint)));
+        }
+    }
+
+    private static byte[] encode(Hints.Current hint) {
+        return RecordCodec.encode(hint.stored().record());
+    }
+
+    private void send(Ring ring, DeliveryTarget target, HintTransfer transfer) {
+        Member member = ring.member(transfer.node());
+        if (member == null || !window.begin(transfer)) {
+            return;
+        }
+        if (transfer.node() == ports.views().current().selfIndex()) {
+            deliverHere(target, transfer);
+            return;
+        }
+        ReplicaWrite write = new ReplicaWrite(
+                transfer.partition(),
+                ReplicaSetVersion.of(ring, transfer.partition()),
+                WriteKind.HINT_DELIVERY,
+                OWNER,
+                0,
+                false,
+                transfer.key(),
+                transfer.record());
+        ports.transport().request(member.id(), write, BUDGET_MILLIS, outcome -> {
+            window.complete(transfer);
+            onOutcome(target, member, transfer, outcome);
+            deliverMore();
+        });
+    }
+
+    /** Merges a hint into the local record, because this node now owns the partition. */
+    private void deliverHere(DeliveryTarget target, HintTransfer transfer) {
+        try {
+            RecordStore.Received received = hints.records()
+                    .receive(
+                            Storage.WriteKind.RELIEF,
+                            Space.LIVE,
+                            transfer.key(),
+                            RecordCodec.decode(transfer.record()),
+                            durability -> {
+                                onStoredHere(target, transfer, durability);
+                                deliverMore();
+                            });
+            if (received instanceof RecordStore.AlreadyHeld held) {
+                Durability reached = held.durability();
+                if (reached != null) {
+                    onStoredHere(target, transfer, reached);
+                }
+            } else if (received instanceof RecordStore.Dead) {
+                onStoredHere(target, transfer, Durability.DURABLE);
+            } else if (!(received instanceof RecordStore.Merged)) {
+                window.complete(transfer);
+                target.rest(now() + REST_NANOS);
+            }
+        } catch (MalformedRecordException malformed) {
+            throw new IllegalStateException("cannot decode a record that was just encoded", malformed);
+        }
+    }
+
+    private void onStoredHere(DeliveryTarget target, HintTransfer transfer, Durability durability) {
+        window.complete(transfer);
+        onAck(target, transfer, new WriteAck(WriteStatus.STORED, durability.isDurable()));
+    }
+
+    private void onOutcome(DeliveryTarget target, Member member, HintTransfer transfer, Outcome outcome) {
+        if (outcome instanceof WriteAck ack) {
+            ports.views().peerOutcome(member.id(), true);
+            onAck(target, transfer, ack);
+            return;
+        }
+        if (outcome instanceof Failure.Refused refused) {
+            ports.views().peerOutcome(member.id(), true);
+            if (refused.refusal() instanceof Refusal.StaleRing stale) {
+                ports.views().wantRing(stale.epoch(), member.id());
+            }
+        } else if (!(outcome instanceof Failure.Overloaded)) {
+            ports.views().peerOutcome(member.id(), false);
+        }
+        target.rest(now() + REST_NANOS);
+    }
+
+    private void onAck(DeliveryTarget target, HintTransfer transfer, WriteAck ack) {
+        if (ack.status().isStored()) {
+            if (ack.durable() || !settings.needsDurable()) {
+                removeRecipient(transfer);
+            } else {
+                target.rest(now() + LONG_REST_NANOS);
+            }
+            return;
+        }
+        switch (ack.status()) {
+            case UNREADABLE, TOO_LARGE, MARK_REFUSED -> {
+                // The failure affects only this record; the next pass retries it.
+            }
+            default -> target.rest(now() + REST_NANOS);
+        }
+    }
+
+    /** Removes an acknowledging node from the hint, unless the hint's record has changed since it was sent. */
+    private void removeRecipient(HintTransfer transfer) {
+        Hints.Current hint = hints.current(transfer.key());
+        if (hint == null || !hint.hint().terms().owners().contains(transfer.node())) {
+            return;
+        }
+        if (!Arrays.equals(encode(hint), transfer.record())) {
+            return;
+        }
+        HintDeliveryState terms = hint.hint().terms();
+        NodeSet left = terms.owners().without(NodeSet.of(transfer.node()));
+        if (left.isEmpty()) {
+            hints.removeDelivered(transfer.key(), transfer.partition(), hint);
+        } else {
+            hints.amend(transfer.key(), transfer.partition(), hint, terms.acknowledgedBy(transfer.node()));
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.gramme.node.replication.handoff;
+
+import io.gramme.node.replication.coordinator.shard.HintStore;
+import io.gramme.node.replication.coordinator.shard.HintStore.Obligation;
+import io.gramme.node.store.causality.ByteSink;
+import io.gramme.node.store.causality.ByteSource;
+import io.gramme.node.store.causality.MalformedRecordException;
+
+/**
+ * A hint's delivery state and age.
+ *
+ * @param owners the nodes that still need the record; not empty, at most {@link HintStore#MAX_OWNERS}
+ * @param acknowledged the nodes that acknowledged exactly this record from this node; disjoint from {@code owners}.
+ *     Nodes that received it from the coordinator are not known here
+ * @param needed the highest W among the hint's writes, 0 if unknown
+ * @param createdMillis the wall-clock time of the oldest obligation
+ */
+record HintDeliveryState(NodeSet owners, NodeSet acknowledged, int needed, long createdMillis) {
+    /** The maximum size of the encoding, in bytes. */
+    static final int MAX_BYTES = 32 + 2 * 2 * HintStore.MAX_OWNERS;
+
+    HintDeliveryState {
+        if (owners.isEmpty() || owners.size() > HintStore.MAX_OWNERS || acknowledged.size() > HintStore.MAX_OWNERS) {
+            throw new IllegalArgumentException(
+                    "invalid hint terms: owners " + owners + ", acknowledged by " + acknowledged);
+        }
+        if (acknowledged.without(owners).size() < acknowledged.size()) {
+            throw new IllegalArgumentException(
+                    "hint owners " + owners + " overlap with those that acknowledged: " + acknowledged);
+        }
+        if (needed < 0 || needed > HintStore.MAX_OWNERS || createdMillis < 0) {
+            throw new IllegalArgumentException("W " + needed + ", created at " + createdMillis);
+        }
+    }
+
+    static HintDeliveryState of(Obligation obligation, long nowMillis) {
+        return new HintDeliveryState(NodeSet.of(obligation.owners()), NodeSet.EMPTY, obligation.needed(), nowMillis);
+    }
+
+    /** Adds owners for the same record. */
+    HintDeliveryState joined(Obligation obligation) {
+        NodeSet more = NodeSet.of(obligation.owners());
+        return new HintDeliveryState(
+                owners.with(more), acknowledged.without(more), Math.max(needed, obligation.needed()), createdMillis);
+    }
+
+    /** Adds owners for a changed record. Acknowledgements of the old record are discarded. */
+    HintDeliveryState changed(Obligation obligation) {
+        HintDeliveryState joined = joined(obligation);
+        return new HintDeliveryState(joined.owners, NodeSet.EMPTY, joined.needed, createdMillis);
+    }
+
+    HintDeliveryState keptFor(NodeSet newOwners) {
+        return new HintDeliveryState(newOwners, acknowledged.without(newOwners), needed, createdMillis);
+    }
+
+    /** Records the acknowledgement of one of several owners. */
+    HintDeliveryState acknowledgedBy(int node) {
+        NodeSet one = NodeSet.of(node);
+        NodeSet known = acknowledged.size() < HintStore.MAX_OWNERS ? acknowledged.with(one) : acknowledged;
+        return new HintDeliveryState(owners.without(one), known, needed, createdMillis);
+    }
+
+    void write(ByteSink sink) {
+        sink.varint(createdMillis);
+        sink.varint(needed);
+        owners.write(sink);
+        acknowledged.write(sink);
+    }
+
+    static HintDeliveryState read(ByteSource source) throws MalformedRecordException {
+        long created = source.varint(Long.MAX_VALUE);
+        int needed = (int) source.varint(HintStore.MAX_OWNERS);
+        NodeSet owners = NodeSet.read(source, HintStore.MAX_OWNERS);
+        NodeSet acknowledged = NodeSet.read(source, HintStore.MAX_OWNERS);
+        if (owners.isEmpty() || acknowledged.without(owners).size() < acknowledged.size()) {
+            throw new MalformedRecordException(
+                    "invalid hint terms: owners " + owners + ", acknowledged by " + acknowledged);
+        }
+        return new HintDeliveryState(owners, acknowledged, needed, created);
+    }
+}

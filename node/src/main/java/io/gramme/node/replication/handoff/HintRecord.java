@@ -1,0 +1,62 @@
+package io.gramme.node.replication.handoff;
+
+import io.gramme.node.store.causality.ByteSink;
+import io.gramme.node.store.causality.ByteSource;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.causality.StoredRecord;
+
+/**
+ * A stored hint: its terms, then the record in {@link RecordCodec}'s stored form, including the actor marker.
+ * The encoding is canonical, and its first byte is the format version.
+ *
+ * <pre>
+ * hint  = 1 | created needed | nodes of owners | nodes that acknowledged | stored record, to the end
+ * nodes = n [first (gap - 1)*]
+ * </pre>
+ *
+ * @param stored the record's stored form; must not be modified
+ */
+record HintRecord(HintDeliveryState terms, byte[] stored) {
+    private static final int VERSION = 1;
+
+    byte[] encode() {
+        ByteSink sink = new ByteSink(HintDeliveryState.MAX_BYTES + stored.length);
+        sink.raw(VERSION);
+        terms.write(sink);
+        sink.slice(stored, 0, stored.length);
+        return sink.toByteArray();
+    }
+
+    /**
+     * @throws MalformedRecordException if the encoding is not canonical; the record itself is checked by
+     *     {@link #record}
+     */
+    static HintRecord decode(byte[] payload) throws MalformedRecordException {
+        ByteSource source = begin(payload);
+        HintDeliveryState terms = HintDeliveryState.read(source);
+        return new HintRecord(terms, source.slice(source.remaining()).toByteArray());
+    }
+
+    /** Decodes only the terms, which is all that a scan needs. */
+    static HintDeliveryState termsOf(byte[] payload) throws MalformedRecordException {
+        return HintDeliveryState.read(begin(payload));
+    }
+
+    private static ByteSource begin(byte[] payload) throws MalformedRecordException {
+        ByteSource source = new ByteSource(payload, 0);
+        int version = source.raw();
+        if (version != VERSION) {
+            throw new MalformedRecordException("unsupported hint version " + version);
+        }
+        return source;
+    }
+
+    StoredRecord record() throws MalformedRecordException {
+        return RecordCodec.decodeStored(stored);
+    }
+
+    HintRecord with(HintDeliveryState newTerms) {
+        return new HintRecord(newTerms, stored);
+    }
+}

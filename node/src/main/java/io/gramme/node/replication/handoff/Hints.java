@@ -1,0 +1,366 @@
+package io.gramme.node.replication.handoff;
+
+import io.gramme.node.base.metrics.HandoffMetrics;
+import io.gramme.node.base.metrics.HandoffMetrics.Drop;
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.replication.coordinator.shard.HintStore;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.Storage.Cursor;
+import io.gramme.node.store.storage.Storage.Entry;
+import io.gramme.node.store.storage.Storage.Found;
+import io.gramme.node.store.storage.Storage.OnDurable;
+import io.gramme.node.store.storage.Storage.ReadOutcome;
+import io.gramme.node.store.storage.Storage.Reservation;
+import io.gramme.node.store.storage.Storage.ReserveOutcome;
+import io.gramme.node.store.storage.Storage.Unreadable;
+import io.gramme.node.store.storage.Storage.WriteKind;
+import io.gramme.ring.Key;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores one shard's hints in {@code Space.HINT}. When full, it rejects new hints, counts the rejection and marks the
+ * partition for repair; it never drops a hint that may be the last copy. Hints are counted in memory per partition, on
+ * first access or shortly after {@link #start}. Confined to the shard's event loop.
+ *
+ * <p>This store does not know which owners received a write from its coordinator. An expired hint, or any hint once the
+ * store is 90% full, is therefore dropped only if the acknowledgements that this node received satisfy its W and form a
+ * majority of the replica set. {@link HintDelivery} finds such hints; all others stay until they are delivered.
+ */
+public final class Hints implements HintStore {
+    private static final OnDurable NOBODY_WAITS = durability -> {};
+
+    private final Ports ports;
+    private final HandoffSettings settings;
+    private final int[] partitions;
+    private final BitSet counted = new BitSet();
+    private final HintCounts counts = new HintCounts();
+    private RecordStore records;
+    private Runnable onWork = () -> {};
+
+    /** The dependencies of a shard's hints. All are confined to the shard's event loop. */
+    public record Ports(Clock clock, Timers timers, HandoffMetrics metrics, DuePartitions due) {}
+
+    /**
+     * @param records the shard's records, whose storage also holds the hints
+     * @param partitions this shard's partitions, ascending
+     */
+    public Hints(RecordStore records, Ports ports, HandoffSettings settings, int[] partitions) {
+        this.records = records;
+        this.ports = ports;
+        this.settings = settings;
+        this.partitions = partitions.clone();
+    }
+
+    /** Starts counting the hints left by the previous process, one partition per event loop task. */
+    public void start() {
+        countFrom(0);
+    }
+
+    /** Switches to a new node identity. The underlying storage is unchanged. */
+    public void actAs(RecordStore newRecords) {
+        records = newRecords;
+    }
+
+    /** Returns the hint counts by ascending node index. Incomplete until the initial count has finished. */
+    public List<HintTarget> view() {
+        return counts.view(ports.clock().wallMillis());
+    }
+
+    private void countFrom(int next) {
+        if (next < partitions.length) {
+            ensureCounted(partitions[next]);
+            ports.timers().schedule(0, () -> countFrom(next + 1));
+        }
+    }
+
+    private void ensureCounted(int partition) {
+        if (counted.get(partition)) {
+            return;
+        }
+        counted.set(partition);
+        long pendingBefore = counts.pending();
+        long bytesBefore = counts.bytes();
+        try (Cursor cursor = storage().scan(Space.HINT, partition, null)) {
+            while (cursor.next()) {
+                count(partition, cursor.read());
+            }
+            if (cursor.interruption() != null) {
+                ports.due().markDue(partition);
+            }
+        }
+        if (counts.pending() > pendingBefore) {
+            ports.metrics().stored(counts.pending() - pendingBefore, counts.bytes() - bytesBefore);
+            onWork.run();
+        }
+    }
+
+    private void count(int partition, ReadOutcome outcome) {
+        try {
+            if (outcome instanceof Found found) {
+                byte[] payload = found.entry().payload();
+                counts.add(partition, HintRecord.termsOf(payload), payload.length);
+                return;
+            }
+        } catch (MalformedRecordException malformed) {
+            // Treated like a corrupt frame: the hint stays, and the partition is marked for repair.
+        }
+        ports.due().markDue(partition);
+    }
+
+    /** A hint as currently stored. */
+    record Current(HintRecord hint, StoredRecord stored, Entry entry) {
+        int bytes() {
+            return entry.payload().length;
+        }
+    }
+
+    /** Extracts the stored record from a hint's payload, without its terms. */
+    public static StoredRecord recordOf(byte[] payload) throws MalformedRecordException {
+        return HintRecord.decode(payload).record();
+    }
+
+    private sealed interface Look {}
+
+    private record There(Current current) implements Look {}
+
+    private record NotThere(@Nullable String damage) implements Look {}
+
+    private Look look(Key key) {
+        ReadOutcome outcome = storage().read(Space.HINT, key);
+        if (outcome instanceof Unreadable unreadable) {
+            return new NotThere(unreadable.reason());
+        }
+        if (!(outcome instanceof Found found)) {
+            return new NotThere(null);
+        }
+        try {
+            HintRecord hint = HintRecord.decode(found.entry().payload());
+            return new There(new Current(hint, hint.record(), found.entry()));
+        } catch (MalformedRecordException malformed) {
+            return new NotThere("cannot decode the hint: " + malformed.getMessage());
+        }
+    }
+
+    /** Returns a key's hint, or {@code null} if it is missing or unreadable. */
+    @Nullable
+    Current current(Key key) {
+        return look(key) instanceof There there ? there.current : null;
+    }
+
+    @Override
+    public Lookup lookup(Key key) {
+        Look look = look(key);
+        if (look instanceof There there) {
+            return new Held(
+                    there.current.stored, there.current.hint.terms().owners().toArray());
+        }
+        String damage = ((NotThere) look).damage;
+        return damage == null ? Missing.MISSING : new Broken(damage);
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // receive returns the same instance if nothing changed
+    public Outcome keep(Key key, KeyRecord incoming, Obligation obligation, OnDurable onDurable) {
+        ensureCounted(obligation.partition());
+        Look look = look(key);
+        if (look instanceof NotThere missing && missing.damage != null) {
+            return new NotReadable(missing.damage);
+        }
+        Current before = look instanceof There there ? there.current : null;
+        if (before == null) {
+            HintDeliveryState terms =
+                    HintDeliveryState.of(obligation, ports.clock().wallMillis());
+            return put(key, obligation, new Next(null, terms, StoredRecord.unmarked(incoming)), onDurable);
+        }
+        HintDeliveryState terms = before.hint.terms();
+        if (tooMany(terms, obligation)) {
+            return full(obligation.partition());
+        }
+        StoredRecord merged = before.stored.receive(incoming, records.identity());
+        boolean sameRecord = merged == before.stored;
+        HintDeliveryState next = sameRecord ? terms.joined(obligation) : terms.changed(obligation);
+        if (sameRecord && next.equals(terms)) {
+            return new Kept(storage().settled(Space.HINT, key, onDurable));
+        }
+        return put(key, obligation, new Next(before, next, merged), onDurable);
+    }
+
+    private static boolean tooMany(HintDeliveryState terms, Obligation obligation) {
+        return terms.owners().with(obligation.owners()).size() > MAX_OWNERS;
+    }
+
+    private record Next(@Nullable Current before, HintDeliveryState terms, StoredRecord stored) {}
+
+    private Outcome put(Key key, Obligation obligation, Next next, OnDurable onDurable) {
+        Entry entry = entryOf(next.terms, next.stored);
+        int growth = entry.payload().length - (next.before == null ? 0 : next.before.bytes());
+        if (growth > 0 && counts.bytes() + growth > settings.maxBytes()) {
+            return full(obligation.partition());
+        }
+        WriteKind kind = next.stored.record().holdsOnlyTombstones() ? WriteKind.RELIEF : WriteKind.ORDINARY;
+        ReserveOutcome room = storage().reserve(kind, entry.payload().length);
+        if (room instanceof Storage.Refused refused) {
+            return new NoRoom(refused.reason());
+        }
+        Reservation granted = ((Storage.Reserved) room).reservation();
+        write(granted, key, obligation.partition(), new Change(next.before, next.terms, entry), onDurable);
+        return new Kept(null);
+    }
+
+    private Full full(int partition) {
+        ports.metrics().refused();
+        ports.due().markDue(partition);
+        return Full.FULL;
+    }
+
+    private Entry entryOf(HintDeliveryState terms, StoredRecord stored) {
+        Entry entry = records.entryOf(stored);
+        return new Entry(entry.header(), new HintRecord(terms, entry.payload()).encode());
+    }
+
+    private record Change(@Nullable Current before, HintDeliveryState terms, Entry entry) {}
+
+    private void write(Reservation room, Key key, int partition, Change change, OnDurable onDurable) {
+        int bytes = change.entry.payload().length;
+        Current before = change.before;
+        if (before == null) {
+            ports.metrics().stored(1, bytes);
+        } else {
+            counts.remove(partition, before.hint.terms(), before.bytes());
+            ports.metrics().stored(0, bytes - before.bytes());
+        }
+        counts.add(partition, change.terms, bytes);
+        storage().write(room, Space.HINT, key, change.entry, onDurable);
+        onWork.run();
+    }
+
+    @Override
+    public Room reserve(int recordBytes) {
+        if (counts.bytes() + recordBytes > settings.maxBytes()) {
+            ports.metrics().refused();
+            return Full.FULL;
+        }
+        int bytes = (int) Math.min(Integer.MAX_VALUE, (long) recordBytes + HintDeliveryState.MAX_BYTES);
+        ReserveOutcome room = storage().reserve(WriteKind.ORDINARY, bytes);
+        return room instanceof Storage.Reserved reserved
+                ? new Reserved(reserved.reservation())
+                : new NoRoom(((Storage.Refused) room).reason());
+    }
+
+    @Override
+    public void release(Reservation room) {
+        storage().release(room);
+    }
+
+    @Override
+    public void store(Reservation room, Key key, StoredRecord coordinated, Obligation obligation, OnDurable onDurable) {
+        ensureCounted(obligation.partition());
+        Current before = current(key);
+        HintDeliveryState terms;
+        if (before == null) {
+            terms = HintDeliveryState.of(obligation, ports.clock().wallMillis());
+        } else if (tooMany(before.hint.terms(), obligation)) {
+            // Drop the owners of old rings: a fallback coordinates for all current owners, which replace them.
+            terms = before.hint.terms().keptFor(NodeSet.of(obligation.owners())).changed(obligation);
+        } else {
+            terms = before.hint.terms().changed(obligation);
+        }
+        Entry entry = entryOf(terms, coordinated);
+        write(room, key, obligation.partition(), new Change(before, terms, entry), onDurable);
+    }
+
+    /** Sets the listener that is called whenever there are new hints to deliver. Call once. */
+    void onWork(Runnable listener) {
+        onWork = listener;
+    }
+
+    HintCounts counts() {
+        return counts;
+    }
+
+    RecordStore records() {
+        return records;
+    }
+
+    Storage storage() {
+        return records.storage();
+    }
+
+    /**
+     * Replaces the terms of a hint that {@link #current} returned in the same event loop task. Returns {@code false} if
+     * the disk has no space.
+     */
+    boolean amend(Key key, int partition, Current before, HintDeliveryState terms) {
+        byte[] payload = before.hint.with(terms).encode();
+        ReserveOutcome room = storage().reserve(WriteKind.RELIEF, payload.length);
+        if (!(room instanceof Storage.Reserved reserved)) {
+            return false;
+        }
+        Entry entry = new Entry(before.entry.header(), payload);
+        write(reserved.reservation(), key, partition, new Change(before, terms, entry), NOBODY_WAITS);
+        return true;
+    }
+
+    /** Removes a hint that all owners acknowledged. */
+    void removeDelivered(Key key, int partition, Current before) {
+        if (remove(key, partition, before)) {
+            ports.metrics().replayed(1, before.bytes());
+        }
+    }
+
+    /** Drops a hint whose record is on W owners. Anti-entropy repairs the remaining owners. */
+    void drop(Drop reason, Key key, int partition, Current before) {
+        if (remove(key, partition, before)) {
+            ports.metrics().dropped(reason, 1, before.bytes());
+            ports.due().markDue(partition);
+        }
+    }
+
+    /** Removes a hint that was quarantined. Returns {@code false} if the disk currently has no space. */
+    public boolean putAside(int partition, Key key) {
+        Current now = current(key);
+        ensureCounted(partition);
+        return now == null || remove(key, partition, now);
+    }
+
+    private boolean remove(Key key, int partition, Current before) {
+        ReserveOutcome room = storage().reserve(WriteKind.RELIEF, 0);
+        if (!(room instanceof Storage.Reserved reserved)) {
+            return false;
+        }
+        counts.remove(partition, before.hint.terms(), before.bytes());
+        storage().remove(reserved.reservation(), Space.HINT, key, NOBODY_WAITS);
+        return true;
+    }
+
+    /** Returns the reason to drop a hint once its record is on W owners, or {@code null} if there is none. */
+    @Nullable
+    Drop wouldDrop(HintDeliveryState terms) {
+        if (isPastAge(terms.createdMillis())) {
+            return Drop.AGE;
+        }
+        return isCrowded() ? Drop.ROOM : null;
+    }
+
+    /** Whether {@link #wouldDrop} may return a reason for any of this node's hints. */
+    boolean mayHaveDroppable(int node) {
+        return isCrowded() || isPastAge(counts.oldestMillis(node));
+    }
+
+    private boolean isPastAge(long createdMillis) {
+        return ports.clock().wallMillis() - createdMillis > settings.maxAgeMillis();
+    }
+
+    /** Whether the store is 90% full, so that space is freed before hints have to be rejected. */
+    private boolean isCrowded() {
+        return counts.bytes() > settings.maxBytes() - settings.maxBytes() / 10;
+    }
+}

@@ -1,0 +1,178 @@
+package io.gramme.node.replication.purge;
+
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.LedgerEntry;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.storage.Header;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.RecordStore.LedgerLookup;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.Storage.Cursor;
+import io.gramme.node.store.storage.Storage.Entry;
+import io.gramme.node.store.storage.Storage.HeaderFound;
+import io.gramme.node.store.storage.Storage.OnDurable;
+import io.gramme.node.store.storage.Storage.Reservation;
+import io.gramme.node.store.storage.Storage.Reserved;
+import io.gramme.node.store.storage.Storage.WriteKind;
+import io.gramme.ring.Key;
+import io.gramme.ring.Partitions;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The purge ledger of one shard: it lists purged keys so that an old copy cannot resurrect them. It is stored durably
+ * in {@code Space.LEDGER}, with one entry per key, and every merge consults it. An entry's index header holds the
+ * version hash and newest timestamp of the purged record and the entry's expiry, so only a hit reads the log. For a
+ * partition without entries, a lookup is a bit test.
+ *
+ * <p>An unreadable entry is treated as missing: the storage layer has reported it, and the partition is repaired from
+ * owners whose ledgers are readable. Confined to the shard's event loop.
+ */
+public final class PurgeLedger implements LedgerLookup {
+    private static final int MARKER_BYTES = 20;
+
+    private final Storage storage;
+    private final Partitions partitions;
+    private final Clock clock;
+    private final long keepMillis;
+    private final BitSet known = new BitSet();
+    private final BitSet some = new BitSet();
+
+    /** @param keepMillis the minimum retention of an entry */
+    public PurgeLedger(Storage storage, Partitions partitions, Clock clock, long keepMillis) {
+        this.storage = storage;
+        this.partitions = partitions;
+        this.clock = clock;
+        this.keepMillis = keepMillis;
+    }
+
+    @Override
+    public @Nullable LedgerEntry entry(Key key) {
+        if (isEmpty(partitions.of(key.hash())) || !(storage.header(Space.LEDGER, key) instanceof HeaderFound)) {
+            return null;
+        }
+        try {
+            return storage.read(Space.LEDGER, key) instanceof Storage.Found found
+                    ? PurgeLedgerCodec.decode(found.entry().payload())
+                    : null;
+        } catch (MalformedRecordException malformed) {
+            return null;
+        }
+    }
+
+    /** Whether the key's last purge removed exactly this version. */
+    boolean lists(Key key, long versionHash) {
+        return !isEmpty(partitions.of(key.hash()))
+                && storage.header(Space.LEDGER, key) instanceof HeaderFound found
+                && found.header().versionHash() == versionHash;
+    }
+
+    /** Whether a partition has no entries. */
+    boolean isEmpty(int partition) {
+        if (!known.get(partition)) {
+            known.set(partition);
+            try (Cursor cursor = storage.scan(Space.LEDGER, partition, null)) {
+                some.set(partition, cursor.next() || cursor.interruption() != null);
+            }
+        }
+        return !some.get(partition);
+    }
+
+    /** Builds the stored form of an entry, merged with the key's existing entry. */
+    Entry entryOf(Key key, LedgerEntry newer, long versionHash) {
+        LedgerEntry older = entry(key);
+        LedgerEntry both = older == null ? newer : newer.after(older);
+        long goes = PurgeRules.after(clock.wallMillis(), keepMillis);
+        return new Entry(new Header(versionHash, 0, both.context().hlc(), goes), PurgeLedgerCodec.encode(both));
+    }
+
+    /** Stores an entry from {@link #entryOf} and consumes the reservation. */
+    void store(Reservation room, Key key, Entry entry, OnDurable onDurable) {
+        int partition = partitions.of(key.hash());
+        known.set(partition);
+        some.set(partition);
+        storage.write(room, Space.LEDGER, key, entry, onDurable);
+    }
+
+    /**
+     * Adopts an entry from another owner's ledger during a transfer, and applies it to the local record.
+     *
+     * @param payload the entry as the other ledger stores it
+     * @return {@code false} if the payload is malformed or the disk currently has no space
+     */
+    public boolean adopt(RecordStore records, Key key, long versionHash, byte[] payload) {
+        LedgerEntry theirs;
+        try {
+            theirs = PurgeLedgerCodec.decode(payload);
+        } catch (MalformedRecordException malformed) {
+            return false;
+        }
+        Entry entry = entryOf(key, theirs, versionHash);
+        if (!(storage.reserve(WriteKind.RELIEF, entry.payload().length) instanceof Reserved room)) {
+            return false;
+        }
+        store(room.reservation(), key, entry, durability -> {});
+        return meet(records, key, theirs);
+    }
+
+    private boolean meet(RecordStore records, Key key, LedgerEntry entry) {
+        if (!(records.lookup(Space.LIVE, key) instanceof RecordStore.Held held)) {
+            return true;
+        }
+        KeyRecord local = held.stored().record();
+        KeyRecord merged = entry.merge(local, entry.asRecord());
+        if (merged != null && merged.sameVersions(local)) {
+            return true;
+        }
+        int bytes =
+                merged == null ? 0 : (int) Math.min(Integer.MAX_VALUE, RecordCodec.sizeBound(merged) + MARKER_BYTES);
+        if (!(storage.reserve(WriteKind.RELIEF, bytes) instanceof Reserved room)) {
+            return false;
+        }
+        if (merged == null) {
+            storage.remove(room.reservation(), Space.LIVE, key, durability -> {});
+        } else {
+            records.store(room.reservation(), Space.LIVE, key, StoredRecord.unmarked(merged), durability -> {});
+        }
+        return true;
+    }
+
+    /** An entry whose retention has ended. */
+    record Expired(Key key, long hlc) {}
+
+    /** Returns the first expired entries of a partition, in key order. */
+    List<Expired> expired(int partition, int most) {
+        List<Expired> expired = new ArrayList<>();
+        if (isEmpty(partition)) {
+            return expired;
+        }
+        long now = clock.wallMillis();
+        try (Cursor cursor = storage.scan(Space.LEDGER, partition, null)) {
+            while (expired.size() < most && cursor.next()) {
+                if (cursor.header().expiryMillis() <= now) {
+                    expired.add(new Expired(cursor.key(), cursor.header().hlc()));
+                }
+            }
+        }
+        return expired;
+    }
+
+    /** Removes the given entries, except those that were renewed meanwhile. */
+    void forget(int partition, List<Expired> entries) {
+        long now = clock.wallMillis();
+        for (Expired entry : entries) {
+            boolean over = storage.header(Space.LEDGER, entry.key()) instanceof HeaderFound found
+                    && found.header().expiryMillis() <= now;
+            if (over && storage.reserve(WriteKind.RELIEF, 0) instanceof Reserved room) {
+                storage.remove(room.reservation(), Space.LEDGER, entry.key(), durability -> {});
+            }
+        }
+        known.clear(partition);
+    }
+}

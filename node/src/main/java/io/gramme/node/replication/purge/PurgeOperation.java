@@ -1,0 +1,98 @@
+package io.gramme.node.replication.purge;
+
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.transport.PurgeMessage.HoldingsReport;
+import io.gramme.node.cluster.transport.PurgeMessage.HoldingsRequest;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeApply;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeHoldings;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgePrepare;
+import io.gramme.node.cluster.transport.Reply;
+import io.gramme.node.replication.purge.PurgeEffect.Apply;
+import io.gramme.node.replication.purge.PurgeEffect.AskHoldings;
+import io.gramme.node.replication.purge.PurgeEffect.Finish;
+import io.gramme.node.replication.purge.PurgeEffect.Prepare;
+import io.gramme.node.replication.purge.PurgeRound.Parties;
+import io.gramme.ring.Member;
+import io.gramme.ring.Ring;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs one {@link PurgeRound} with the ring version known at its start. If a newer ring changes the partition
+ * meanwhile, the owners reject its requests. It ends within three request timeouts. Confined to the shard's event loop.
+ */
+final class PurgeOperation {
+    private final PurgePeers peers;
+    private final Ring ring;
+    private final int partition;
+    private final PurgeRound round;
+    private final Consumer<PurgeResult> onResult;
+    private final Deque<PurgeEffect> effects = new ArrayDeque<>();
+    private boolean applying;
+
+    private PurgeOperation(PurgePeers peers, Ring ring, Job job, Consumer<PurgeResult> onResult) {
+        this.peers = peers;
+        this.ring = ring;
+        this.partition = job.partition;
+        this.onResult = onResult;
+        this.round =
+                new PurgeRound(new Parties(job.self, ring.current(job.partition).toArray(), members(ring)), job.items);
+    }
+
+    /** The items to purge. */
+    record Job(int self, int partition, List<PurgeItem> items) {}
+
+    /** Returns every member of a ring, including dead ones. */
+    static int[] members(Ring ring) {
+        return ring.members().all().stream().mapToInt(Member::index).toArray();
+    }
+
+    /** @param onResult called once, possibly within this call */
+    static void start(PurgePeers peers, ClusterView view, Job job, Consumer<PurgeResult> onResult) {
+        Ring ring = view.ring();
+        if (ring != null) {
+            PurgeOperation operation = new PurgeOperation(peers, ring, job, onResult);
+            operation.apply(operation.round.start());
+        }
+    }
+
+    /** Applies effects through a queue, because this node responds synchronously and earlier effects must go first. */
+    private void apply(List<PurgeEffect> more) {
+        effects.addAll(more);
+        if (applying) {
+            return;
+        }
+        applying = true;
+        for (PurgeEffect effect = effects.poll(); effect != null; effect = effects.poll()) {
+            apply(effect);
+        }
+        applying = false;
+    }
+
+    private void apply(PurgeEffect effect) {
+        if (effect instanceof Prepare prepare) {
+            PurgePrepare message = new PurgePrepare(partition, ring.epoch(), prepare.items());
+            peers.ask(ring, prepare.node(), message, reply -> onOwner(prepare.node(), reply));
+        } else if (effect instanceof Apply purge) {
+            PurgeApply message = new PurgeApply(partition, ring.epoch(), purge.items());
+            peers.ask(ring, purge.node(), message, reply -> onOwner(purge.node(), reply));
+        } else if (effect instanceof AskHoldings ask) {
+            peers.ask(ring, ask.node(), new HoldingsRequest(partition, ring.epoch()), reply -> {
+                apply(
+                        reply instanceof HoldingsReport report
+                                ? round.onReport(ask.node(), report)
+                                : round.onSilent(ask.node()));
+            });
+        } else if (effect instanceof Finish finish) {
+            onResult.accept(finish.result());
+        }
+    }
+
+    private void onOwner(int node, @Nullable Reply reply) {
+        apply(reply instanceof PurgeHoldings holdings ? round.onHoldings(node, holdings.each()) : round.onSilent(node));
+    }
+}

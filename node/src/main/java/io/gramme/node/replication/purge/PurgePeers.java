@@ -1,0 +1,137 @@
+package io.gramme.node.replication.purge;
+
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.node.cluster.transport.Failure;
+import io.gramme.node.cluster.transport.PurgeMessage.HoldingsRequest;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeApply;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckReply;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckRequest;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeHoldings;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgePrepare;
+import io.gramme.node.cluster.transport.Refusal;
+import io.gramme.node.cluster.transport.Refusal.NotServed;
+import io.gramme.node.cluster.transport.Reply;
+import io.gramme.node.cluster.transport.Request;
+import io.gramme.node.cluster.transport.Transport;
+import io.gramme.node.cluster.transport.Transport.Responder;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.Member;
+import io.gramme.ring.Ring;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends purge messages to ring members, including this node, and serves them if both sides agree on the partition's
+ * owners. Confined to the shard's event loop.
+ */
+public final class PurgePeers {
+    private static final int BUDGET_MILLIS = 10_000;
+    private static final byte[] NO_DELTA = {};
+
+    private final Transport transport;
+    private final ClusterViews views;
+    private @Nullable PurgeReplica replica;
+
+    public PurgePeers(Transport transport, ClusterViews views) {
+        this.transport = transport;
+        this.views = views;
+    }
+
+    /** Starts handling requests. Peers receive "not ready" until {@link #serve} is called. */
+    public void listen() {
+        listenToRecalls();
+        transport.handle(PurgePrepare.class, (message, responder) -> {
+            PurgeReplica ready = admit(message.partition(), message.epoch(), true, responder);
+            if (ready != null) {
+                responder.reply(new PurgeHoldings(ready.judge(message.items())));
+            }
+        });
+        transport.handle(PurgeApply.class, (message, responder) -> {
+            PurgeReplica ready = admit(message.partition(), message.epoch(), true, responder);
+            if (ready != null) {
+                ready.apply(message.items(), each -> responder.reply(new PurgeHoldings(each)));
+            }
+        });
+        transport.handle(HoldingsRequest.class, (message, responder) -> {
+            PurgeReplica ready = admit(message.partition(), message.epoch(), false, responder);
+            if (ready != null) {
+                responder.reply(ready.report(message.partition(), isOwner(message.partition())));
+            }
+        });
+    }
+
+    private void listenToRecalls() {
+        transport.handle(PurgeCheckRequest.class, (message, responder) -> {
+            PurgeReplica ready = admit(message.partition(), message.epoch(), false, responder);
+            if (ready != null) {
+                responder.reply(new PurgeCheckReply(ready.recall(message.partition(), message.items())));
+            }
+        });
+    }
+
+    /** Starts serving, once this node is a ring member and its store is open. */
+    void serve(PurgeReplica ready) {
+        replica = ready;
+    }
+
+    private boolean isOwner(int partition) {
+        ClusterView view = views.current();
+        Ring ring = view.ring();
+        return ring != null && ring.isOwner(partition, view.selfIndex());
+    }
+
+    /** Returns the replica that serves a request, or {@code null} if the request was rejected. */
+    private @Nullable PurgeReplica admit(int partition, Epoch epoch, boolean owner, Responder responder) {
+        Ring ring = views.current().ring();
+        PurgeReplica ready = replica;
+        if (ring == null || ready == null) {
+            responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
+            return null;
+        }
+        if (epoch.isAfter(ring.epoch())) {
+            views.wantRing(epoch, responder.from());
+            responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
+            return null;
+        }
+        boolean moves = !ring.target(partition).isEmpty();
+        if (epoch.packed() < ring.changedAt(partition) || (owner && (moves || !isOwner(partition)))) {
+            responder.refuse(new Refusal.StaleRing(ring.epoch(), NO_DELTA));
+            return null;
+        }
+        return ready;
+    }
+
+    /**
+     * Sends a request to a ring member, or executes it locally.
+     *
+     * @param onReply called once, within this call for a local request; receives {@code null} if there was no response
+     */
+    public void ask(Ring ring, int node, Request request, Consumer<@Nullable Reply> onReply) {
+        Member member = ring.member(node);
+        PurgeReplica here = replica;
+        if (member == null || here == null) {
+            onReply.accept(null);
+        } else if (node == views.current().selfIndex()) {
+            askHere(here, request, onReply);
+        } else {
+            transport.request(member.id(), request, BUDGET_MILLIS, outcome -> {
+                if (outcome instanceof Failure.Refused refused
+                        && refused.refusal() instanceof Refusal.StaleRing stale) {
+                    views.wantRing(stale.epoch(), member.id());
+                }
+                onReply.accept(outcome instanceof Reply reply ? reply : null);
+            });
+        }
+    }
+
+    private void askHere(PurgeReplica here, Request request, Consumer<@Nullable Reply> onReply) {
+        if (request instanceof PurgePrepare prepare) {
+            onReply.accept(new PurgeHoldings(here.judge(prepare.items())));
+        } else if (request instanceof PurgeApply apply) {
+            here.apply(apply.items(), each -> onReply.accept(new PurgeHoldings(each)));
+        } else if (request instanceof HoldingsRequest question) {
+            onReply.accept(here.report(question.partition(), isOwner(question.partition())));
+        }
+    }
+}

@@ -1,0 +1,242 @@
+package io.gramme.node.replication.purge;
+
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.cluster.transport.PurgeMessage.Holding;
+import io.gramme.node.cluster.transport.PurgeMessage.HoldingsReport;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckItem;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckResult;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
+import io.gramme.node.store.causality.ByteSource;
+import io.gramme.node.store.causality.ContextCodec;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.KeyRecord.Trimmed;
+import io.gramme.node.store.causality.LedgerEntry;
+import io.gramme.node.store.causality.LedgerEntry.Kind;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.Marker;
+import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.storage.Header;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.Storage.Cursor;
+import io.gramme.node.store.storage.Storage.Entry;
+import io.gramme.node.store.storage.Storage.HeaderFound;
+import io.gramme.node.store.storage.Storage.OnDurable;
+import io.gramme.node.store.storage.Storage.Reservation;
+import io.gramme.node.store.storage.Storage.Reserved;
+import io.gramme.node.store.storage.Storage.Unreadable;
+import io.gramme.node.store.storage.Storage.WriteKind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves purge requests, both as an owner and as a member that may hold old copies. Confined to the shard's event loop.
+ *
+ * <p>The ledger entry is written before the removal, in the same event loop task and the same log, so a removed record
+ * is in the ledger after any crash. A record that is both in the ledger and still stored counts as stored, so the next
+ * round completes its purge.
+ */
+final class PurgeReplica {
+    private final Clock clock;
+    private final PurgeLedger ledger;
+    private final IntPredicate unsettled;
+    private final PurgeHistory past;
+    private RecordStore records;
+
+    /**
+     * Evidence of purges that are no longer in the ledger.
+     *
+     * @param trusted whether this node may report a record of a partition as unknown
+     */
+    record PurgeHistory(PurgeHorizon horizon, IntPredicate trusted) {}
+
+    /** @param unsettled whether this node has data of a partition, in any key space, that its owners may lack */
+    PurgeReplica(Clock clock, PurgeLedger ledger, RecordStore records, IntPredicate unsettled) {
+        this(clock, ledger, records, unsettled, new PurgeHistory(PurgeHorizon.NONE, partition -> true));
+    }
+
+    /** @param past determines which records may have been purged */
+    PurgeReplica(Clock clock, PurgeLedger ledger, RecordStore records, IntPredicate unsettled, PurgeHistory past) {
+        this.past = past;
+        this.unsettled = unsettled;
+        this.clock = clock;
+        this.ledger = ledger;
+        this.records = records;
+    }
+
+    /** Switches to a new node identity. The underlying storage is unchanged. */
+    void actAs(RecordStore newRecords) {
+        records = newRecords;
+    }
+
+    /** Returns this node's state of each item, without changing anything. */
+    List<Holding> judge(List<PurgeItem> items) {
+        return items.stream().map(this::judge).toList();
+    }
+
+    private Holding judge(PurgeItem item) {
+        Storage storage = records.storage();
+        Storage.HeaderOutcome outcome = storage.header(Space.LIVE, item.key());
+        if (outcome instanceof Unreadable) {
+            return Holding.NOT_NOW;
+        }
+        if (!(outcome instanceof HeaderFound found) || found.header().versionHash() != item.versionHash()) {
+            return ledger.lists(item.key(), item.versionHash()) ? Holding.LISTED : Holding.OTHER;
+        }
+        if (storage.settled(Space.LIVE, item.key(), durability -> {}) == null) {
+            return Holding.NOT_NOW;
+        }
+        if (!item.trim() && (found.header().flags() & Header.TOMBSTONE) != 0) {
+            return Holding.SAME;
+        }
+        if (!(records.lookup(Space.LIVE, item.key()) instanceof RecordStore.Held held)) {
+            return Holding.NOT_NOW;
+        }
+        KeyRecord record = held.stored().record();
+        boolean agrees = item.trim() ? PurgeRules.isTrimmable(record) : PurgeRules.isDead(record, clock.wallMillis());
+        return agrees ? Holding.SAME : Holding.OTHER;
+    }
+
+    /**
+     * Purges each item whose version is unchanged.
+     *
+     * @param onDone called once, after all changes are fsynced; never if the node stops first
+     */
+    void apply(List<PurgeItem> items, Consumer<List<Holding>> onDone) {
+        Waiting waiting = new Waiting(onDone);
+        for (PurgeItem item : items) {
+            Holding holding = judge(item);
+            if (holding == Holding.SAME) {
+                waiting.left++;
+                holding = takeAway(item, durability -> waiting.oneLess()) ? Holding.LISTED : Holding.NOT_NOW;
+                waiting.left -= holding == Holding.NOT_NOW ? 1 : 0;
+            }
+            waiting.holdings.add(holding);
+        }
+        waiting.oneLess();
+    }
+
+    private static final class Waiting {
+        final List<Holding> holdings = new ArrayList<>();
+        int left = 1;
+        private final Consumer<List<Holding>> onDone;
+
+        Waiting(Consumer<List<Holding>> onDone) {
+            this.onDone = onDone;
+        }
+
+        void oneLess() {
+            if (--left == 0) {
+                onDone.accept(holdings);
+            }
+        }
+    }
+
+    private boolean takeAway(PurgeItem item, OnDurable onDurable) {
+        if (!(records.lookup(Space.LIVE, item.key()) instanceof RecordStore.Held held)) {
+            return false;
+        }
+        StoredRecord stored = held.stored();
+        if (!item.trim()) {
+            return list(item, new LedgerEntry(Kind.PURGED, stored.record().context()), null, onDurable);
+        }
+        Trimmed trimmed = stored.record().trimmed();
+        if (trimmed == null) {
+            return false;
+        }
+        StoredRecord shorter = new StoredRecord(markerAfter(stored.marker(), trimmed), trimmed.record());
+        return list(item, new LedgerEntry(Kind.TRIMMED, trimmed.removed()), shorter, onDurable);
+    }
+
+    /** Clears the marker of an actor that was trimmed from the vector, so that its counter cannot restart. */
+    private static @Nullable Marker markerAfter(@Nullable Marker marker, Trimmed trimmed) {
+        boolean removed = marker != null && trimmed.removed().vector().counter(marker.actor()) > 0;
+        return removed ? null : marker;
+    }
+
+    private boolean list(PurgeItem item, LedgerEntry entry, @Nullable StoredRecord left, OnDurable onDurable) {
+        Storage storage = records.storage();
+        Entry listed = ledger.entryOf(item.key(), entry, item.versionHash());
+        Entry kept = left == null ? null : records.entryOf(left);
+        Reservation one = room(listed.payload().length);
+        Reservation other = one == null ? null : room(kept == null ? 0 : kept.payload().length);
+        if (one == null || other == null) {
+            if (one != null) {
+                storage.release(one);
+            }
+            return false;
+        }
+        ledger.store(one, item.key(), listed, durability -> {});
+        if (kept == null) {
+            storage.remove(other, Space.LIVE, item.key(), onDurable);
+        } else {
+            storage.write(other, Space.LIVE, item.key(), kept, onDurable);
+        }
+        return true;
+    }
+
+    private @Nullable Reservation room(int bytes) {
+        return records.storage().reserve(WriteKind.RELIEF, bytes) instanceof Reserved room ? room.reservation() : null;
+    }
+
+    /** Returns this node's knowledge of records that may predate a purge, without changing anything. */
+    List<PurgeCheckResult> recall(int partition, List<PurgeCheckItem> items) {
+        return items.stream().map(item -> recall(partition, item)).toList();
+    }
+
+    private PurgeCheckResult recall(int partition, PurgeCheckItem item) {
+        Storage.HeaderOutcome outcome = records.storage().header(Space.LIVE, item.key());
+        if (outcome instanceof Unreadable) {
+            return PurgeCheckResult.NOT_NOW;
+        }
+        boolean here = outcome instanceof HeaderFound;
+        if (outcome instanceof HeaderFound found && found.header().versionHash() == item.versionHash()) {
+            return PurgeCheckResult.KNOWN;
+        }
+        if (here && item.dots().length == 0) {
+            return PurgeCheckResult.OTHER;
+        }
+        if (here && records.lookup(Space.LIVE, item.key()) instanceof RecordStore.Held held) {
+            if (covers(held.stored().record(), item)) {
+                return PurgeCheckResult.KNOWN;
+            }
+        } else if (here) {
+            return PurgeCheckResult.NOT_NOW;
+        }
+        return unknown(partition, item);
+    }
+
+    private PurgeCheckResult unknown(int partition, PurgeCheckItem item) {
+        KeyRecord purged = records.purged(item.key());
+        if (purged != null && item.hlc() <= purged.hlc()) {
+            return PurgeCheckResult.PURGED;
+        }
+        boolean mayBePurged =
+                past.trusted().test(partition) && item.hlc() <= past.horizon().newest(partition);
+        return mayBePurged ? PurgeCheckResult.FENCED : PurgeCheckResult.NEW;
+    }
+
+    private static boolean covers(KeyRecord record, PurgeCheckItem item) {
+        try {
+            return record.context().covers(ContextCodec.read(new ByteSource(item.dots(), 0)));
+        } catch (MalformedRecordException malformed) {
+            return false;
+        }
+    }
+
+    /** Reports the data that this node holds of a partition. Unreadable data counts as held. */
+    HoldingsReport report(int partition, boolean owner) {
+        boolean unpushed = unsettled.test(partition) || (!owner && holdsAny(Space.LIVE, partition));
+        return new HoldingsReport(holdsAny(Space.HINT, partition), unpushed);
+    }
+
+    private boolean holdsAny(Space space, int partition) {
+        try (Cursor cursor = records.storage().scan(space, partition, null)) {
+            return cursor.next() || cursor.interruption() != null;
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package io.gramme.node.replication.purge;
+
+import io.gramme.node.store.causality.HybridClock;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.Sibling;
+import io.gramme.node.store.storage.Header;
+
+/** Selects purge candidates: records with no live version, and records whose version vector is too long. Pure. */
+final class PurgeRules {
+    /** The due time of a record with a version that never expires. */
+    static final long NEVER = Long.MAX_VALUE;
+
+    private PurgeRules() {}
+
+    /**
+     * Returns the wall-clock time from which a record has no live version: its latest delete or expiry.
+     *
+     * @return milliseconds since 1970, or {@link #NEVER} if it has a value without expiry
+     */
+    static long deadSinceMillis(KeyRecord record) {
+        long since = record.siblings().isEmpty() ? HybridClock.millis(record.hlc()) : 0;
+        for (Sibling sibling : record.siblings()) {
+            long expiry = sibling.content().expiryMillis();
+            if (sibling.content().tombstone()) {
+                since = Math.max(since, HybridClock.millis(sibling.hlc()));
+            } else if (expiry > 0) {
+                since = Math.max(since, expiry);
+            } else {
+                return NEVER;
+            }
+        }
+        return since;
+    }
+
+    /** Whether a record has no live version at the given time. */
+    static boolean isDead(KeyRecord record, long nowMillis) {
+        return record.liveAt(nowMillis).isNotFound();
+    }
+
+    /** Whether the version vector exceeds the limit and can be shortened. */
+    static boolean isTrimmable(KeyRecord record) {
+        return record.context().vector().size() > Header.LONG_CLOCK_ENTRIES && record.trimmed() != null;
+    }
+
+    /**
+     * Returns the earliest time at which a record can be due, from its header alone, to avoid reading values.
+     *
+     * @param ageMillis how long the record must have been dead
+     * @return milliseconds since 1970, or {@link #NEVER}
+     */
+    static long dueAtMillis(Header header, long ageMillis) {
+        if ((header.flags() & Header.LONG_CLOCK) != 0) {
+            return 0;
+        }
+        if ((header.flags() & Header.TOMBSTONE) != 0) {
+            return HybridClock.millis(header.hlc()) + ageMillis;
+        }
+        return header.expiryMillis() > 0 ? after(header.expiryMillis(), ageMillis) : NEVER;
+    }
+
+    /** Adds a duration to a time, saturating at {@link #NEVER}. */
+    static long after(long millis, long more) {
+        return millis > NEVER - more ? NEVER : millis + more;
+    }
+}

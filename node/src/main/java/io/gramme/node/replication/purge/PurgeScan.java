@@ -1,0 +1,112 @@
+package io.gramme.node.replication.purge;
+
+import io.gramme.node.cluster.transport.PurgeMessage;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.storage.Header;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage.Cursor;
+import io.gramme.ring.Key;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Scans one partition's headers for records that are due for purging, a bounded number per call. Confined to the
+ * shard's event loop.
+ */
+final class PurgeScan {
+    private static final int HEADERS = 2_048;
+    private static final int RECORDS = 256;
+    private static final int MOST_KEY_BYTES = 256 * 1024;
+
+    private final RecordStore records;
+    private final int partition;
+    private final long nowMillis;
+    private final long ageMillis;
+    private @Nullable Key after;
+    private boolean over;
+    private long nextDueMillis = PurgeRules.NEVER;
+    private List<PurgeItem> found = new ArrayList<>();
+    private int foundBytes;
+
+    /** @param ageMillis how long a record must have been dead */
+    PurgeScan(RecordStore records, int partition, long nowMillis, long ageMillis) {
+        this.records = records;
+        this.partition = partition;
+        this.nowMillis = nowMillis;
+        this.ageMillis = ageMillis;
+    }
+
+    /** Continues the scan. Returns whether a batch is ready for {@link #take}. */
+    boolean step() {
+        int looked = 0;
+        int read = 0;
+        try (Cursor cursor = records.storage().scan(Space.LIVE, partition, after)) {
+            while (looked < HEADERS && read < RECORDS && !isFull()) {
+                if (!cursor.next()) {
+                    over = true;
+                    break;
+                }
+                looked++;
+                after = cursor.key();
+                if (PurgeRules.dueAtMillis(cursor.header(), ageMillis) > nowMillis) {
+                    nextDueMillis = Math.min(nextDueMillis, PurgeRules.dueAtMillis(cursor.header(), ageMillis));
+                } else {
+                    read += judge(cursor);
+                }
+            }
+        }
+        return over || isFull();
+    }
+
+    /** Evaluates a record, and reads it only if its header is inconclusive. Returns the number of reads. */
+    private int judge(Cursor cursor) {
+        Header header = cursor.header();
+        boolean tombstone = (header.flags() & Header.TOMBSTONE) != 0 && (header.flags() & Header.LONG_CLOCK) == 0;
+        if (tombstone) {
+            add(cursor.key(), header.versionHash(), false);
+            return 0;
+        }
+        if (!(records.lookup(Space.LIVE, cursor.key()) instanceof RecordStore.Held held)) {
+            return 1;
+        }
+        KeyRecord record = held.stored().record();
+        long due = PurgeRules.after(PurgeRules.deadSinceMillis(record), ageMillis);
+        if (due <= nowMillis) {
+            add(cursor.key(), header.versionHash(), false);
+        } else if (PurgeRules.isTrimmable(record)) {
+            add(cursor.key(), header.versionHash(), true);
+        } else {
+            nextDueMillis = Math.min(nextDueMillis, due);
+        }
+        return 1;
+    }
+
+    private void add(Key key, long versionHash, boolean trim) {
+        found.add(new PurgeItem(key, versionHash, trim));
+        foundBytes += key.bucket().length + key.name().length + 16;
+    }
+
+    private boolean isFull() {
+        return found.size() >= PurgeMessage.MAX_ITEMS || foundBytes >= MOST_KEY_BYTES;
+    }
+
+    /** Removes and returns the due items found so far, at most one message's worth. */
+    List<PurgeItem> take() {
+        List<PurgeItem> taken = found;
+        found = new ArrayList<>();
+        foundBytes = 0;
+        return taken;
+    }
+
+    boolean isOver() {
+        return over;
+    }
+
+    /** Returns the earliest due time among the remaining records, or {@link PurgeRules#NEVER}. */
+    long nextDueMillis() {
+        return nextDueMillis;
+    }
+}

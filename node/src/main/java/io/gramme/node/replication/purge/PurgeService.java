@@ -1,0 +1,294 @@
+package io.gramme.node.replication.purge;
+
+import io.gramme.node.base.background.Background;
+import io.gramme.node.base.metrics.BackgroundMetrics.Task;
+import io.gramme.node.base.metrics.PurgeMetrics;
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.node.cluster.transport.PurgeMessage.HoldingsReport;
+import io.gramme.node.cluster.transport.PurgeMessage.HoldingsRequest;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
+import io.gramme.node.replication.purge.HoldingsPoll.Blocked;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.ring.Ring;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntPredicate;
+import java.util.function.IntToLongFunction;
+
+/**
+ * Continuously purges one shard's partitions, one at a time. Due records go through purge rounds, and then expired
+ * ledger entries are dropped. No progress is saved, because the stored records are the remaining work. An unchanged
+ * partition is not rescanned until a record in it is due.
+ *
+ * <p>A partition's first owner purges it; the other owners take over later if it does not. Concurrent purges are
+ * harmless. Confined to the shard's event loop.
+ */
+public final class PurgeService {
+    private static final long START_MILLIS = 2_000;
+    private static final long TURN_MILLIS = 1;
+    private static final long BUSY_MILLIS = 1_000;
+    private static final int FORGET_AT_ONCE = 1_024;
+    /** The number of removed records that justifies reclaiming space now; fewer are left to later compaction. */
+    private static final long WORTH_TIDYING = 1_000;
+
+    /** The disk and network cost of one purged record: two small frames and its share of a message. */
+    private static final long ITEM_BYTES = 256;
+
+    private final Ports ports;
+    private final PurgeSettings settings;
+    private final PurgeLedger ledger;
+    private final int[] partitions;
+    private final PurgePeers peers;
+    private final Map<Integer, Walked> walked = new HashMap<>();
+    private final PurgeReplica replica;
+    private RecordStore records;
+    private long leavings;
+    private long removedThisPass;
+    private boolean began;
+    private boolean stopped;
+
+    /**
+     * The dependencies of the service. All are confined to the shard's event loop.
+     *
+     * @param contents a fingerprint of a partition's live keys, which changes whenever they do
+     * @param trusted whether this node may report a record of a partition as unknown
+     * @param tidy makes the store reclaim the space of removed records now; callable from any thread
+     * @param unsettled whether this node has data of a partition, in any key space, that its owners may lack
+     */
+    public record Ports(
+            Clock clock,
+            Timers timers,
+            PurgePeers peers,
+            ClusterViews views,
+            IntToLongFunction contents,
+            IntPredicate unsettled,
+            IntPredicate trusted,
+            Background background,
+            PurgeHorizon horizon,
+            Runnable tidy,
+            PurgeMetrics metrics) {}
+
+    /** A partition at its last scan: this node's owner slot, the fingerprint, and the next due time. */
+    private record Walked(int slot, long contents, long dueMillis) {}
+
+    /** @param partitions this shard's partitions, ascending */
+    public PurgeService(
+            Ports ports, PurgeSettings settings, PurgeLedger ledger, RecordStore records, int[] partitions) {
+        this.ports = ports;
+        this.settings = settings;
+        this.ledger = ledger;
+        this.records = records;
+        this.partitions = partitions.clone();
+        this.replica = new PurgeReplica(
+                ports.clock(),
+                ledger,
+                records,
+                ports.unsettled(),
+                new PurgeReplica.PurgeHistory(ports.horizon(), ports.trusted()));
+        this.peers = ports.peers();
+    }
+
+    /** Starts serving peers and purging. */
+    public void start() {
+        if (!began) {
+            began = true;
+            peers.serve(replica);
+            later(START_MILLIS, () -> walk(0));
+        }
+    }
+
+    /** Switches to a new node identity. The underlying storage is unchanged. */
+    public void actAs(RecordStore newRecords) {
+        records = newRecords;
+        replica.actAs(newRecords);
+    }
+
+    /** Stops purging before the store closes. */
+    public void stop() {
+        stopped = true;
+    }
+
+    private void later(long millis, Runnable task) {
+        ports.timers().schedule(millis, () -> {
+            if (!stopped) {
+                task.run();
+            }
+        });
+    }
+
+    private long now() {
+        return ports.clock().wallMillis();
+    }
+
+    /** Processes the partitions from the given position on, and pauses after the last one. */
+    private void walk(int place) {
+        if (place >= partitions.length) {
+            tidy();
+            later(settings.passMillis(), () -> walk(0));
+            return;
+        }
+        int partition = partitions[place];
+        ClusterView view = ports.views().current();
+        Ring ring = view.ring();
+        int slot = ring == null || !ring.target(partition).isEmpty()
+                ? -1
+                : ring.current(partition).slotOf(view.selfIndex());
+        if (slot < 0 || isQuiet(partition, slot)) {
+            forget(place);
+            return;
+        }
+        long age = settings.afterMillis() + settings.lagMillis(slot);
+        Walked now = new Walked(slot, ports.contents().applyAsLong(partition), PurgeRules.NEVER);
+        step(new Walk(place, now, new PurgeScan(records, partition, now(), age)));
+    }
+
+    /** Reclaims space after a pass with little work, because an idle store would not do so for a long time. */
+    private void tidy() {
+        leavings += removedThisPass;
+        if (leavings >= WORTH_TIDYING && removedThisPass < WORTH_TIDYING) {
+            leavings = 0;
+            ports.tidy().run();
+        }
+        removedThisPass = 0;
+    }
+
+    private boolean isQuiet(int partition, int slot) {
+        Walked last = walked.get(partition);
+        return last != null
+                && last.slot == slot
+                && now() < last.dueMillis
+                && last.contents == ports.contents().applyAsLong(partition);
+    }
+
+    private final class Walk {
+        final int place;
+        final Walked began;
+        final PurgeScan scan;
+        boolean left;
+
+        Walk(int place, Walked began, PurgeScan scan) {
+            this.place = place;
+            this.began = began;
+            this.scan = scan;
+        }
+
+        int partition() {
+            return partitions[place];
+        }
+    }
+
+    private void step(Walk walk) {
+        if (!walk.scan.step()) {
+            later(TURN_MILLIS, () -> step(walk));
+            return;
+        }
+        List<PurgeItem> items = walk.scan.take();
+        if (items.isEmpty()) {
+            next(walk);
+        } else {
+            purge(walk, items);
+        }
+    }
+
+    private void purge(Walk walk, List<PurgeItem> items) {
+        boolean granted = ports.background()
+                .request(
+                        Task.PURGE,
+                        items.size() * ITEM_BYTES,
+                        () -> PurgeOperation.start(
+                                peers,
+                                ports.views().current(),
+                                new PurgeOperation.Job(ports.views().current().selfIndex(), walk.partition(), items),
+                                result -> onResult(walk, result)));
+        if (!granted) {
+            later(BUSY_MILLIS, () -> purge(walk, items));
+        }
+    }
+
+    private void onResult(Walk walk, PurgeResult result) {
+        if (stopped) {
+            return;
+        }
+        removedThisPass += result.purged();
+        ports.metrics().purged(result.purged());
+        ports.metrics().trimmed(result.trimmed());
+        Blocked first = result.first();
+        if (first != null) {
+            walk.left = true;
+            ports.metrics().blocked(first.why(), result.left());
+        }
+        boolean inVain = result.purged() + result.trimmed() == 0;
+        if (first != null && inVain && isOfAll(first)) {
+            next(walk);
+        } else {
+            later(TURN_MILLIS, () -> continueWith(walk));
+        }
+    }
+
+    /** Whether the obstacle blocks the whole partition. */
+    private static boolean isOfAll(Blocked blocked) {
+        return switch (blocked.why()) {
+            case OWNER_SILENT, MEMBER_SILENT, HINTS_KEPT, DATA_UNPUSHED -> true;
+            case OWNER_DIFFERS, OWNER_NOT_NOW -> false;
+        };
+    }
+
+    private void continueWith(Walk walk) {
+        if (walk.scan.isOver()) {
+            next(walk);
+        } else {
+            step(walk);
+        }
+    }
+
+    private void next(Walk walk) {
+        long due = walk.left ? now() + settings.retryMillis() : walk.scan.nextDueMillis();
+        walked.put(walk.partition(), new Walked(walk.began.slot, walk.began.contents, due));
+        forget(walk.place);
+    }
+
+    private void forget(int place) {
+        int partition = partitions[place];
+        List<PurgeLedger.Expired> expired = ledger.expired(partition, FORGET_AT_ONCE);
+        ClusterView view = ports.views().current();
+        Ring ring = view.ring();
+        if (expired.isEmpty() || ring == null) {
+            later(TURN_MILLIS, () -> walk(place + 1));
+            return;
+        }
+        int[] members = PurgeOperation.members(ring);
+        HoldingsPoll poll = new HoldingsPoll(members);
+        boolean[] over = {false};
+        for (int member : members) {
+            peers.ask(ring, member, new HoldingsRequest(partition, ring.epoch()), reply -> {
+                if (reply instanceof HoldingsReport report) {
+                    poll.onReport(member, report);
+                } else {
+                    poll.onSilent(member);
+                }
+                if (poll.isOver() && !over[0]) {
+                    over[0] = true;
+                    later(TURN_MILLIS, () -> onPolled(place, expired, poll));
+                }
+            });
+        }
+    }
+
+    private void onPolled(int place, List<PurgeLedger.Expired> expired, HoldingsPoll poll) {
+        if (poll.blocked() != null) {
+            walk(place + 1);
+            return;
+        }
+        long newest = expired.stream().mapToLong(PurgeLedger.Expired::hlc).max().orElse(0);
+        ports.horizon().raise(partitions[place], newest, () -> {
+            ledger.forget(partitions[place], expired);
+            removedThisPass += expired.size();
+            ports.metrics().forgotten(expired.size());
+            forget(place);
+        });
+    }
+}

@@ -1,0 +1,32 @@
+package io.gramme.node.replication.purge;
+
+/**
+ * The timing of purges.
+ *
+ * @param afterMillis how long a record must have been deleted or expired
+ * @param passMillis the pause between two passes over the partitions
+ * @param retryMillis the delay before a blocked purge is retried
+ */
+public record PurgeSettings(long afterMillis, long passMillis, long retryMillis) {
+    private static final long LEAST_PASS_MILLIS = 5_000;
+    private static final long MOST_PASS_MILLIS = 3_600_000;
+    private static final long MOST_RETRY_MILLIS = 600_000;
+
+    public PurgeSettings {
+        if (afterMillis < 0 || passMillis < 1 || retryMillis < 1) {
+            throw new IllegalArgumentException("invalid purge settings: after " + afterMillis + " ms, pass "
+                    + passMillis + " ms, retry " + retryMillis + " ms");
+        }
+    }
+
+    /** Derives a pass interval short enough that records are purged soon after they are due. */
+    public static PurgeSettings after(long afterMillis) {
+        long pass = Math.max(LEAST_PASS_MILLIS, Math.min(MOST_PASS_MILLIS, afterMillis / 24));
+        return new PurgeSettings(afterMillis, pass, Math.min(MOST_RETRY_MILLIS, pass));
+    }
+
+    /** Returns how long the owner in a slot waits before it takes over. The first owner does not wait. */
+    long lagMillis(int slot) {
+        return slot * (passMillis + retryMillis);
+    }
+}

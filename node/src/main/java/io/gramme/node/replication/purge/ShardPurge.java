@@ -1,0 +1,117 @@
+package io.gramme.node.replication.purge;
+
+import io.gramme.node.base.background.Background;
+import io.gramme.node.base.metrics.PurgeMetrics;
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.node.cluster.transport.Transport;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.Trees;
+import io.gramme.node.store.tree.PartitionTree;
+import io.gramme.ring.Key;
+import io.gramme.ring.Partitions;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Assembles one shard's purge service and purge ledger. It responds to peers from the start, and purges once the store
+ * is open. Confined to the shard's event loop.
+ */
+public final class ShardPurge {
+    private final Ports ports;
+    private final Settings settings;
+    private final PurgePeers peers;
+    private @Nullable PurgeLedger ledger;
+    private @Nullable PurgeService service;
+
+    /** The dependencies. All are confined to the shard's event loop. */
+    public record Ports(
+            Clock clock,
+            Timers timers,
+            Transport transport,
+            ClusterViews views,
+            Background background,
+            PurgeHorizon horizon,
+            PurgeMetrics metrics) {}
+
+    /** @param ledgerKeepMillis the minimum retention of a ledger entry */
+    public record Settings(PurgeSettings rounds, Partitions partitions, long ledgerKeepMillis) {}
+
+    /**
+     * A store with its records.
+     *
+     * @param tidy makes the store reclaim the space of removed records now; callable from any thread
+     */
+    public record Store(RecordStore records, Trees trees, Runnable tidy) {}
+
+    public ShardPurge(Ports ports, Settings settings) {
+        this.ports = ports;
+        this.settings = settings;
+        this.peers = new PurgePeers(ports.transport(), ports.views());
+        peers.listen();
+    }
+
+    /** Returns the channel for querying other owners about purged records. */
+    public PurgePeers peers() {
+        return peers;
+    }
+
+    /** Returns the ledger of the shard's store, the same instance on every call. */
+    public PurgeLedger ledger(Storage storage) {
+        PurgeLedger made = ledger;
+        if (made == null) {
+            made = new PurgeLedger(storage, settings.partitions(), ports.clock(), settings.ledgerKeepMillis());
+            ledger = made;
+        }
+        return made;
+    }
+
+    /**
+     * Adopts a ledger entry from another owner during a transfer. Returns {@code false} if that is not possible now.
+     */
+    public boolean adopt(RecordStore records, Key key, long versionHash, byte[] payload) {
+        return ledger != null && ledger.adopt(records, key, versionHash, payload);
+    }
+
+    /**
+     * Sets or replaces the shard's records. The first call starts purging.
+     *
+     * @param unsettled whether this node has data of a partition that its owners may lack
+     * @param trusted whether this node may report a record of a partition as unknown
+     * @param own this shard's partitions, ascending
+     */
+    public void open(Store store, IntPredicate unsettled, IntPredicate trusted, int[] own) {
+        if (service != null) {
+            service.actAs(store.records());
+            return;
+        }
+        PurgeService.Ports purging = new PurgeService.Ports(
+                ports.clock(),
+                ports.timers(),
+                peers,
+                ports.views(),
+                partition -> rootOf(store.trees().tree(partition)),
+                unsettled,
+                trusted,
+                ports.background(),
+                ports.horizon(),
+                store.tidy(),
+                ports.metrics());
+        service = new PurgeService(
+                purging, settings.rounds(), ledger(store.records().storage()), store.records(), own);
+        service.start();
+    }
+
+    private static long rootOf(@Nullable PartitionTree tree) {
+        return tree == null ? 0 : tree.root().sums()[0];
+    }
+
+    /** Stops purging before the store closes. */
+    public void stop() {
+        if (service != null) {
+            service.stop();
+        }
+    }
+}

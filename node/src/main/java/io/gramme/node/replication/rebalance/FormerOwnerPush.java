@@ -1,0 +1,128 @@
+package io.gramme.node.replication.rebalance;
+
+import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
+import io.gramme.node.cluster.transport.ReplicaMessage.WriteAck;
+import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
+import io.gramme.node.cluster.transport.ReplicaSetVersion;
+import io.gramme.node.cluster.transport.TransferMessage.Item;
+import io.gramme.node.cluster.transport.TransferMessage.Offer;
+import io.gramme.node.cluster.transport.TransferMessage.Wanted;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.Storage.Cursor;
+import io.gramme.node.store.storage.Storage.Found;
+import io.gramme.ring.Key;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Offers a partition's retired records to one current owner and sends those that it lacks. These are writes that only
+ * this node received while it was unaware of the switch. Confined to the shard's event loop.
+ */
+final class FormerOwnerPush {
+    private static final int OFFER_KEYS = 512;
+    private static final byte[] NOTHING = {};
+
+    private final RemoteOwner owner;
+    private final ShardRebalancePorts ports;
+    private final RecordStore records;
+    private final Consumer<Boolean> onEnd;
+    private @Nullable Key after;
+
+    private FormerOwnerPush(
+            RemoteOwner owner, ShardRebalancePorts ports, RecordStore records, Consumer<Boolean> onEnd) {
+        this.owner = owner;
+        this.ports = ports;
+        this.records = records;
+        this.onEnd = onEnd;
+    }
+
+    /** @param onEnd called once on this event loop, with whether the owner has fsynced all records */
+    static void start(RemoteOwner owner, ShardRebalancePorts ports, RecordStore records, Consumer<Boolean> onEnd) {
+        new FormerOwnerPush(owner, ports, records, onEnd).next();
+    }
+
+    private void next() {
+        List<Item> items = new ArrayList<>();
+        boolean whole;
+        try (Cursor cursor = records.storage().scan(Space.RETIRED, owner.partition(), after)) {
+            while (items.size() < OFFER_KEYS && cursor.next()) {
+                items.add(new Item(cursor.key(), cursor.header().versionHash(), NOTHING));
+            }
+            whole = cursor.interruption() == null;
+        }
+        if (items.isEmpty()) {
+            onEnd.accept(whole);
+            return;
+        }
+        owner.ask(new Offer(owner.partition(), owner.epoch(), items), Wanted.class, wanted -> {
+            if (wanted == null) {
+                onEnd.accept(false);
+                return;
+            }
+            Deque<Key> keys = new ArrayDeque<>();
+            wanted.positions().stream()
+                    .filter(position -> position >= 0 && position < items.size())
+                    .forEach(position -> keys.add(items.get(position).key()));
+            after = items.get(items.size() - 1).key();
+            sendNext(keys);
+        });
+    }
+
+    private void sendNext(Deque<Key> keys) {
+        Key key = keys.poll();
+        byte[] record = null;
+        while (key != null && record == null) {
+            record = read(key);
+            key = record == null ? keys.poll() : key;
+        }
+        if (key == null || record == null) {
+            next();
+            return;
+        }
+        Key sent = key;
+        byte[] bytes = record;
+        boolean asked = ports.pacing().request(bytes.length, () -> send(sent, bytes, keys));
+        if (!asked) {
+            onEnd.accept(false);
+        }
+    }
+
+    private void send(Key key, byte[] record, Deque<Key> keys) {
+        ReplicaWrite write = new ReplicaWrite(
+                owner.partition(),
+                ReplicaSetVersion.exactly(owner.epoch()),
+                WriteKind.TRANSFER,
+                new int[0],
+                0,
+                false,
+                key,
+                record);
+        owner.ask(write, WriteAck.class, ack -> {
+            if (ack != null && ack.status().isStored()) {
+                sendNext(keys);
+            } else {
+                onEnd.accept(false);
+            }
+        });
+    }
+
+    /** Returns the encoded record, or {@code null} if it is unreadable. */
+    private byte @Nullable [] read(Key key) {
+        Storage.ReadOutcome outcome = records.storage().read(Space.RETIRED, key);
+        try {
+            return outcome instanceof Found found
+                    ? RecordCodec.wireOf(found.entry().payload()).toByteArray()
+                    : null;
+        } catch (MalformedRecordException malformed) {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.gramme.node.replication.rebalance;
+
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.Liveness;
+import io.gramme.ring.Member;
+import io.gramme.ring.MemberState;
+import io.gramme.ring.ReplicaSet;
+import io.gramme.ring.Ring;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** A shard's view of the live members and the epoch barrier. Confined to the shard's event loop. */
+final class LiveMembers {
+    private final ShardRebalancePorts ports;
+    private Set<Integer> live = Set.of();
+    private long barrier;
+
+    LiveMembers(ShardRebalancePorts ports) {
+        this.ports = ports;
+    }
+
+    /** Records the live members, all of which use the given ring version or a newer one. */
+    void onBarrier(long packedEpoch, Set<Integer> members) {
+        barrier = packedEpoch;
+        live = members;
+    }
+
+    /** Returns the epoch barrier: the packed epoch of the oldest ring that a live member uses. */
+    long barrier() {
+        return barrier;
+    }
+
+    /** Returns a partition's live current owners, excluding this node. */
+    List<RemoteOwner> ownersOf(int partition) {
+        ClusterView view = ports.views().current();
+        Ring ring = view.ring();
+        List<RemoteOwner> owners = new ArrayList<>();
+        if (ring == null) {
+            return owners;
+        }
+        ReplicaSet row = ring.current(partition);
+        for (int slot = 0; slot < row.size(); slot++) {
+            Member member = ring.member(row.owner(slot));
+            if (member != null && isLiveOther(view, member)) {
+                owners.add(new RemoteOwner(ports, partition, ring.epoch(), member.index(), member.id()));
+            }
+        }
+        return owners;
+    }
+
+    private boolean isLiveOther(ClusterView view, Member member) {
+        int node = member.index();
+        boolean other = node != view.selfIndex() && member.state() != MemberState.LOST;
+        boolean unheard = view.peer(node).liveness() == Liveness.UNKNOWN;
+        return other
+                && (unheard ? live.contains(node) : !view.peer(node).liveness().isGone());
+    }
+}

@@ -1,0 +1,164 @@
+package io.gramme.node.replication.rebalance;
+
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.Storage.Cursor;
+import io.gramme.node.store.storage.Storage.Entry;
+import io.gramme.node.store.storage.Storage.Reserved;
+import io.gramme.node.store.storage.Storage.WriteKind;
+import io.gramme.ring.Key;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Deletes a partition's records from a key space, or moves them to another, in small batches. Each batch is in the log
+ * before the next starts, and a batch interrupted by a crash is repeated. The sweep ends when everything is fsynced,
+ * even with {@code sync: interval}. Confined to the shard's event loop.
+ */
+final class LocalSweep {
+    /** Batches are small, because each one runs in a single event loop task and delays clients. */
+    private static final int STEP_KEYS = 16;
+
+    private static final int STEP_BYTES = 16 * 1024;
+    private static final long NOTHING_LEFT = -1;
+    private static final long UNREADABLE = -2;
+
+    private final Pacing pacing;
+    private final RecordStore records;
+    private final int partition;
+    private final Kind kind;
+    private final Consumer<Boolean> onEnd;
+    /** The last key processed. Restarting from the beginning would rescan all removed entries for each batch. */
+    private @Nullable Key after;
+
+    /** The operation that a sweep performs. */
+    enum Kind {
+        /** Moves live records to the retired key space. */
+        RETIRE(Space.LIVE),
+        /** Deletes live records. */
+        DROP_LIVE(Space.LIVE),
+        /** Deletes retired records. */
+        DROP_RETIRED(Space.RETIRED),
+        /** Merges retired records into the live key space. */
+        REINSTATE(Space.RETIRED);
+
+        private final Space from;
+
+        Kind(Space from) {
+            this.from = from;
+        }
+    }
+
+    private LocalSweep(Pacing pacing, RecordStore records, int partition, Kind kind, Consumer<Boolean> onEnd) {
+        this.pacing = pacing;
+        this.records = records;
+        this.partition = partition;
+        this.kind = kind;
+        this.onEnd = onEnd;
+    }
+
+    /** @param onEnd called once on this event loop, with whether the sweep completed; if not, it must be restarted */
+    static void start(Pacing pacing, RecordStore records, int partition, Kind kind, Consumer<Boolean> onEnd) {
+        new LocalSweep(pacing, records, partition, kind, onEnd).next();
+    }
+
+    private void next() {
+        long bytes = bytesOfStep();
+        if (bytes == NOTHING_LEFT && after != null) {
+            // Rescan from the beginning, because the sweep ends only when no record is left at all.
+            after = null;
+            bytes = bytesOfStep();
+        }
+        if (bytes == NOTHING_LEFT) {
+            // Fsync first: the role is stored in a separate cell, which must never be ahead of the log.
+            storage().force(() -> onEnd.accept(true));
+        } else if (bytes == UNREADABLE || !pacing.request(bytes, this::step)) {
+            onEnd.accept(false);
+        }
+    }
+
+    /** Returns the size of the next batch, {@link #NOTHING_LEFT}, or {@link #UNREADABLE} after a disk error. */
+    private long bytesOfStep() {
+        long bytes = 0;
+        boolean any = false;
+        try (Cursor cursor = storage().scan(kind.from, partition, after)) {
+            for (int keys = 0; keys < STEP_KEYS && bytes < STEP_BYTES && cursor.next(); keys++) {
+                any = true;
+                bytes += cursor.payloadBytes();
+            }
+            if (!any && cursor.interruption() != null) {
+                return UNREADABLE;
+            }
+        }
+        return any ? bytes : NOTHING_LEFT;
+    }
+
+    private record Found(Key key, @Nullable Entry entry) {}
+
+    private void step() {
+        List<Found> batch = batch();
+        if (batch.isEmpty()) {
+            next();
+            return;
+        }
+        after = batch.get(batch.size() - 1).key;
+        for (int i = 0; i < batch.size(); i++) {
+            boolean last = i == batch.size() - 1;
+            if (!move(batch.get(i), last)) {
+                onEnd.accept(false);
+                return;
+            }
+        }
+    }
+
+    /** Reads the next batch of records. */
+    private List<Found> batch() {
+        List<Found> batch = new ArrayList<>();
+        long bytes = 0;
+        try (Cursor cursor = storage().scan(kind.from, partition, after)) {
+            while (batch.size() < STEP_KEYS && bytes < STEP_BYTES && cursor.next()) {
+                boolean wanted = kind == Kind.RETIRE || kind == Kind.REINSTATE;
+                Entry entry = wanted && cursor.read() instanceof Storage.Found found ? found.entry() : null;
+                batch.add(new Found(cursor.key(), entry));
+                bytes += cursor.payloadBytes();
+            }
+        }
+        return batch;
+    }
+
+    /** Processes one record. An unreadable one is dropped, because the other owners have it. */
+    private boolean move(Found found, boolean last) {
+        if (found.entry != null && kind == Kind.RETIRE) {
+            if (!(storage().reserve(WriteKind.RELIEF, found.entry.payload().length) instanceof Reserved room)) {
+                return false;
+            }
+            storage().write(room.reservation(), Space.RETIRED, found.key, found.entry, durability -> {});
+        } else if (found.entry != null && !isMerged(found.key, found.entry)) {
+            return false;
+        }
+        if (!(storage().reserve(WriteKind.RELIEF, 0) instanceof Reserved gone)) {
+            return false;
+        }
+        storage().remove(gone.reservation(), kind.from, found.key, durability -> {
+            if (last) {
+                next();
+            }
+        });
+        return true;
+    }
+
+    private boolean isMerged(Key key, Entry entry) {
+        if (!(RecordStore.decode(entry) instanceof RecordStore.Held held)) {
+            return true;
+        }
+        RecordStore.Received received = records.reinstate(key, held.stored().record());
+        return !(received instanceof RecordStore.NoRoom) && !(received instanceof RecordStore.NotReadable);
+    }
+
+    private Storage storage() {
+        return records.storage();
+    }
+}

@@ -1,0 +1,112 @@
+package io.gramme.node.replication.rebalance;
+
+import io.gramme.node.replication.rebalance.PartitionRole.Cursor;
+import io.gramme.node.replication.rebalance.PartitionRole.State;
+import io.gramme.ring.Key;
+import io.gramme.ring.NodeId;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stored format of partition roles: the format version, node id, generation, the epoch of the last applied ring,
+ * and the number of roles. Each role has its partition, state, attempt, seal, handoff time and cursors; each cursor has
+ * its node, completion flag, bucket and key name.
+ */
+final class PartitionRoleCodec {
+    private static final int VERSION = 1;
+
+    private PartitionRoleCodec() {}
+
+    /** All partition roles of a node, with the identity that they belong to. */
+    record Stored(NodeId node, int generation, long epoch, Map<Integer, PartitionRole> roles) {}
+
+    static byte[] encode(Stored stored) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            out.writeByte(VERSION);
+            out.writeLong(stored.node.high());
+            out.writeLong(stored.node.low());
+            out.writeInt(stored.generation);
+            out.writeLong(stored.epoch);
+            out.writeInt(stored.roles.size());
+            for (Map.Entry<Integer, PartitionRole> each : new TreeMap<>(stored.roles).entrySet()) {
+                out.writeShort(each.getKey());
+                write(out, each.getValue());
+            }
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return bytes.toByteArray();
+    }
+
+    private static void write(DataOutputStream out, PartitionRole role) throws IOException {
+        out.writeByte(role.state().code());
+        out.writeLong(role.attempt());
+        out.writeLong(role.sealedAt());
+        out.writeLong(role.sinceMillis());
+        out.writeByte(role.cursors().size());
+        for (Map.Entry<Integer, Cursor> each : new TreeMap<>(role.cursors()).entrySet()) {
+            Key after = each.getValue().after();
+            out.writeShort(each.getKey());
+            out.writeBoolean(each.getValue().complete());
+            writeBytes(out, after == null ? new byte[0] : after.bucket());
+            writeBytes(out, after == null ? new byte[0] : after.name());
+        }
+    }
+
+    private static void writeBytes(DataOutputStream out, byte[] bytes) throws IOException {
+        out.writeShort(bytes.length);
+        out.write(bytes);
+    }
+
+    /** Throws {@link IOException} if the bytes were not produced by {@link #encode}. */
+    static Stored decode(byte[] bytes) throws IOException {
+        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
+            if (in.readByte() != VERSION) {
+                throw new IOException("the partition roles have an unknown format version");
+            }
+            NodeId node = new NodeId(in.readLong(), in.readLong());
+            int generation = in.readInt();
+            long epoch = in.readLong();
+            int count = in.readInt();
+            Map<Integer, PartitionRole> roles = new TreeMap<>();
+            for (int i = 0; i < count; i++) {
+                int partition = in.readUnsignedShort();
+                roles.put(partition, read(in));
+            }
+            return new Stored(node, generation, epoch, roles);
+        } catch (IllegalArgumentException malformed) {
+            throw new IOException("the partition roles are malformed", malformed);
+        }
+    }
+
+    private static PartitionRole read(DataInputStream in) throws IOException {
+        State role = State.ofCode(in.readByte());
+        long attempt = in.readLong();
+        long sealedAt = in.readLong();
+        long since = in.readLong();
+        Map<Integer, Cursor> cursors = new TreeMap<>();
+        for (int left = in.readUnsignedByte(); left > 0; left--) {
+            int source = in.readUnsignedShort();
+            boolean complete = in.readBoolean();
+            byte[] bucket = readBytes(in);
+            byte[] name = readBytes(in);
+            @Nullable Key after = bucket.length == 0 ? null : Key.of(bucket, name);
+            cursors.put(source, new Cursor(after, complete));
+        }
+        return new PartitionRole(role, attempt, sealedAt, since, cursors);
+    }
+
+    private static byte[] readBytes(DataInputStream in) throws IOException {
+        byte[] bytes = new byte[in.readUnsignedShort()];
+        in.readFully(bytes);
+        return bytes;
+    }
+}

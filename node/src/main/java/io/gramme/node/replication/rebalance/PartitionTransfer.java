@@ -1,0 +1,280 @@
+package io.gramme.node.replication.rebalance;
+
+import io.gramme.node.cluster.transport.TransferMessage.Checked;
+import io.gramme.node.cluster.transport.TransferMessage.Item;
+import io.gramme.node.cluster.transport.TransferMessage.Owned;
+import io.gramme.node.cluster.transport.TransferMessage.Page;
+import io.gramme.node.cluster.transport.TransferMessage.PageKind;
+import io.gramme.node.cluster.transport.TransferMessage.Proof;
+import io.gramme.node.cluster.transport.TransferMessage.TransferPageRequest;
+import io.gramme.node.replication.rebalance.PartitionRole.Cursor;
+import io.gramme.ring.Key;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies one partition from its current owners. It waits until every live member uses the ring that set the target
+ * replica set, streams from one owner using a durable cursor, and then compares Merkle trees with every live owner
+ * until each comparison is clean. An owner that comes up later is compared too, and one that accepted missed writes is
+ * compared again.
+ *
+ * <p>It never ends by itself; a switch or a change of the target replica set ends it. Confined to the shard's event
+ * loop.
+ */
+final class PartitionTransfer {
+    /** Pages are small, because reading and merging one each take a single event loop task and delay clients. */
+    private static final int PAGE_BYTES = 16 * 1024;
+
+    /** The delay after a failed step, and between checks for newly live owners once verification is complete. */
+    private static final long PAUSE_MILLIS = 500;
+
+    private final Parts parts;
+    private final ShardRebalancePorts ports;
+    private final int partition;
+    private final long attempt;
+    private final boolean streams;
+    private final Map<Integer, Proof> proofs = new TreeMap<>();
+    private State state = State.WAITING;
+    private @Nullable TransferVerification check;
+    private long restUntilMillis;
+    private long receivedBytes;
+
+    /** The current phase. */
+    enum State {
+        WAITING("waiting"),
+        STREAMING("streaming"),
+        CHECKING("checking"),
+        CHECKED("checked"),
+        OVER("over");
+
+        private final String text;
+
+        State(String text) {
+            this.text = text;
+        }
+
+        /** The name in the API; must not change. */
+        public String text() {
+            return text;
+        }
+    }
+
+    /**
+     * The dependencies that all transfers of a shard share.
+     *
+     * @param onBytes receives the size of each incoming page
+     */
+    record Parts(
+            ShardRebalancePorts ports,
+            TransferStore store,
+            PartitionRoles roles,
+            LiveMembers members,
+            LongConsumer onBytes) {}
+
+    /**
+     * @param attempt the packed epoch of the replica sets
+     * @param streams whether to stream the data first; a remaining owner already has most of it and only compares
+     */
+    PartitionTransfer(Parts parts, int partition, long attempt, boolean streams) {
+        this.parts = parts;
+        this.ports = parts.ports();
+        this.partition = partition;
+        this.attempt = attempt;
+        this.streams = streams;
+    }
+
+    int partition() {
+        return partition;
+    }
+
+    long attempt() {
+        return attempt;
+    }
+
+    State state() {
+        return state;
+    }
+
+    long receivedBytes() {
+        return receivedBytes;
+    }
+
+    boolean isBusy() {
+        return state == State.STREAMING || state == State.CHECKING;
+    }
+
+    void abandon() {
+        state = State.OVER;
+        if (check != null) {
+            check.abandon();
+        }
+    }
+
+    private PartitionRole role() {
+        return parts.roles().of(partition);
+    }
+
+    /** Starts the next step if none is in progress. Called periodically. */
+    void turn() {
+        boolean resting = ports.clock().monotonicMillis() < restUntilMillis;
+        if (state == State.OVER || isBusy() || resting) {
+            return;
+        }
+        List<RemoteOwner> sources = parts.members().ownersOf(partition);
+        proofs.keySet().retainAll(sources.stream().map(RemoteOwner::node).toList());
+        if ((streams && sources.isEmpty()) || parts.members().barrier() < attempt) {
+            state = State.WAITING;
+            return;
+        }
+        if (streams && !isStreamed()) {
+            stream(sourceToStream(sources));
+            return;
+        }
+        RemoteOwner next = sources.stream()
+                .filter(source -> !proofs.containsKey(source.node()))
+                .findFirst()
+                .orElse(null);
+        if (next == null) {
+            rest(State.CHECKED);
+        } else {
+            compare(next);
+        }
+    }
+
+    private boolean isStreamed() {
+        return role().cursors().values().stream().anyMatch(Cursor::complete);
+    }
+
+    /** Prefers an owner with a partial copy to resume; otherwise spreads the partitions over the owners. */
+    private RemoteOwner sourceToStream(List<RemoteOwner> sources) {
+        return sources.stream()
+                .filter(source -> role().cursor(source.node()).after() != null)
+                .findFirst()
+                .orElse(sources.get(partition % sources.size()));
+    }
+
+    private void rest(State next) {
+        state = next;
+        restUntilMillis = ports.clock().monotonicMillis() + PAUSE_MILLIS;
+    }
+
+    private void stream(RemoteOwner source) {
+        state = State.STREAMING;
+        page(source, PageKind.LEDGER, null);
+    }
+
+    private void page(RemoteOwner source, PageKind kind, @Nullable Key after) {
+        TransferPageRequest ask = new TransferPageRequest(
+                partition, source.epoch(), kind, TransferPageRequest.ALL_LEAVES, after, PAGE_BYTES);
+        source.askPatiently(ask, Page.class, page -> {
+            if (state != State.STREAMING) {
+                return;
+            }
+            if (page == null) {
+                rest(State.WAITING);
+            } else if (kind == PageKind.LEDGER) {
+                onLedger(source, page);
+            } else {
+                onRecords(source, page, after);
+            }
+        });
+    }
+
+    /** Requests the next page once the background budget has granted the bytes of the previous one. */
+    private void nextPage(RemoteOwner source, Key after, long bytes) {
+        boolean asked = ports.pacing().request(bytes, () -> {
+            if (state == State.STREAMING) {
+                page(source, PageKind.RECORDS, after);
+            }
+        });
+        if (!asked) {
+            rest(State.WAITING);
+        }
+    }
+
+    /** The purge ledger is copied first, so that the records cannot resurrect purged keys. */
+    private void onLedger(RemoteOwner source, Page page) {
+        for (Item item : page.items()) {
+            if (!parts.store().ledger().take(item.key(), item.versionHash(), item.record())) {
+                rest(State.WAITING);
+                return;
+            }
+        }
+        if (page.last() || page.items().isEmpty()) {
+            page(source, PageKind.RECORDS, role().cursor(source.node()).after());
+        } else {
+            page(source, PageKind.LEDGER, lastOf(page));
+        }
+    }
+
+    private static Key lastOf(Page page) {
+        return page.items().get(page.items().size() - 1).key();
+    }
+
+    private void onRecords(RemoteOwner source, Page page, @Nullable Key before) {
+        long bytes =
+                page.items().stream().mapToLong(item -> item.record().length).sum();
+        receivedBytes += bytes;
+        parts.onBytes().accept(bytes);
+        TransferBatch.take(parts.store().records(), page.items(), result -> {
+            if (state != State.STREAMING) {
+                return;
+            }
+            if (result.failed()) {
+                rest(State.WAITING);
+                return;
+            }
+            Key after = page.items().isEmpty() ? before : lastOf(page);
+            boolean last = page.last() || after == null;
+            parts.roles().copied(partition, source.node(), new Cursor(after, last), result.durable());
+            if (last || after == null) {
+                state = State.WAITING;
+                ports.loop().execute(this::turn);
+            } else {
+                nextPage(source, after, bytes);
+            }
+        });
+    }
+
+    private void compare(RemoteOwner source) {
+        state = State.CHECKING;
+        check = TransferVerification.start(source, ports, parts.store(), result -> {
+            check = null;
+            if (result instanceof TransferVerification.Clean clean) {
+                proofs.put(source.node(), clean.proof());
+                state = State.WAITING;
+                ports.loop().execute(this::turn);
+            } else if (result instanceof TransferVerification.Repaired) {
+                state = State.WAITING;
+                ports.loop().execute(this::turn);
+            } else {
+                rest(State.WAITING);
+            }
+        });
+    }
+
+    /** Handles an owner's report. A restart or a missed write since the verification invalidates its proof. */
+    void onOwned(int source, Owned owned) {
+        Proof proof = proofs.get(source);
+        boolean isVoid = proof != null
+                && owned.attempt() == attempt
+                && (proof.boot() != owned.boot() || proof.marks() != owned.marks());
+        if (isVoid) {
+            proofs.remove(source);
+            if (state == State.CHECKED) {
+                state = State.WAITING;
+                restUntilMillis = 0;
+            }
+        }
+    }
+
+    /** Returns the verification report, or {@code null} until all comparisons are clean. */
+    @Nullable
+    Checked report() {
+        return state == State.CHECKED ? new Checked(partition, attempt, new ArrayList<>(proofs.values())) : null;
+    }
+}

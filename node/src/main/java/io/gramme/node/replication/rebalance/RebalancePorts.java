@@ -1,0 +1,26 @@
+package io.gramme.node.replication.rebalance;
+
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.SerialExecutor;
+import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.cluster.membership.ClusterViewPublisher;
+import io.gramme.node.cluster.membership.Membership;
+import io.gramme.node.cluster.transport.Transport;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/**
+ * The node-level dependencies of rebalancing.
+ *
+ * @param loops the shards' event loops
+ * @param freeBytes the free disk space, negative if unknown
+ */
+public record RebalancePorts(
+        Clock clock,
+        SerialExecutor control,
+        Timers timers,
+        Transport transport,
+        Membership membership,
+        ClusterViewPublisher board,
+        List<SerialExecutor> loops,
+        LongSupplier freeBytes) {}

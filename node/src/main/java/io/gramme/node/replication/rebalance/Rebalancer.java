@@ -1,0 +1,145 @@
+package io.gramme.node.replication.rebalance;
+
+import io.gramme.node.base.runtime.CellWriter;
+import io.gramme.node.base.runtime.DurableCell;
+import io.gramme.node.cluster.membership.JoinCandidates;
+import io.gramme.node.cluster.membership.LocalIdentity;
+import io.gramme.node.cluster.topology.AddressUpdater;
+import io.gramme.node.cluster.topology.LevelService;
+import io.gramme.node.cluster.topology.PlanService;
+import io.gramme.node.cluster.topology.RingProposer;
+import io.gramme.node.cluster.topology.RingService;
+import io.gramme.node.cluster.transport.Shards;
+import io.gramme.node.replication.rebalance.PartitionRoleCodec.Stored;
+import io.gramme.ring.Addresses;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.FeatureLevel;
+import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Assembles one node's rebalancing: the shards' transfers and cleanup, the polling of members, and the proposal of the
+ * next ring version. Confined to the control loop, except for its shards.
+ */
+public final class Rebalancer {
+    private final RebalancePorts ports;
+    private final PartitionRoleStore roles;
+    private final LocalShards shards;
+    private final MemberPoll poll;
+    private final TransferMeter meter;
+    private final RebalanceRounds rounds;
+    private final PlanService plans;
+    private final AddressUpdater addresses;
+    private final LevelService levels;
+
+    /** The opaque partition roles read from this node's disk. */
+    public static final class Saved {
+        private final @Nullable Stored stored;
+
+        private Saved(@Nullable Stored stored) {
+            this.stored = stored;
+        }
+
+        /**
+         * Reads the cell. Blocks.
+         *
+         * @throws IOException if the disk fails or the cell is malformed
+         */
+        public static Saved read(DurableCell cell) throws IOException {
+            return new Saved(PartitionRoleStore.read(cell).orElse(null));
+        }
+    }
+
+    /**
+     * The collaborators and settings.
+     *
+     * @param roles writes the cell that {@code saved} was read from
+     * @param bytesPerSecond the transfer rate assumed in estimates
+     * @param speaks the highest feature level that this release supports
+     * @param risesAlone whether the cluster's feature level may rise automatically
+     */
+    public record Parts(
+            RingService rings,
+            LocalIdentity identity,
+            CellWriter roles,
+            Saved saved,
+            long bytesPerSecond,
+            FeatureLevel speaks,
+            boolean risesAlone) {}
+
+    public Rebalancer(RebalancePorts ports, Parts parts) {
+        this.ports = ports;
+        this.roles = new PartitionRoleStore(
+                parts.roles(), parts.identity(), ports.control(), Optional.ofNullable(parts.saved().stored));
+        this.shards = new LocalShards(ports);
+        this.poll = new MemberPoll(ports, shards);
+        this.meter = new TransferMeter(ports.clock(), ports.loops().size());
+        RingProposer rings =
+                new RingProposer(parts.rings().keeper(), parts.rings().register(), ports.membership(), ports.board());
+        this.rounds = new RebalanceRounds(ports, poll, new SwitchProposer(ports, shards, rings), meter::isTransferring);
+        SizeSurvey survey = new SizeSurvey(ports, shards, poll);
+        this.plans = new PlanService(
+                rings, ports.timers(), survey::take, new JoinCandidates(ports.membership()), parts.bytesPerSecond());
+        this.addresses = new AddressUpdater(
+                ports.timers(), rings, parts.identity().current().node());
+        this.levels = new LevelService(
+                new LevelService.Ports(ports.clock(), ports.timers()), rings, parts.speaks(), parts.risesAlone());
+    }
+
+    /** Adds the next shard and registers its handlers. Call before anything runs. */
+    public ShardRebalancer addShard(int number, ShardRebalancePorts shardPorts) {
+        Shards division = new Shards(ports.loops().size());
+        ShardRebalancer shard = new ShardRebalancer(
+                shardPorts,
+                new PartitionRoles(number, shardPorts, division, roles),
+                new ShardRebalancer.Listener(
+                        epoch -> ports.control().execute(() -> onRing(number, epoch)),
+                        report -> ports.control().execute(() -> meter.onReport(number, report))));
+        shards.add(shard);
+        return shard;
+    }
+
+    private void onRing(int shard, Epoch epoch) {
+        shards.onRing(shard, epoch);
+        poll.updateBarrier();
+    }
+
+    /** Sets the addresses that this node advertises. The ring is updated to match them. */
+    public void listensAt(Addresses advertised) {
+        addresses.listensAt(advertised);
+    }
+
+    /** Starts the periodic work. Call once a ring is known. */
+    public void start() {
+        rounds.start();
+        addresses.start();
+        levels.start();
+    }
+
+    public void stop() {
+        rounds.stop();
+        addresses.stop();
+        levels.stop();
+    }
+
+    /** Discards transfer progress, because the data directory counts as restored and may have lost copied data. */
+    public void onIdentityRaised() {
+        roles.voidCursors();
+    }
+
+    /** Returns the current transfers to and from this node. */
+    public Transfers transfers() {
+        return meter.transfers(ports.board().current().ring());
+    }
+
+    /** Returns the service through which operators change the ring. */
+    public PlanService plans() {
+        return plans;
+    }
+
+    /** Returns the service that reports and raises the cluster's feature level. */
+    public LevelService levels() {
+        return levels;
+    }
+}

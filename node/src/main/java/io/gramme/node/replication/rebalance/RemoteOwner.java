@@ -1,0 +1,38 @@
+package io.gramme.node.replication.rebalance;
+
+import io.gramme.node.cluster.transport.Failure;
+import io.gramme.node.cluster.transport.Refusal.StaleRing;
+import io.gramme.node.cluster.transport.Reply;
+import io.gramme.node.cluster.transport.Request;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.NodeId;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends requests about one partition to one of its owners, under the given ring version. Confined to the shard's event
+ * loop.
+ */
+record RemoteOwner(ShardRebalancePorts ports, int partition, Epoch epoch, int node, NodeId id) {
+    private static final int ASK_MILLIS = 5_000;
+    private static final int PATIENT_MILLIS = 30_000;
+
+    /** Sends a request. {@code onReply} runs once on this loop, with {@code null} if no reply of that type arrived. */
+    <R extends Reply> void ask(Request request, Class<R> type, Consumer<@Nullable R> onReply) {
+        ask(request, ASK_MILLIS, type, onReply);
+    }
+
+    /** Like {@code ask}, with a longer timeout for requests that may wait for the peer's background budget. */
+    <R extends Reply> void askPatiently(Request request, Class<R> type, Consumer<@Nullable R> onReply) {
+        ask(request, PATIENT_MILLIS, type, onReply);
+    }
+
+    private <R extends Reply> void ask(Request request, int millis, Class<R> type, Consumer<@Nullable R> onReply) {
+        ports.transport().request(id, request, millis, outcome -> {
+            if (outcome instanceof Failure.Refused refused && refused.refusal() instanceof StaleRing stale) {
+                ports.views().offerRing(stale.epoch(), stale.delta(), id);
+            }
+            onReply.accept(type.isInstance(outcome) ? type.cast(outcome) : null);
+        });
+    }
+}

@@ -1,0 +1,241 @@
+package io.gramme.node.replication.rebalance;
+
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.transport.TransferMessage.Checked;
+import io.gramme.node.cluster.transport.TransferMessage.Owned;
+import io.gramme.node.replication.rebalance.PartitionRole.State;
+import io.gramme.node.replication.rebalance.ShardReport.TransferActivity;
+import io.gramme.node.replication.rebalance.Transfers.Progress;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.Ring;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Drives one shard's rebalancing step by step: it copies incoming partitions and cleans up those that moved away.
+ * Confined to the shard's event loop.
+ */
+public final class ShardRebalancer {
+    private static final long TURN_MILLIS = 100;
+    private static final long IDLE_MILLIS = 10_000;
+    /** The interval of progress reports while there is work. A member that proposes a switch polls separately. */
+    private static final long REPORT_MILLIS = 500;
+    /** Maximum concurrent transfers. */
+    private static final int MAX_BUSY = 4;
+
+    private final ShardRebalancePorts ports;
+    private final PartitionRoles roles;
+    private final Listener listener;
+    private final LiveMembers members;
+    private final FormerOwnerCleanup cleanup;
+    private final Map<Integer, PartitionTransfer> transfers = new TreeMap<>();
+    private @Nullable TransferStore store;
+    private long arrivedBytes;
+    private long reportedMillis = -REPORT_MILLIS;
+    private boolean turning;
+    private boolean stopped;
+
+    /** Receives the shard's ring changes and reports, on the shard's event loop. */
+    record Listener(Consumer<Epoch> onRing, Consumer<ShardReport> onReport) {}
+
+    ShardRebalancer(ShardRebalancePorts ports, PartitionRoles roles, Listener listener) {
+        this.ports = ports;
+        this.roles = roles;
+        this.listener = listener;
+        this.members = new LiveMembers(ports);
+        this.cleanup = new FormerOwnerCleanup(ports, roles, members, this::onDone);
+        new TransferServer(ports, roles, this::store).listen();
+        ports.views().onChange(this::onView);
+    }
+
+    /**
+     * Sets the store when this node joins the ring or changes its identity. A change of identity restarts all
+     * transfers, because copied data may have been lost.
+     */
+    public void open(TransferStore newStore) {
+        boolean first = store == null;
+        store = newStore;
+        if (!first) {
+            transfers.values().forEach(PartitionTransfer::abandon);
+            transfers.clear();
+            roles.voidCursors();
+        }
+        Ring ring = ports.views().current().ring();
+        if (ring != null) {
+            follow(ring);
+        }
+    }
+
+    /** Stops copying, cleaning up, serving and measuring before the store closes. */
+    public void stop() {
+        stopped = true;
+    }
+
+    /** Counts a write that missed the target replica set. Returns {@code false} if it must be rejected. */
+    public boolean noteMissed(int partition) {
+        return roles.noteMissed(partition);
+    }
+
+    /** Whether a partition accepts records, which it does not while data from an earlier ownership remains. */
+    public boolean takesRecords(int partition) {
+        return roles.of(partition).takesRecords();
+    }
+
+    /** Whether the owners may lack data that this node holds as a former owner of the partition. */
+    public boolean isUnsettled(int partition) {
+        return roles.of(partition).isUnsettled();
+    }
+
+    PartitionRoles roles() {
+        return roles;
+    }
+
+    /** Returns the store, or {@code null} before it is open and after {@link #stop}. */
+    private @Nullable TransferStore store() {
+        return stopped ? null : store;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // rings are shared snapshots
+    private void onView(ClusterView before, ClusterView after) {
+        Ring ring = after.ring();
+        if (ring != null && ring != roles.ring()) {
+            follow(ring);
+        }
+    }
+
+    private void follow(Ring ring) {
+        roles.follow(ring, store != null);
+        updateTransfers(ring);
+        listener.onRing().accept(ring.epoch());
+        turnSoon();
+    }
+
+    /** Called when a former owner's cleanup step for a partition is complete. */
+    private void onDone() {
+        Ring ring = roles.ring();
+        if (ring != null) {
+            updateTransfers(ring);
+        }
+        turnSoon();
+    }
+
+    private void updateTransfers(Ring ring) {
+        TransferStore open = store;
+        if (open == null) {
+            return;
+        }
+        transfers.values().removeIf(transfer -> {
+            int partition = transfer.partition();
+            boolean switched = roles.of(partition).state() == State.OWNER
+                    && ring.target(partition).isEmpty();
+            boolean over = switched || ring.changedAt(partition) != transfer.attempt();
+            if (over) {
+                transfer.abandon();
+            }
+            return over;
+        });
+        PartitionTransfer.Parts parts =
+                new PartitionTransfer.Parts(ports, open, roles, members, bytes -> arrivedBytes += bytes);
+        int self = ports.views().current().selfIndex();
+        roles.forEach((partition, role) -> {
+            boolean incoming = role.state() == State.INCOMING;
+            boolean compares = role.state() == State.OWNER
+                    && SwitchRules.stayersCheck(ring, partition)
+                    && ring.target(partition).contains(self);
+            if ((incoming || compares) && !transfers.containsKey(partition)) {
+                transfers.put(partition, new PartitionTransfer(parts, partition, ring.changedAt(partition), incoming));
+            }
+        });
+    }
+
+    /** Records the live members, all of which use the given ring version or a newer one. */
+    void onBarrier(long packedEpoch, Set<Integer> liveMembers) {
+        members.onBarrier(packedEpoch, liveMembers);
+        turnSoon();
+    }
+
+    /** Handles an owner's report of missed writes. */
+    void onOwned(int source, List<Owned> owned) {
+        for (Owned each : owned) {
+            PartitionTransfer transfer = transfers.get(each.partition());
+            if (transfer != null) {
+                transfer.onOwned(source, each);
+            }
+        }
+    }
+
+    private void turnSoon() {
+        if (!turning) {
+            turning = true;
+            ports.timers().schedule(0, this::turn);
+        }
+    }
+
+    private void turn() {
+        turning = false;
+        TransferStore open = store();
+        if (open == null) {
+            return;
+        }
+        int busy = 0;
+        for (PartitionTransfer transfer : List.copyOf(transfers.values())) {
+            if (busy < MAX_BUSY) {
+                transfer.turn();
+                busy += transfer.isBusy() ? 1 : 0;
+            }
+        }
+        boolean cleaning = cleanup.turn(open);
+        boolean urgent = !transfers.isEmpty() || cleaning;
+        long now = ports.clock().monotonicMillis();
+        if (!urgent || now - reportedMillis >= REPORT_MILLIS) {
+            reportedMillis = now;
+            listener.onReport().accept(report());
+        }
+        if (urgent || roles.any(role -> role.state() == State.HANDED_OFF)) {
+            turning = true;
+            ports.timers().schedule(urgent ? TURN_MILLIS : IDLE_MILLIS, this::turn);
+        }
+    }
+
+    /** Returns the current progress of the shard's partitions. */
+    ShardReport report() {
+        List<Checked> checked = new ArrayList<>();
+        List<Progress> incoming = new ArrayList<>();
+        for (PartitionTransfer transfer : transfers.values()) {
+            Checked one = transfer.report();
+            if (one != null) {
+                checked.add(one);
+            }
+            if (roles.of(transfer.partition()).state() == State.INCOMING) {
+                incoming.add(new Progress(transfer.partition(), transfer.state().text(), transfer.receivedBytes()));
+            }
+        }
+        boolean settled = !ports.hasHints().getAsBoolean() && !roles.any(PartitionRole::isUnsettled);
+        List<Progress> retired = new ArrayList<>();
+        roles.forEach((partition, role) -> {
+            if (role.isUnsettled() || role.state() == State.HANDED_OFF || role.state() == State.DROPPING) {
+                retired.add(new Progress(partition, role.state().text(), 0));
+            }
+        });
+        TransferActivity motion =
+                new TransferActivity(arrivedBytes, transfers.size() - incoming.size(), incoming, retired);
+        return new ShardReport(settled, checked, roles.owned(), motion);
+    }
+
+    /** Estimates the size in bytes of each partition that this node owns. */
+    Map<Integer, Long> sizes() {
+        Map<Integer, Long> sizes = new TreeMap<>();
+        TransferStore open = store();
+        roles.forEach((partition, role) -> {
+            if (open != null && role.state() == State.OWNER) {
+                sizes.put(partition, PartitionSizes.bytesOf(open, partition));
+            }
+        });
+        return sizes;
+    }
+}

@@ -1,0 +1,56 @@
+package io.gramme.node.replication.rebalance;
+
+import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.topology.SizeEstimates;
+import io.gramme.ring.Ring;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Collects partition sizes and the members' free disk space, to estimate a plan's cost. Confined to the control loop.
+ */
+final class SizeSurvey {
+    private final RebalancePorts ports;
+    private final LocalShards own;
+    private final MemberPoll poll;
+
+    SizeSurvey(RebalancePorts ports, LocalShards own, MemberPoll poll) {
+        this.ports = ports;
+        this.own = own;
+        this.poll = poll;
+    }
+
+    /**
+     * Measures this node's partitions and queries every live member's free space. {@code onSizes} runs on this event
+     * loop.
+     */
+    void take(Consumer<SizeEstimates> onSizes) {
+        own.sizes(bytes -> askRoom(freeBytes -> onSizes.accept(new SizeEstimates(bytes, freeBytes))));
+    }
+
+    private void askRoom(Consumer<Map<Integer, Long>> onRoom) {
+        ClusterView view = ports.board().current();
+        Map<Integer, Long> freeBytes = new TreeMap<>();
+        freeBytes.put(view.selfIndex(), ports.freeBytes().getAsLong());
+        Ring ring = view.ring();
+        if (ring == null) {
+            onRoom.accept(freeBytes);
+            return;
+        }
+        Set<Integer> others = new TreeSet<>(poll.live(view, ring));
+        others.remove(view.selfIndex());
+        Gather.<Integer, Boolean>each(
+                others,
+                (node, answered) -> poll.askPeer(ring, node, state -> {
+                    if (state != null) {
+                        freeBytes.put(node, state.freeBytes());
+                    }
+                    answered.accept(state != null);
+                }),
+                all -> onRoom.accept(freeBytes));
+    }
+}

@@ -1,0 +1,111 @@
+package io.gramme.node.replication.rebalance;
+
+import io.gramme.node.cluster.transport.TransferMessage.Item;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage.Durability;
+import io.gramme.node.store.storage.Storage.WriteKind;
+import io.gramme.ring.Key;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Merges a batch of records from an owner and reports when all are stored. A record that cannot be decoded or does not
+ * match its announced version hash was corrupted in transit or on the owner's disk, and fails the whole batch. Confined
+ * to the shard's event loop.
+ */
+final class TransferBatch {
+    private final RecordStore records;
+    private final Consumer<Result> onSafe;
+    private int outstanding = 1;
+    private int news;
+    private boolean durable = true;
+    private boolean failed;
+
+    /**
+     * The result of a batch.
+     *
+     * @param news the number of records that were new to this node, wholly or partly
+     * @param durable whether all records are fsynced
+     */
+    record Result(boolean failed, int news, boolean durable) {}
+
+    private TransferBatch(RecordStore records, Consumer<Result> onSafe) {
+        this.records = records;
+        this.onSafe = onSafe;
+    }
+
+    /** @param onSafe called once on this event loop, possibly within this call */
+    static void take(RecordStore records, List<Item> items, Consumer<Result> onSafe) {
+        TransferBatch batch = new TransferBatch(records, onSafe);
+        for (Item item : items) {
+            batch.take(item);
+        }
+        batch.one();
+    }
+
+    /** Merges a record that was fetched by key, without checking its version hash. */
+    static void takeUnannounced(RecordStore records, Key key, byte[] bytes, Consumer<Result> onSafe) {
+        TransferBatch batch = new TransferBatch(records, onSafe);
+        KeyRecord record = batch.decode(bytes);
+        if (record != null) {
+            batch.merge(key, record);
+        }
+        batch.one();
+    }
+
+    private void take(Item item) {
+        KeyRecord record = decode(item.record());
+        if (record == null) {
+            return;
+        }
+        if (records.versionHash(record) == item.versionHash()) {
+            merge(item.key(), record);
+        } else {
+            failed = true;
+        }
+    }
+
+    private @Nullable KeyRecord decode(byte[] bytes) {
+        try {
+            return RecordCodec.decode(bytes);
+        } catch (MalformedRecordException malformed) {
+            failed = true;
+            return null;
+        }
+    }
+
+    private void merge(Key key, KeyRecord record) {
+        outstanding++;
+        RecordStore.Received received = records.receive(WriteKind.ORDINARY, Space.LIVE, key, record, this::safe);
+        if (received instanceof RecordStore.Merged) {
+            news++;
+        } else if (received instanceof RecordStore.AlreadyHeld held) {
+            Durability reached = held.durability();
+            if (reached != null) {
+                safe(reached);
+            }
+        } else if (received instanceof RecordStore.Dead) {
+            one();
+        } else {
+            failed = true;
+            one();
+        }
+    }
+
+    private void safe(Durability durability) {
+        durable &= durability.isDurable();
+        one();
+    }
+
+    private void one() {
+        outstanding--;
+        if (outstanding == 0) {
+            onSafe.accept(new Result(failed, news, durable));
+        }
+    }
+}

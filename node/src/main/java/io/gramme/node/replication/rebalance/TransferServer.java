@@ -1,0 +1,206 @@
+package io.gramme.node.replication.rebalance;
+
+import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.cluster.transport.Refusal;
+import io.gramme.node.cluster.transport.Refusal.NotServed;
+import io.gramme.node.cluster.transport.Refusal.Reason;
+import io.gramme.node.cluster.transport.TransferMessage;
+import io.gramme.node.cluster.transport.TransferMessage.Item;
+import io.gramme.node.cluster.transport.TransferMessage.Offer;
+import io.gramme.node.cluster.transport.TransferMessage.Page;
+import io.gramme.node.cluster.transport.TransferMessage.PageKind;
+import io.gramme.node.cluster.transport.TransferMessage.TransferPageRequest;
+import io.gramme.node.cluster.transport.TransferMessage.TreeSums;
+import io.gramme.node.cluster.transport.TransferMessage.TreeSumsRequest;
+import io.gramme.node.cluster.transport.TransferMessage.Wanted;
+import io.gramme.node.cluster.transport.Transport.Responder;
+import io.gramme.node.replication.rebalance.PartitionRole.State;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.Storage.Cursor;
+import io.gramme.node.store.storage.Storage.HeaderFound;
+import io.gramme.node.store.tree.PartitionTree;
+import io.gramme.node.store.tree.Sums;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.Partitions;
+import io.gramme.ring.Ring;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An owner's side of a move: serves its data to new owners, and requests the missing records that a former owner
+ * offers. It responds only if its ring is at least as new as the requester's, so that the guarantees of that ring
+ * version hold. Confined to the shard's event loop.
+ *
+ * <p>Pages of records also wait for this node's background budget. A new owner has no clients yet and would otherwise
+ * copy at full disk speed, at the expense of the owners' clients.
+ */
+final class TransferServer {
+    private static final byte[] NOTHING = {};
+    private static final long SMALL_RECORD_BYTES = 512;
+
+    private final ShardRebalancePorts ports;
+    private final PartitionRoles roles;
+    private final Supplier<@Nullable TransferStore> store;
+
+    /** @param store supplies the current store, or {@code null} if none is open */
+    TransferServer(ShardRebalancePorts ports, PartitionRoles roles, Supplier<@Nullable TransferStore> store) {
+        this.ports = ports;
+        this.roles = roles;
+        this.store = store;
+    }
+
+    void listen() {
+        ports.transport().handle(TreeSumsRequest.class, this::onSums);
+        ports.transport().handle(TransferPageRequest.class, this::onPage);
+        ports.transport().handle(Offer.class, this::onOffer);
+    }
+
+    /** Returns the store to serve a request from, or {@code null} if the request was rejected. */
+    private @Nullable TransferStore admit(int partition, Epoch epoch, Responder responder) {
+        Ring ring = ports.views().current().ring();
+        TransferStore open = store.get();
+        if (open == null
+                || ring == null
+                || partition >= ring.shape().partitions().count()) {
+            responder.refuse(new NotServed(Reason.NOT_READY));
+        } else if (epoch.packed() < ring.changedAt(partition)) {
+            responder.refuse(new Refusal.StaleRing(ring.epoch(), NOTHING));
+        } else if (epoch.isAfter(ring.epoch())) {
+            ports.views().wantRing(epoch, responder.from());
+            responder.refuse(new NotServed(Reason.NOT_READY));
+        } else if (roles.of(partition).state() != State.OWNER || open.trust().holdsBack(partition)) {
+            responder.refuse(new NotServed(Reason.NOT_READY));
+        } else {
+            return open;
+        }
+        return null;
+    }
+
+    private void onSums(TreeSumsRequest ask, Responder responder) {
+        TransferStore open = admit(ask.partition(), ask.epoch(), responder);
+        if (open == null) {
+            return;
+        }
+        PartitionTree tree = open.trees().tree(ask.partition());
+        byte[] sums = NOTHING;
+        if (tree != null && ask.branch() < tree.fanOut()) {
+            sums = encode(ask.branch() == TreeSumsRequest.BRANCHES ? tree.branches() : tree.leaves(ask.branch()));
+        }
+        responder.reply(new TreeSums(ports.boot(), roles.missed(ask.partition()), sums));
+    }
+
+    static byte[] encode(Sums sums) {
+        ByteBuffer bytes = ByteBuffer.allocate(sums.size() * Sums.NODE_BYTES);
+        sums.encode(bytes);
+        return bytes.array();
+    }
+
+    private void onPage(TransferPageRequest ask, Responder responder) {
+        TransferStore open = admit(ask.partition(), ask.epoch(), responder);
+        if (open == null) {
+            return;
+        }
+        if (ask.kind() != PageKind.RECORDS) {
+            answer(open, ask, responder);
+            return;
+        }
+        boolean waits = ports.pacing().request(bytesAhead(open, ask), () -> {
+            // The ring may have changed meanwhile.
+            TransferStore still = admit(ask.partition(), ask.epoch(), responder);
+            if (still != null) {
+                answer(still, ask, responder);
+            }
+        });
+        if (!waits) {
+            responder.refuse(new NotServed(Reason.NOT_READY));
+        }
+    }
+
+    /** Estimates the size of a page of records: a full page, unless the partition is smaller. */
+    private static long bytesAhead(TransferStore open, TransferPageRequest ask) {
+        PartitionTree tree = open.trees().tree(ask.partition());
+        return tree == null ? ask.maxBytes() : Math.min(ask.maxBytes(), SMALL_RECORD_BYTES * (1 + tree.count()));
+    }
+
+    private void answer(TransferStore open, TransferPageRequest ask, Responder responder) {
+        Partitions partitions = Invariants.present(ports.views().current().ring(), "admitted")
+                .shape()
+                .partitions();
+        Page page = page(open.records().storage(), partitions, ask);
+        if (page == null) {
+            responder.refuse(new NotServed(Reason.NOT_READY));
+        } else {
+            responder.reply(page);
+        }
+    }
+
+    /** Reads a page. Returns {@code null} if a disk error interrupts the scan. */
+    private static @Nullable Page page(Storage storage, Partitions partitions, TransferPageRequest ask) {
+        Space space = ask.kind() == PageKind.LEDGER ? Space.LEDGER : Space.LIVE;
+        List<Item> items = new ArrayList<>();
+        long bytes = 0;
+        boolean oneLeaf = ask.leaf() != TransferPageRequest.ALL_LEAVES;
+        try (Cursor cursor = oneLeaf && ask.after() == null
+                ? storage.scanLeaf(ask.partition(), ask.leaf())
+                : storage.scan(space, ask.partition(), ask.after())) {
+            while (cursor.next()) {
+                if (oneLeaf && partitions.leaf(cursor.key().hash()) != ask.leaf()) {
+                    return new Page(items, true);
+                }
+                if (items.size() >= TransferMessage.MAX_ITEMS || (!items.isEmpty() && bytes >= ask.maxBytes())) {
+                    return new Page(items, false);
+                }
+                Item item = item(cursor, ask.kind());
+                if (item != null) {
+                    items.add(item);
+                    bytes += item.record().length + cursor.key().name().length;
+                }
+            }
+            return cursor.interruption() == null ? new Page(items, true) : null;
+        }
+    }
+
+    /** Skips an unreadable record, so that it blocks no other owner; the Merkle tree comparison finds it again. */
+    private static @Nullable Item item(Cursor cursor, PageKind kind) {
+        long hash = cursor.header().versionHash();
+        if (kind == PageKind.DIGESTS) {
+            return new Item(cursor.key(), hash, NOTHING);
+        }
+        if (!(cursor.read() instanceof Storage.Found found)) {
+            return null;
+        }
+        byte[] payload = found.entry().payload();
+        try {
+            byte[] bytes = kind == PageKind.LEDGER
+                    ? payload
+                    : RecordCodec.wireOf(payload).toByteArray();
+            return new Item(cursor.key(), found.entry().header().versionHash(), bytes);
+        } catch (MalformedRecordException malformed) {
+            return null;
+        }
+    }
+
+    /** Requests every offered record whose version hash differs from the local one. */
+    private void onOffer(Offer offer, Responder responder) {
+        TransferStore open = admit(offer.partition(), offer.epoch(), responder);
+        if (open == null) {
+            return;
+        }
+        List<Integer> wanted = new ArrayList<>();
+        for (int i = 0; i < offer.items().size(); i++) {
+            Item item = offer.items().get(i);
+            boolean same = open.records().storage().header(Space.LIVE, item.key()) instanceof HeaderFound found
+                    && found.header().versionHash() == item.versionHash();
+            if (!same) {
+                wanted.add(i);
+            }
+        }
+        responder.reply(new Wanted(wanted));
+    }
+}

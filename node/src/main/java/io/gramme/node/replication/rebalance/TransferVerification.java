@@ -1,0 +1,256 @@
+package io.gramme.node.replication.rebalance;
+
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadMode;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadRecord;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
+import io.gramme.node.cluster.transport.ReplicaSetVersion;
+import io.gramme.node.cluster.transport.Reply;
+import io.gramme.node.cluster.transport.TransferMessage.Item;
+import io.gramme.node.cluster.transport.TransferMessage.Page;
+import io.gramme.node.cluster.transport.TransferMessage.PageKind;
+import io.gramme.node.cluster.transport.TransferMessage.Proof;
+import io.gramme.node.cluster.transport.TransferMessage.TransferPageRequest;
+import io.gramme.node.cluster.transport.TransferMessage.TreeSums;
+import io.gramme.node.cluster.transport.TransferMessage.TreeSumsRequest;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.Storage.HeaderFound;
+import io.gramme.node.store.tree.PartitionTree;
+import io.gramme.node.store.tree.Sums;
+import io.gramme.ring.Key;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Verifies this node's copy of a partition against one owner's Merkle tree: first the branches, then the leaves of
+ * differing branches, then the keys of differing leaves. Differing keys are checked again after a short delay, because
+ * writes in flight reach the two nodes at different times. Keys that still differ are fetched and merged. Confined to
+ * the shard's event loop.
+ *
+ * <p>A clean result proves that this node has everything that the owner had at the start, because each leaf, or each of
+ * its keys, was equal. The owner's count of missed writes is read before the first hash sum, so any write that the
+ * comparison could miss raises the count above the one in the proof. A key that is newer on this node is fetched and
+ * found to be covered already.
+ */
+final class TransferVerification {
+    private static final long SECOND_LOOK_MILLIS = 100;
+    private static final int PAGE_BYTES = 256 * 1024;
+    /** The limit on differing keys. Beyond it, the comparison only repairs and must be repeated. */
+    private static final int MAX_DIFFERING = 4096;
+
+    private final RemoteOwner peer;
+    private final ShardRebalancePorts ports;
+    private final TransferStore store;
+    private final Consumer<Result> onEnd;
+    private final Deque<Integer> branches = new ArrayDeque<>();
+    private final Deque<Integer> leaves = new ArrayDeque<>();
+    private final Deque<Item> differing = new ArrayDeque<>();
+    private @Nullable Proof proof;
+    private int news;
+    private boolean cutShort;
+    private boolean over;
+
+    /** The result of a verification. */
+    sealed interface Result {}
+
+    /** Nothing is missing on this node. */
+    record Clean(Proof proof) implements Result {}
+
+    /** Missing records were fetched; another comparison must confirm that nothing else is missing. */
+    record Repaired(int records) implements Result {}
+
+    /** The owner did not respond to a request, or a record could not be stored. */
+    record Broken(String why) implements Result {}
+
+    private TransferVerification(
+            RemoteOwner peer, ShardRebalancePorts ports, TransferStore store, Consumer<Result> onEnd) {
+        this.peer = peer;
+        this.ports = ports;
+        this.store = store;
+        this.onEnd = onEnd;
+    }
+
+    /** Starts a verification. {@code onEnd} runs once on this event loop, unless {@link #abandon} is called first. */
+    static TransferVerification start(
+            RemoteOwner peer, ShardRebalancePorts ports, TransferStore store, Consumer<Result> onEnd) {
+        TransferVerification check = new TransferVerification(peer, ports, store, onEnd);
+        check.askSums(TreeSumsRequest.BRANCHES);
+        return check;
+    }
+
+    void abandon() {
+        over = true;
+    }
+
+    private <R extends Reply> Consumer<@Nullable R> still(Consumer<R> next) {
+        return reply -> {
+            if (over) {
+                return;
+            }
+            if (reply == null) {
+                end(new Broken("no response"));
+            } else {
+                next.accept(reply);
+            }
+        };
+    }
+
+    private void end(Result result) {
+        over = true;
+        onEnd.accept(result);
+    }
+
+    private void askSums(int branch) {
+        TreeSumsRequest ask = new TreeSumsRequest(peer.partition(), peer.epoch(), branch);
+        peer.ask(ask, TreeSums.class, this.<TreeSums>still(sums -> {
+            if (branch == TreeSumsRequest.BRANCHES) {
+                onBranches(sums);
+            } else {
+                onLeaves(branch, sums);
+            }
+        }));
+    }
+
+    private void onBranches(TreeSums reply) {
+        proof = new Proof(peer.node(), reply.boot(), reply.marks());
+        PartitionTree mine = store.trees().tree(peer.partition());
+        Sums theirs = decode(reply);
+        if (theirs.size() > 0) {
+            int[] differ = mine == null ? all(theirs.size()) : differences(theirs, mine.branches());
+            for (int branch : differ) {
+                branches.add(branch);
+            }
+        }
+        nextBranch();
+    }
+
+    private static int[] differences(Sums theirs, Sums mine) {
+        return theirs.size() == mine.size() ? theirs.differences(mine) : all(theirs.size());
+    }
+
+    private static int[] all(int count) {
+        int[] all = new int[count];
+        for (int i = 0; i < count; i++) {
+            all[i] = i;
+        }
+        return all;
+    }
+
+    private static Sums decode(TreeSums reply) {
+        int nodes = reply.sums().length / Sums.NODE_BYTES;
+        return Sums.decode(ByteBuffer.wrap(reply.sums()), nodes);
+    }
+
+    private void nextBranch() {
+        Integer branch = branches.poll();
+        if (branch == null) {
+            nextLeaf();
+        } else {
+            askSums(branch);
+        }
+    }
+
+    private void onLeaves(int branch, TreeSums reply) {
+        PartitionTree mine = store.trees().tree(peer.partition());
+        Sums theirs = decode(reply);
+        int[] differ = mine == null ? all(theirs.size()) : differences(theirs, mine.leaves(branch));
+        for (int position : differ) {
+            if (theirs.counts()[position] != 0) {
+                leaves.add(branch * theirs.size() + position);
+            }
+        }
+        nextBranch();
+    }
+
+    private void nextLeaf() {
+        Integer leaf = leaves.poll();
+        if (leaf == null) {
+            look();
+        } else {
+            askKeys(leaf, null);
+        }
+    }
+
+    private void askKeys(int leaf, @Nullable Key after) {
+        TransferPageRequest ask =
+                new TransferPageRequest(peer.partition(), peer.epoch(), PageKind.DIGESTS, leaf, after, PAGE_BYTES);
+        peer.ask(ask, Page.class, this.<Page>still(page -> {
+            for (Item item : page.items()) {
+                if (!isHeld(item)) {
+                    keep(item);
+                }
+            }
+            if (page.last() || page.items().isEmpty()) {
+                nextLeaf();
+            } else {
+                askKeys(leaf, page.items().get(page.items().size() - 1).key());
+            }
+        }));
+    }
+
+    private void keep(Item item) {
+        if (differing.size() < MAX_DIFFERING) {
+            differing.add(item);
+        } else {
+            cutShort = true;
+        }
+    }
+
+    private boolean isHeld(Item item) {
+        Storage storage = store.records().storage();
+        return storage.header(Space.LIVE, item.key()) instanceof HeaderFound found
+                && found.header().versionHash() == item.versionHash();
+    }
+
+    private void look() {
+        if (differing.isEmpty()) {
+            conclude();
+        } else {
+            ports.timers().schedule(SECOND_LOOK_MILLIS, this::fetchNext);
+        }
+    }
+
+    private void fetchNext() {
+        if (over) {
+            return;
+        }
+        Item item = differing.poll();
+        while (item != null && isHeld(item)) {
+            item = differing.poll();
+        }
+        if (item == null) {
+            conclude();
+            return;
+        }
+        Key key = item.key();
+        ReplicaRead read =
+                new ReplicaRead(peer.partition(), ReplicaSetVersion.exactly(peer.epoch()), ReadMode.FULL, key);
+        peer.ask(read, ReadRecord.class, this.<ReadRecord>still(reply -> merge(key, reply)));
+    }
+
+    private void merge(Key key, ReadRecord reply) {
+        TransferBatch.takeUnannounced(store.records(), key, reply.record(), result -> {
+            if (over) {
+                return;
+            }
+            if (result.failed()) {
+                end(new Broken("a record could not be merged"));
+                return;
+            }
+            news += result.news();
+            ports.loop().execute(this::fetchNext);
+        });
+    }
+
+    private void conclude() {
+        Proof clean = proof;
+        if (news > 0 || cutShort || clean == null) {
+            end(new Repaired(news));
+        } else {
+            end(new Clean(clean));
+        }
+    }
+}

@@ -1,0 +1,357 @@
+package io.gramme.node.replication.repair;
+
+import io.gramme.node.base.metrics.AntiEntropyMetrics;
+import io.gramme.node.base.metrics.BackgroundMetrics.Task;
+import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.replication.repair.ExchangeOperation.Holdings;
+import io.gramme.node.replication.repair.ExchangeOperation.Terms;
+import io.gramme.node.replication.repair.RepairSchedule.Pair;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Trees;
+import io.gramme.ring.Member;
+import io.gramme.ring.Partitions;
+import io.gramme.ring.ReplicaSet;
+import io.gramme.ring.Ring;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs one shard's anti-entropy. It serves peers' requests, compares each partition with each other owner once per
+ * interval (partitions marked due first), and runs exchanges with a given peer on request. Confined to the shard's
+ * event loop.
+ */
+public final class AntiEntropy {
+    /** Maximum concurrent exchanges started on request, in addition to the scheduled ones. */
+    public static final int MOST_ASKED = 16;
+
+    /** Maximum concurrent scheduled exchanges, including those paused between their two leaf comparisons. */
+    static final int MOST_SCHEDULED = 16;
+
+    private static final long TICK_MILLIS = 500;
+
+    private final ExchangePorts ports;
+    private final Settings settings;
+    private final ExchangeService service;
+    private final RepairSchedule schedule;
+    private final TreeMap<Pair, ExchangeOperation> running =
+            new TreeMap<>(java.util.Comparator.comparingInt(Pair::partition).thenComparingInt(Pair::peer));
+    private final List<RoundListener> listeners = new ArrayList<>();
+    private @Nullable Holdings holdings;
+    private int[] partitions = {};
+    private int scheduled;
+    private int asked;
+    private IntPredicate mayCompare = partition -> true;
+    private boolean paused;
+    private boolean ticking;
+    private int toldDue;
+    private Totals totals = new Totals(0, 0, 0, 0);
+
+    /**
+     * The anti-entropy settings.
+     *
+     * @param interval the time within which every pair of owners is compared, if there is no other work
+     * @param atOnce the number of active (not paused) exchanges on this shard at which no more are scheduled
+     */
+    public record Settings(Duration interval, int atOnce) {}
+
+    /** Receives the result of each exchange that this node started. {@code peer} is a node index. */
+    @FunctionalInterface
+    public interface RoundListener {
+        void onRound(int partition, int peer, ExchangeResult how);
+    }
+
+    /** This shard's totals since startup. */
+    public record Totals(long rounds, long failed, long repaired, long bytes) {
+        /** Returns the combined totals. */
+        public Totals and(Totals other) {
+            return new Totals(
+                    rounds + other.rounds, failed + other.failed, repaired + other.repaired, bytes + other.bytes);
+        }
+
+        Totals with(ExchangeResult how) {
+            return new Totals(
+                    rounds + 1,
+                    failed + (how.failure() == null ? 0 : 1),
+                    repaired + how.repaired(),
+                    bytes + how.bytes());
+        }
+    }
+
+    /**
+     * The state of one partition and peer, as reported to operators.
+     *
+     * @param secondsAgo the time since this node last completed an exchange; negative if there was none since startup
+     * @param last the result of the last exchange that this node started, or {@code null}
+     */
+    public record PairView(
+            int partition,
+            int peer,
+            boolean due,
+            boolean running,
+            long secondsAgo,
+            @Nullable ExchangeResult last) {}
+
+    /** Registers with the transport. Peers receive "not ready" until {@link #seat} is called. */
+    public AntiEntropy(ExchangePorts ports, Settings settings) {
+        this.ports = ports;
+        this.settings = settings;
+        this.schedule = new RepairSchedule(settings.interval().toNanos(), ports.randomness());
+        this.service = new ExchangeService(ports, new ExchangeService.OwnRounds() {
+            @Override
+            public void onRoundOf(int partition, int peer) {
+                schedule.seen(new Pair(partition, peer), now());
+            }
+
+            @Override
+            public boolean differsFromAnother(int partition, int peer) {
+                return running(partition).entrySet().stream()
+                        .anyMatch(each ->
+                                each.getKey().peer() != peer && each.getValue().isDiffering());
+            }
+        });
+        service.listen();
+        ports.views().onChange((before, after) -> onView(before, after));
+    }
+
+    /**
+     * Sets the records to compare, when this node's store opens as a ring member or its identity changes.
+     *
+     * @param division the division of the hash space
+     * @param own this shard's partitions, ascending
+     */
+    public void seat(RecordStore records, Trees trees, Partitions division, int[] own) {
+        // Cancel running exchanges, because they merge under the previous identity.
+        List.copyOf(running.values()).forEach(each -> each.cancel("this node has a new identity"));
+        PartitionContents contents = new PartitionContents(division, records.storage(), trees);
+        holdings = new Holdings(records, contents);
+        service.seat(contents);
+        partitions = own.clone();
+        Ring ring = ports.views().current().ring();
+        if (ring != null) {
+            repair(ring);
+        }
+        tick();
+    }
+
+    /** Restricts the partitions that may be compared. Call once, before anything runs. */
+    public void mayCompare(IntPredicate partitions) {
+        mayCompare = partitions;
+        service.mayCompare(partitions);
+    }
+
+    /** Registers a permanent listener for the exchanges that this node starts. */
+    public void onRound(RoundListener listener) {
+        listeners.add(listener);
+    }
+
+    /** Schedules an early comparison, because an owner may be missing data. Cheap enough to call often. */
+    public void markDue(int partition) {
+        schedule.markDue(partition, now());
+        tellDue();
+    }
+
+    /** Marks all partitions of this shard as due. */
+    public void markAllDue() {
+        for (int partition : partitions) {
+            markDue(partition);
+        }
+    }
+
+    /** Pauses or resumes scheduled exchanges. */
+    public void pause(boolean rest) {
+        paused = rest;
+        tick();
+    }
+
+    /** Stops scheduling and cancels running exchanges before the store closes. */
+    public void stop() {
+        paused = true;
+        List.copyOf(running.values()).forEach(exchange -> exchange.cancel("this node is stopping"));
+    }
+
+    /**
+     * Compares a partition with the given peer now and merges the differences in both directions. Both nodes must be
+     * current or target owners in the newest ring.
+     *
+     * @param peer a node index
+     * @param task the task whose share of the background budget is used
+     * @param onEnd called once; within this call only if the exchange cannot start. {@link ExchangeResult#isEqual} means
+     *     that the trees did not differ
+     */
+    public void exchange(int partition, int peer, Task task, Consumer<ExchangeResult> onEnd) {
+        Pair pair = new Pair(partition, peer);
+        if (!mayCompare.test(partition)) {
+            onEnd.accept(ExchangeResult.failed("the partition is being checked after a restore"));
+            return;
+        }
+        if (asked >= MOST_ASKED || running.containsKey(pair)) {
+            onEnd.accept(ExchangeResult.failed(
+                    asked >= MOST_ASKED ? "too many exchanges are running" : "an exchange with this peer is running"));
+            return;
+        }
+        asked++;
+        begin(pair, task, how -> {
+            asked--;
+            onEnd.accept(how);
+        });
+    }
+
+    private void tellDue() {
+        int now = schedule.due();
+        if (now != toldDue) {
+            ports.metrics().due(now - toldDue);
+            toldDue = now;
+        }
+    }
+
+    /** Returns the number of pairs that are due. */
+    public int due() {
+        return schedule.due();
+    }
+
+    /** Returns the totals since startup. */
+    public Totals totals() {
+        return totals;
+    }
+
+    /** Returns every pair, ordered by partition. */
+    public List<PairView> view() {
+        return schedule.rows(now()).stream()
+                .map(row -> new PairView(
+                        row.pair().partition(),
+                        row.pair().peer(),
+                        row.due(),
+                        running.containsKey(row.pair()),
+                        row.secondsAgo(),
+                        row.last()))
+                .toList();
+    }
+
+    private long now() {
+        return ports.clock().monotonicNanos();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // rings are shared snapshots
+    private void onView(ClusterView before, ClusterView after) {
+        Ring ring = after.ring();
+        if (ring != null && before.ring() != ring && holdings != null) {
+            repair(ring);
+        }
+    }
+
+    /** Rebuilds the schedule's pairs from a ring. */
+    private void repair(Ring ring) {
+        int self = ports.views().current().selfIndex();
+        List<Pair> pairs = new ArrayList<>();
+        for (int partition : partitions) {
+            ReplicaSet row = ring.current(partition);
+            if (row.contains(self)) {
+                for (int owner : row.toArray()) {
+                    if (owner != self) {
+                        pairs.add(new Pair(partition, owner));
+                    }
+                }
+            }
+        }
+        schedule.pairs(self, pairs, now());
+        tellDue();
+    }
+
+    private void tick() {
+        if (!ticking && !paused && holdings != null) {
+            ticking = true;
+            Timers.Timer unused = ports.timers().schedule(TICK_MILLIS, () -> {
+                ticking = false;
+                work();
+                tick();
+            });
+        }
+    }
+
+    private void work() {
+        while (!paused && scheduled < MOST_SCHEDULED && active() < settings.atOnce()) {
+            Pair pair = schedule.next(now(), this::isPossible);
+            if (pair == null) {
+                return;
+            }
+            scheduled++;
+            schedule.began(pair);
+            begin(pair, Task.REPAIR, how -> {
+                scheduled--;
+                // In a separate task, because an exchange that cannot start ends synchronously.
+                ports.timers().schedule(0, this::work);
+            });
+        }
+    }
+
+    /** Counts the running exchanges, except those paused between their two comparisons. */
+    private long active() {
+        return running.values().stream().filter(each -> !each.isResting()).count();
+    }
+
+    /**
+     * Allows one exchange per partition at a time, so that an owner that lost data does not receive it from every other
+     * owner.
+     */
+    private boolean isPossible(Pair pair) {
+        return running(pair.partition()).isEmpty()
+                && !service.isAsked(pair.partition())
+                && mayCompare.test(pair.partition())
+                && ports.views().current().peer(pair.peer()).reachable();
+    }
+
+    private SortedMap<Pair, ExchangeOperation> running(int partition) {
+        return running.subMap(new Pair(partition, -1), new Pair(partition + 1, -1));
+    }
+
+    private void begin(Pair pair, Task task, Consumer<ExchangeResult> onEnd) {
+        ClusterView view = ports.views().current();
+        Ring ring = view.ring();
+        Member member = ring == null ? null : ring.member(pair.peer());
+        Holdings from = holdings;
+        boolean owners = ring != null
+                && ring.isOwnerOrTarget(pair.partition(), view.selfIndex())
+                && ring.isOwnerOrTarget(pair.partition(), pair.peer());
+        if (ring == null || member == null || from == null || !owners) {
+            end(pair, ExchangeResult.failed("this node and the peer are not both owners of the partition"), 0, onEnd);
+            return;
+        }
+        Terms terms = new Terms(pair.partition(), pair.peer(), ring.epoch(), task);
+        long began = now();
+        ExchangeOperation operation = new ExchangeOperation(ports, from, terms, member, how -> {
+            running.remove(pair);
+            end(pair, how, now() - began, onEnd);
+        });
+        operation.onRest(() -> ports.timers().schedule(0, this::work));
+        running.put(pair, operation);
+        operation.start();
+    }
+
+    private void end(Pair pair, ExchangeResult how, long nanos, Consumer<ExchangeResult> onEnd) {
+        schedule.ended(pair, how, now());
+        totals = how.isPostponed() ? totals : totals.with(how);
+        ports.metrics().exchanged(outcome(how), nanos);
+        ports.metrics().repaired(how.repaired());
+        ports.metrics().sent(how.bytes());
+        tellDue();
+        listeners.forEach(listener -> listener.onRound(pair.partition(), pair.peer(), how));
+        onEnd.accept(how);
+    }
+
+    private static AntiEntropyMetrics.Outcome outcome(ExchangeResult how) {
+        if (how.failure() != null) {
+            return AntiEntropyMetrics.Outcome.FAILED;
+        }
+        if (how.isPostponed()) {
+            return AntiEntropyMetrics.Outcome.POSTPONED;
+        }
+        return how.repaired() > 0 ? AntiEntropyMetrics.Outcome.REPAIRED : AntiEntropyMetrics.Outcome.EQUAL;
+    }
+}

@@ -1,0 +1,73 @@
+package io.gramme.node.replication.repair;
+
+import io.gramme.node.base.runtime.SerialExecutor;
+import io.gramme.node.store.storage.IndexDamage;
+import io.gramme.node.store.storage.engine.EngineEvents;
+import io.gramme.node.store.storage.log.DiskSpaceState;
+import io.gramme.node.store.storage.log.LogDamage;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Forwards the storage engine's damage reports to the control loop, and buffers them until the node is assembled. */
+public final class DamageReports implements EngineEvents {
+    private final SerialExecutor control;
+    private final Set<Integer> groups = new TreeSet<>();
+    private @Nullable Runnable onLogDamage;
+    private @Nullable DiskMonitor watch;
+    private @Nullable DiskSpaceState room;
+    private boolean found;
+
+    public DamageReports(SerialExecutor control) {
+        this.control = control;
+    }
+
+    /**
+     * Sets the listeners on the control loop and replays the reports received so far.
+     *
+     * @param logDamage called for each lost range of the log
+     */
+    public void reportTo(Runnable logDamage, DiskMonitor people) {
+        control.execute(() -> {
+            onLogDamage = logDamage;
+            watch = people;
+            if (found) {
+                logDamage.run();
+            }
+            groups.forEach(people::onIndexDamage);
+            if (room != null) {
+                people.onRoom(room);
+            }
+        });
+    }
+
+    @Override
+    public void onRoom(DiskSpaceState now) {
+        control.execute(() -> {
+            room = now;
+            if (watch != null) {
+                watch.onRoom(now);
+            }
+        });
+    }
+
+    @Override
+    public void onLogDamage(LogDamage damage) {
+        control.execute(() -> {
+            found = true;
+            if (onLogDamage != null) {
+                onLogDamage.run();
+            }
+        });
+    }
+
+    /** The affected keys are unreadable until the next start. This node's identity does not depend on them. */
+    @Override
+    public void onIndexDamage(int group, IndexDamage damage) {
+        control.execute(() -> {
+            if (groups.add(group) && watch != null) {
+                watch.onIndexDamage(group);
+            }
+        });
+    }
+}

@@ -1,0 +1,100 @@
+package io.gramme.node.replication.repair;
+
+import io.gramme.node.replication.repair.RecordRepair.Result;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.ring.Key;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Queues a shard's unreadable records and repairs them one at a time, retrying if the other owners are unreachable. The
+ * queue is bounded; the next scrub finds any overflow again. Confined to the shard's event loop.
+ */
+public final class DamagedRecords {
+    static final int MOST = 10_000;
+    private static final long AGAIN_MILLIS = 30_000;
+
+    private final ExchangePorts ports;
+    private final Listener listener;
+    private final Map<Key, Integer> waiting = new LinkedHashMap<>();
+    private @Nullable RecordStore records;
+    private @Nullable RecordRepair rescue;
+    private boolean busy;
+    private boolean resting;
+
+    /** Receives the result of repairing a damaged record. */
+    public interface Listener {
+        /** @param lossless whether all versions of the record were recovered */
+        void onRescued(int partition, boolean lossless);
+    }
+
+    public DamagedRecords(ExchangePorts ports, Listener listener) {
+        this.ports = ports;
+        this.listener = listener;
+    }
+
+    /** Sets the store that receives the repaired records. */
+    public void seat(RecordStore newRecords) {
+        records = newRecords;
+    }
+
+    /** Stops repairing before the store closes. */
+    public void stop() {
+        records = null;
+        RecordRepair present = rescue;
+        if (present != null) {
+            present.abandon();
+        }
+    }
+
+    /** Queues an unreadable record. Returns {@code false} if it is already queued or the queue is full. */
+    public boolean found(int partition, Key key) {
+        if (waiting.containsKey(key) || waiting.size() >= MOST) {
+            return false;
+        }
+        ports.metrics().damaged();
+        waiting.put(key, partition);
+        next();
+        return true;
+    }
+
+    /** Returns the number of records that are waiting for repair. */
+    public int waiting() {
+        return waiting.size();
+    }
+
+    private void next() {
+        RecordStore into = records;
+        if (busy || resting || waiting.isEmpty() || into == null) {
+            return;
+        }
+        busy = true;
+        Map.Entry<Key, Integer> first = waiting.entrySet().iterator().next();
+        Key key = first.getKey();
+        int partition = first.getValue();
+        waiting.remove(key);
+        Consumer<Result> onEnd = result -> ports.timers().schedule(0, () -> ended(key, partition, result));
+        RecordRepair begun = new RecordRepair(ports, into, partition, key, onEnd);
+        rescue = begun;
+        begun.start();
+    }
+
+    private void ended(Key key, int partition, Result result) {
+        busy = false;
+        if (result == Result.WAITING) {
+            waiting.put(key, partition);
+            resting = true;
+            ports.timers().schedule(AGAIN_MILLIS, () -> {
+                resting = false;
+                next();
+            });
+            return;
+        }
+        if (result != Result.NOT_OWNED) {
+            listener.onRescued(partition, result == Result.WHOLE);
+        }
+        next();
+    }
+}

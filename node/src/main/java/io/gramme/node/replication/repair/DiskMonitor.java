@@ -1,0 +1,42 @@
+package io.gramme.node.replication.repair;
+
+import io.gramme.node.cluster.membership.ClusterEvents;
+import io.gramme.node.cluster.membership.ClusterViewPublisher;
+import io.gramme.node.cluster.membership.WriteBlock;
+import io.gramme.node.cluster.transport.Shards;
+import io.gramme.node.store.storage.log.DiskSpaceState;
+
+/**
+ * Reports disk problems to operators through alarms, and a full disk to peers through a gossip flag. It does not reject
+ * writes; that happens when space is reserved. Confined to the control loop.
+ */
+public final class DiskMonitor {
+    private final ClusterViewPublisher board;
+    private final ClusterEvents events;
+    private boolean full;
+
+    public DiskMonitor(ClusterViewPublisher board, ClusterEvents events) {
+        this.board = board;
+        this.events = events;
+    }
+
+    /** Reports that the keys of an index group's partitions are unreadable. */
+    void onIndexDamage(int group) {
+        events.alarm("a part of the index cannot be read: keys of partitions " + group + ", " + (group + Shards.GROUPS)
+                + " and so on are unreadable until the next start rebuilds it");
+    }
+
+    void onRoom(DiskSpaceState room) {
+        board.bar(WriteBlock.STORE, room.isFull());
+        if (room.isFull()) {
+            events.alarm("this node's disk is full: " + room.text() + "; "
+                    + (room.level() == DiskSpaceState.Level.NONE
+                            ? "it serves reads only"
+                            : "it still accepts deletes, and other nodes take over its writes if they can")
+                    + "; free up space or give the node a larger disk");
+        } else if (full) {
+            events.tell("this node's disk has free space again: " + room.text());
+        }
+        full = room.isFull();
+    }
+}

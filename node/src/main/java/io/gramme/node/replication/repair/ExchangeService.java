@@ -1,0 +1,199 @@
+package io.gramme.node.replication.repair;
+
+import io.gramme.node.base.metrics.BackgroundMetrics.Task;
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.AntiEntropyRequest;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.CompareRoot;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.LeafKeysRequest;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.LeavesRequest;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.RecordList;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.RecordsRequest;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.TreeNodes;
+import io.gramme.node.cluster.transport.Refusal;
+import io.gramme.node.cluster.transport.Refusal.NotServed;
+import io.gramme.node.cluster.transport.Reply;
+import io.gramme.node.cluster.transport.Transport.Responder;
+import io.gramme.node.replication.repair.PartitionContents.Interrupted;
+import io.gramme.node.store.tree.Sums;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.Member;
+import io.gramme.ring.Ring;
+import java.util.Arrays;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The responding side of an exchange. It rejects peers that do not own the partition or use a different version of its
+ * replica sets, and lets only one peer at a time repair a partition. It keeps no other state between requests. Confined
+ * to the shard's event loop.
+ */
+final class ExchangeService {
+    private static final byte[] NO_DELTA = {};
+
+    private final ExchangePorts ports;
+    private final OwnRounds own;
+    private final ActivePeerExchanges rounds = new ActivePeerExchanges();
+    private IntPredicate mayCompare = partition -> true;
+    private @Nullable PartitionContents contents;
+
+    /** Coordinates the exchanges that peers start with those that this node starts. */
+    interface OwnRounds {
+        /** Called when a peer starts to compare a partition. */
+        void onRoundOf(int partition, int peer);
+
+        /** Whether this node is exchanging differences in the partition with a different peer. */
+        boolean differsFromAnother(int partition, int peer);
+    }
+
+    private interface Answer {
+        Reply answer(PartitionContents contents) throws Interrupted;
+    }
+
+    ExchangeService(ExchangePorts ports, OwnRounds own) {
+        this.ports = ports;
+        this.own = own;
+    }
+
+    /** Registers the handlers, which reject all requests until {@link #seat} is called. */
+    void listen() {
+        ports.transport().handle(CompareRoot.class, this::onCompare);
+        ports.transport().handle(LeavesRequest.class, this::onLeaves);
+        ports.transport().handle(LeafKeysRequest.class, this::onKeys);
+        ports.transport().handle(RecordsRequest.class, this::onRecords);
+    }
+
+    void mayCompare(IntPredicate partitions) {
+        mayCompare = partitions;
+    }
+
+    void seat(PartitionContents now) {
+        contents = now;
+    }
+
+    /** Whether a peer is exchanging differences in the partition, or did so very recently. */
+    boolean isAsked(int partition) {
+        return rounds.isUnderWay(partition, now());
+    }
+
+    private long now() {
+        return ports.clock().monotonicNanos();
+    }
+
+    private void onCompare(CompareRoot ask, Responder responder) {
+        int partition = ask.partition();
+        PartitionContents held = held(ask, responder);
+        Member from = memberOf(responder);
+        if (held == null || from == null) {
+            return;
+        }
+        Sums root = held.root(partition);
+        if (Arrays.equals(ExchangeOperation.encode(root), ask.root())) {
+            own.onRoundOf(partition, from.index());
+            rounds.equal(partition, from.index());
+            send(new TreeNodes(new byte[0]), responder);
+        } else if (rounds.isOther(partition, from.index(), now()) || own.differsFromAnother(partition, from.index())) {
+            responder.refuse(new NotServed(Refusal.Reason.BUSY));
+        } else {
+            own.onRoundOf(partition, from.index());
+            rounds.differs(partition, from.index(), now());
+            send(new TreeNodes(ExchangeOperation.encode(held.branches(partition))), responder);
+        }
+    }
+
+    private void onLeaves(LeavesRequest ask, Responder responder) {
+        if (contents != null && !contents.hasLeaves(ask.leaves())) {
+            responder.refuse(new NotServed(Refusal.Reason.MALFORMED));
+            return;
+        }
+        answer(
+                ask,
+                responder,
+                held -> new TreeNodes(ExchangeOperation.encode(held.leaves(ask.partition(), ask.leaves()))));
+    }
+
+    private void onKeys(LeafKeysRequest ask, Responder responder) {
+        if (contents != null && !contents.hasLeaves(ask.leaves())) {
+            responder.refuse(new NotServed(Refusal.Reason.MALFORMED));
+            return;
+        }
+        answer(ask, responder, held -> held.keys(ask.partition(), ask.leaves(), ask.resumes(), ask.after()));
+    }
+
+    private void onRecords(RecordsRequest ask, Responder responder) {
+        answer(ask, responder, held -> held.records(ask.partition(), ask.keyHashes()));
+    }
+
+    private void answer(AntiEntropyRequest ask, Responder responder, Answer answer) {
+        PartitionContents held = held(ask, responder);
+        Member from = memberOf(responder);
+        if (held == null || from == null) {
+            return;
+        }
+        rounds.goesOn(ask.partition(), from.index(), now());
+        try {
+            send(answer.answer(held), responder);
+        } catch (Interrupted damaged) {
+            responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
+        }
+    }
+
+    /** Returns the data to serve a request from, or {@code null} if the request was rejected. */
+    private @Nullable PartitionContents held(AntiEntropyRequest ask, Responder responder) {
+        Refusal refusal = refusal(ask.partition(), ask.epoch(), responder);
+        PartitionContents held = contents;
+        if (refusal != null || held == null) {
+            responder.refuse(refusal == null ? new NotServed(Refusal.Reason.NOT_READY) : refusal);
+            return null;
+        }
+        return held;
+    }
+
+    /** Sends a reply. Records wait for the background budget; hashes and key lists are small and do not. */
+    private void send(Reply reply, Responder responder) {
+        long bytes = WireSize.of(reply);
+        if (!(reply instanceof RecordList)) {
+            ports.background().took(Task.REPAIR, bytes);
+            ports.metrics().sent(bytes);
+            responder.reply(reply);
+            return;
+        }
+        boolean queued = ports.background().request(Task.REPAIR, bytes, () -> {
+            ports.metrics().sent(bytes);
+            responder.reply(reply);
+        });
+        if (!queued) {
+            responder.refuse(new NotServed(Refusal.Reason.OVERLOADED));
+        }
+    }
+
+    private @Nullable Member memberOf(Responder responder) {
+        Ring ring = ports.views().current().ring();
+        return ring == null ? null : ring.members().byId(responder.from()).orElse(null);
+    }
+
+    private @Nullable Refusal refusal(int partition, Epoch epoch, Responder responder) {
+        ClusterView view = ports.views().current();
+        Ring ring = view.ring();
+        if (ring == null || contents == null) {
+            return new NotServed(Refusal.Reason.NOT_READY);
+        }
+        if (partition >= ring.shape().partitions().count()) {
+            return new NotServed(Refusal.Reason.MALFORMED);
+        }
+        if (!mayCompare.test(partition)) {
+            return new NotServed(Refusal.Reason.NOT_READY);
+        }
+        if (epoch.isAfter(ring.epoch())) {
+            ports.views().wantRing(epoch, responder.from());
+            return new NotServed(Refusal.Reason.NOT_READY);
+        }
+        Member from = memberOf(responder);
+        boolean both = from != null
+                && ring.isOwnerOrTarget(partition, from.index())
+                && ring.isOwnerOrTarget(partition, view.selfIndex());
+        if (!both || epoch.packed() < ring.changedAt(partition)) {
+            return new Refusal.StaleRing(ring.epoch(), NO_DELTA);
+        }
+        return null;
+    }
+}

@@ -1,0 +1,110 @@
+package io.gramme.node.replication.repair;
+
+import io.gramme.node.base.background.BackgroundBudget;
+import io.gramme.node.base.background.Task;
+import io.gramme.node.base.background.Tasks;
+import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.base.runtime.SerialExecutor;
+import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.replication.repair.AntiEntropy.PairView;
+import io.gramme.node.replication.repair.AntiEntropy.Totals;
+import io.gramme.node.store.storage.engine.Engine;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Node-wide repair: the status for operators, manually started repairs, and the disk scrub. Confined to the control
+ * loop.
+ */
+public final class NodeRepair {
+    private final Ports ports;
+    private final List<ShardRepair> shards;
+
+    /**
+     * The dependencies.
+     *
+     * @param loops the shards' event loops, the control loop first
+     * @param scrubMillis the pause between two reads of the whole disk
+     */
+    public record Ports(
+            List<SerialExecutor> loops, Timers timers, BackgroundBudget budget, Tasks tasks, long scrubMillis) {
+        SerialExecutor control() {
+            return loops.get(0);
+        }
+    }
+
+    /** @param shards in the order of their event loops */
+    public NodeRepair(Ports ports, List<ShardRepair> shards) {
+        this.ports = ports;
+        this.shards = List.copyOf(shards);
+    }
+
+    /** Returns a shard's repair component, for use on that shard's event loop. */
+    public ShardRepair shard(int shard) {
+        return shards.get(shard);
+    }
+
+    /** Collects the status of all shards. The callback runs on the control loop. */
+    public void view(Consumer<RepairView> onView) {
+        Gather.<ShardRepair.View>onLoops(
+                ports.loops(), ports.control(), shard -> shards.get(shard).view(), all -> onView.accept(sum(all)));
+    }
+
+    private RepairView sum(List<ShardRepair.View> all) {
+        List<PairView> pairs = new ArrayList<>();
+        List<Integer> untrusted = new ArrayList<>();
+        Totals totals = new Totals(0, 0, 0, 0);
+        long passes = Long.MAX_VALUE;
+        int done = 0;
+        int partitions = 0;
+        long records = 0;
+        int due = 0;
+        int damaged = 0;
+        for (ShardRepair.View one : all) {
+            pairs.addAll(one.pairs());
+            untrusted.addAll(one.untrusted());
+            totals = totals.and(one.totals());
+            passes = Math.min(passes, one.audit().passes());
+            done += one.audit().partitionsDone();
+            partitions += one.audit().partitions();
+            records += one.audit().records();
+            due += one.due();
+            damaged += one.damagedRecords();
+        }
+        pairs.sort(Comparator.comparingInt(PairView::partition).thenComparingInt(PairView::peer));
+        untrusted.sort(Comparator.naturalOrder());
+        Scrubber.Progress audit = new Scrubber.Progress(passes, done, partitions, records);
+        return new RepairView(ports.budget().state(), totals, audit, due, pairs, untrusted, damaged);
+    }
+
+    /**
+     * Compares partitions with all their other owners now.
+     *
+     * @param partition one partition, or {@code null} for all of this node's partitions
+     * @return {@code null} if too many tasks are running
+     */
+    public @Nullable Task start(@Nullable Integer partition) {
+        RepairRun run = new RepairRun(ports, shards);
+        String subject = partition == null ? "all partitions" : "partition " + partition;
+        Task task = ports.tasks().begin(new Task.Start("repair", subject, run::cancel));
+        if (task != null) {
+            Gather.<List<PairView>>onLoops(
+                    ports.loops(),
+                    ports.control(),
+                    shard -> shards.get(shard).exchanges().view(),
+                    all -> run.begin(task, all, partition));
+        }
+        return task;
+    }
+
+    /** Reads the whole disk periodically. The engine reports any damage. */
+    public void scrub(Engine engine, long firstMillis) {
+        ports.timers()
+                .schedule(
+                        firstMillis,
+                        () -> engine.scrub(() -> ports.control().execute(() -> scrub(engine, ports.scrubMillis()))));
+    }
+}

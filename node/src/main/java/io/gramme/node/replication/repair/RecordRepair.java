@@ -1,0 +1,137 @@
+package io.gramme.node.replication.repair;
+
+import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadAbsent;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadMode;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadRecord;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
+import io.gramme.node.cluster.transport.ReplicaSetVersion;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.Storage.HeaderFound;
+import io.gramme.ring.Key;
+import io.gramme.ring.Member;
+import io.gramme.ring.Ring;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replaces an unreadable record with the merge of the other owners' copies. The index still has its version hash, so a
+ * merge with the same hash proves that nothing was lost. Otherwise the merge replaces the record only after all owners
+ * have responded, even if none has a copy. A sole owner keeps the record and leaves the decision to the operator.
+ * Confined to the shard's event loop; reports one result.
+ */
+final class RecordRepair {
+    private static final int BUDGET_MILLIS = 5_000;
+
+    private final ExchangePorts ports;
+    private final RecordStore records;
+    private final int partition;
+    private final Key key;
+    private final Consumer<Result> onEnd;
+    private int asked;
+    private int waiting = 1;
+    private boolean allAnswered = true;
+    private boolean abandoned;
+    private @Nullable KeyRecord merged;
+
+    /** The result of a repair. */
+    enum Result {
+        /** The record is readable again, with all its versions. */
+        WHOLE,
+        /** The other owners' versions were restored; versions that only this node had are lost. */
+        REDUCED,
+        /** Not all owners responded; the repair must be retried. */
+        WAITING,
+        /** This node no longer owns the partition, so its copy is not needed. */
+        NOT_OWNED
+    }
+
+    RecordRepair(ExchangePorts ports, RecordStore records, int partition, Key key, Consumer<Result> onEnd) {
+        this.ports = ports;
+        this.records = records;
+        this.partition = partition;
+        this.key = key;
+        this.onEnd = onEnd;
+    }
+
+    /** Ends the repair without a result, because the store is closing. */
+    void abandon() {
+        abandoned = true;
+    }
+
+    void start() {
+        Ring ring = ports.views().current().ring();
+        int self = ports.views().current().selfIndex();
+        if (ring == null || !ring.isOwner(partition, self)) {
+            boolean owns = ring == null || ring.isOwnerOrTarget(partition, self);
+            onEnd.accept(owns ? Result.WAITING : Result.NOT_OWNED);
+            return;
+        }
+        for (int owner : ring.current(partition).toArray()) {
+            Member member = ring.member(owner);
+            if (owner != self && member != null) {
+                asked++;
+                waiting++;
+                ReplicaRead read =
+                        new ReplicaRead(partition, ReplicaSetVersion.of(ring, partition), ReadMode.FULL, key);
+                ports.transport().request(member.id(), read, BUDGET_MILLIS, this::onAnswer);
+            }
+        }
+        onAnswered();
+    }
+
+    private void onAnswer(Outcome outcome) {
+        if (outcome instanceof ReadRecord found && !found.fromHint()) {
+            try {
+                KeyRecord record = RecordCodec.decode(found.record());
+                merged = merged == null ? record : KeyRecord.merge(merged, record);
+            } catch (MalformedRecordException malformed) {
+                allAnswered = false;
+            }
+        } else if (!(outcome instanceof ReadAbsent)) {
+            allAnswered = false;
+        }
+        onAnswered();
+    }
+
+    private void onAnswered() {
+        if (--waiting == 0 && !abandoned) {
+            onEnd.accept(restore());
+        }
+    }
+
+    private Result restore() {
+        if (!(records.lookup(Space.LIVE, key) instanceof RecordStore.Broken)) {
+            return Result.WHOLE;
+        }
+        KeyRecord found = merged;
+        // A purged key reads as a context without versions, which is never stored.
+        if (found == null || found.siblings().isEmpty()) {
+            return allAnswered && asked > 0 ? remove() : Result.WAITING;
+        }
+        boolean whole = records.storage().header(Space.LIVE, key) instanceof HeaderFound had
+                && had.header().versionHash() == records.versionHash(found);
+        if (!whole && !allAnswered) {
+            return Result.WAITING;
+        }
+        if (!(records.reserve(Storage.WriteKind.RELIEF, found) instanceof Storage.Reserved room)) {
+            return Result.WAITING;
+        }
+        records.store(room.reservation(), Space.LIVE, key, StoredRecord.unmarked(found), durability -> {});
+        return whole ? Result.WHOLE : Result.REDUCED;
+    }
+
+    private Result remove() {
+        if (!(records.storage().reserve(Storage.WriteKind.RELIEF, 0) instanceof Storage.Reserved room)) {
+            return Result.WAITING;
+        }
+        records.storage().remove(room.reservation(), Space.LIVE, key, durability -> {});
+        return Result.REDUCED;
+    }
+}

@@ -1,0 +1,206 @@
+package io.gramme.node.replication.repair;
+
+import io.gramme.node.base.runtime.Randomness;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the next pair of partition and peer to compare: first the pairs that have been due longest, then those whose
+ * last exchange is oldest.
+ *
+ * <p>One of the two owners initiates a pair's exchanges, alternating by partition. The other takes over if it has seen
+ * none for one and a half periods. A failed pair backs off exponentially. Pure: time is an argument. Memory grows with
+ * partitions times replicas.
+ */
+final class RepairSchedule {
+    private static final long FIRST_REST_NANOS = 2_000_000_000L;
+    private static final int MOST_DOUBLINGS = 5;
+
+    private final long intervalNanos;
+    private final Randomness randomness;
+    private TreeMap<Pair, State> pairs =
+            new TreeMap<>(Comparator.comparingInt(Pair::partition).thenComparingInt(Pair::peer));
+    private int due;
+
+    /** A partition of this shard, and the node index of another of its owners. */
+    record Pair(int partition, int peer) {}
+
+    private static final class State {
+        private final boolean begins;
+        private long lastRoundNanos;
+        private boolean everDone;
+        private long dueSinceNanos;
+        private boolean due;
+        private boolean running;
+        private boolean dueAgain;
+        private int failures;
+        private long restsUntilNanos;
+        private @Nullable ExchangeResult last;
+
+        State(boolean begins, long lastRoundNanos) {
+            this.begins = begins;
+            this.lastRoundNanos = lastRoundNanos;
+            this.restsUntilNanos = lastRoundNanos;
+        }
+    }
+
+    /**
+     * The state of one pair, as reported to operators.
+     *
+     * @param secondsAgo the time since its last exchange; negative if there was none since startup
+     * @param last the result of the last exchange that this node started, or {@code null}
+     */
+    record Row(
+            Pair pair,
+            boolean due,
+            boolean running,
+            long secondsAgo,
+            @Nullable ExchangeResult last) {}
+
+    /** @param intervalNanos the time within which every pair is compared, if there is no other work */
+    RepairSchedule(long intervalNanos, Randomness randomness) {
+        this.intervalNanos = intervalNanos;
+        this.randomness = randomness;
+    }
+
+    /** Replaces the set of pairs. Remaining pairs keep their state; new ones are spread over one interval. */
+    void pairs(int self, Collection<Pair> now, long nowNanos) {
+        TreeMap<Pair, State> next = new TreeMap<>(pairs.comparator());
+        for (Pair pair : now) {
+            State known = pairs.get(pair);
+            if (known == null) {
+                boolean begins = (self < pair.peer) == ((pair.partition & 1) == 0);
+                known = new State(begins, nowNanos - (long) (randomness.nextDouble() * periodNanos()));
+            }
+            next.put(pair, known);
+        }
+        pairs = next;
+        due = (int) pairs.values().stream().filter(state -> state.due).count();
+    }
+
+    /** Returns the interval minus an allowance for queueing. */
+    private long periodNanos() {
+        return intervalNanos / 5 * 4;
+    }
+
+    /** Marks all pairs of a partition as due, because data may be missing. */
+    void markDue(int partition, long nowNanos) {
+        pairs.subMap(new Pair(partition, -1), new Pair(partition + 1, -1))
+                .values()
+                .forEach(state -> markDue(state, nowNanos));
+    }
+
+    /** Marks one pair as due, because data may be missing. */
+    void markDue(Pair pair, long nowNanos) {
+        State state = pairs.get(pair);
+        if (state != null) {
+            markDue(state, nowNanos);
+        }
+    }
+
+    private void markDue(State state, long nowNanos) {
+        state.dueAgain = state.running;
+        if (!state.due) {
+            state.due = true;
+            state.dueSinceNanos = nowNanos;
+            due++;
+        }
+    }
+
+    /** Returns the next pair to compare, or {@code null}. */
+    @Nullable
+    Pair next(long nowNanos, Predicate<Pair> possible) {
+        Pair best = null;
+        State bestState = null;
+        for (var each : pairs.entrySet()) {
+            State state = each.getValue();
+            boolean may = !state.running && state.restsUntilNanos - nowNanos <= 0 && wants(state, nowNanos);
+            if (may && (bestState == null || isBefore(state, bestState)) && possible.test(each.getKey())) {
+                best = each.getKey();
+                bestState = state;
+            }
+        }
+        return best;
+    }
+
+    private boolean wants(State state, long nowNanos) {
+        long patience = state.begins ? periodNanos() : periodNanos() / 2 * 3;
+        return state.due || nowNanos - state.lastRoundNanos >= patience;
+    }
+
+    private static boolean isBefore(State one, State other) {
+        if (one.due != other.due) {
+            return one.due;
+        }
+        long earlier = one.due ? one.dueSinceNanos - other.dueSinceNanos : 0;
+        // If a whole partition is due, its peers take turns, so that no single owner sends all the lost data.
+        return earlier == 0 ? one.lastRoundNanos - other.lastRoundNanos < 0 : earlier < 0;
+    }
+
+    void began(Pair pair) {
+        State state = pairs.get(pair);
+        if (state != null) {
+            state.running = true;
+        }
+    }
+
+    /** Records the end of an exchange that this node started. */
+    void ended(Pair pair, ExchangeResult how, long nowNanos) {
+        State state = pairs.get(pair);
+        if (state == null) {
+            return;
+        }
+        state.running = false;
+        state.last = how;
+        if (how.failure() != null) {
+            state.restsUntilNanos = nowNanos + (FIRST_REST_NANOS << Math.min(state.failures++, MOST_DOUBLINGS));
+        } else {
+            state.failures = 0;
+            state.restsUntilNanos = how.isPostponed() ? nowNanos + FIRST_REST_NANOS : nowNanos;
+        }
+        if (how.complete()) {
+            state.lastRoundNanos = nowNanos;
+            state.everDone = true;
+        }
+        boolean stillDue = !how.complete() || state.dueAgain;
+        state.dueAgain = false;
+        if (state.due && !stillDue) {
+            state.due = false;
+            due--;
+        } else if (!state.due && !how.complete() && how.failure() == null) {
+            markDue(state, nowNanos);
+        }
+    }
+
+    /** Records that the peer has started an exchange. */
+    void seen(Pair pair, long nowNanos) {
+        State state = pairs.get(pair);
+        if (state != null && !state.begins) {
+            state.lastRoundNanos = nowNanos;
+        }
+    }
+
+    /** Returns the number of pairs that are due. */
+    int due() {
+        return due;
+    }
+
+    /** Returns all pairs, ordered by partition. */
+    List<Row> rows(long nowNanos) {
+        List<Row> rows = new ArrayList<>(pairs.size());
+        pairs.forEach((pair, state) -> {
+            long ago = state.everDone ? (nowNanos - state.lastRoundNanos) / 1_000_000_000L : -1;
+            rows.add(new Row(pair, state.due, state.running, ago, state.last));
+        });
+        return rows;
+    }
+
+    boolean isEmpty() {
+        return pairs.isEmpty();
+    }
+}

@@ -1,0 +1,47 @@
+package io.gramme.node.replication.repair;
+
+import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyList;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.Keyed;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.LeafKeysRequest;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.LeavesRequest;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.RecordList;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.RecordsRequest;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.TreeNodes;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
+
+/** Approximate size of a message on the wire, for the budget and for statistics. */
+final class WireSize {
+    /** The fixed overhead: numbers, partition, epoch and framing. */
+    private static final long OTHER_BYTES = 40;
+
+    private WireSize() {}
+
+    static long of(Object message) {
+        if (message instanceof LeavesRequest ask) {
+            return OTHER_BYTES + ask.leaves().length;
+        } else if (message instanceof TreeNodes nodes) {
+            return OTHER_BYTES + nodes.nodes().length;
+        } else if (message instanceof LeafKeysRequest ask) {
+            return OTHER_BYTES + ask.leaves().length;
+        } else if (message instanceof KeyList list) {
+            return OTHER_BYTES + 2L * Long.BYTES * list.size();
+        } else if (message instanceof RecordsRequest ask) {
+            return OTHER_BYTES + (long) Long.BYTES * ask.keyHashes().length;
+        } else if (message instanceof RecordList list) {
+            long bytes = OTHER_BYTES;
+            for (Keyed each : list.records()) {
+                bytes += each.record().length
+                        + each.key().name().length
+                        + each.key().bucket().length
+                        + 4;
+            }
+            return bytes;
+        } else if (message instanceof ReplicaWrite write) {
+            return OTHER_BYTES
+                    + write.record().length
+                    + write.key().name().length
+                    + write.key().bucket().length;
+        }
+        return OTHER_BYTES;
+    }
+}

@@ -1,0 +1,61 @@
+package io.gramme.node.replication.restore;
+
+import io.gramme.node.replication.coordinator.shard.HintStore;
+import io.gramme.node.replication.handoff.Hints;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.ring.Key;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A shard's records in one key space, as the subject of a check for purged records. Confined to the shard's event loop.
+ */
+record KeySpaceRecords(RecordStore records, Space space) implements PurgedRecordCheck.Subject {
+    @Override
+    public Storage storage() {
+        return records.storage();
+    }
+
+    @Override
+    public @Nullable KeyRecord record(Key key) {
+        return records.lookup(space, key) instanceof RecordStore.Held held
+                ? held.stored().record()
+                : null;
+    }
+
+    @Override
+    public boolean remove(int partition, Key key) {
+        if (!(storage().reserve(Storage.WriteKind.RELIEF, 0) instanceof Storage.Reserved room)) {
+            return false;
+        }
+        storage().remove(room.reservation(), space, key, durability -> {});
+        return true;
+    }
+
+    /** The hints, which are removed through {@link Hints} to keep its counts correct. */
+    record Hinted(RecordStore records, Hints hints) implements PurgedRecordCheck.Subject {
+        @Override
+        public Space space() {
+            return Space.HINT;
+        }
+
+        @Override
+        public Storage storage() {
+            return records.storage();
+        }
+
+        @Override
+        public @Nullable KeyRecord record(Key key) {
+            return hints.lookup(key) instanceof HintStore.Held held
+                    ? held.stored().record()
+                    : null;
+        }
+
+        @Override
+        public boolean remove(int partition, Key key) {
+            return hints.putAside(partition, key);
+        }
+    }
+}

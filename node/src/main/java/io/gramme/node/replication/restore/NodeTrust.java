@@ -1,0 +1,190 @@
+package io.gramme.node.replication.restore;
+
+import io.gramme.node.base.runtime.CellWriter;
+import io.gramme.node.base.runtime.FatalHandler;
+import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.base.runtime.SerialExecutor;
+import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.cluster.membership.DiskIdentity;
+import io.gramme.node.cluster.membership.Membership;
+import io.gramme.node.replication.restore.PartitionTrust.Level;
+import io.gramme.node.store.storage.engine.Engine;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.Member;
+import io.gramme.ring.Ring;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reacts to a restored or damaged disk: notifies the shards and persists their untrusted partitions. Confined to the
+ * control loop, unless a method states otherwise.
+ */
+public final class NodeTrust {
+    /** Two rounds of gossip to all members, after which every member that is or was recently alive is known. */
+    private static final long HEARING_MILLIS = 10_000;
+
+    private final Ports ports;
+    private final Membership membership;
+    private final List<OfShard> shards;
+    private final UntrustedPartitionStore doubts;
+    private final byte[] left;
+    private boolean damaged;
+    private boolean fromSnapshot;
+    private boolean hearing;
+    /**
+     * The term of the first known ring, as seen by the process that detected the restore if there was one; 0 until
+     * then.
+     */
+    private int firstTerm;
+
+    /**
+     * The dependencies.
+     *
+     * @param cell stores the untrusted partitions
+     * @param disk an executor that may block on fsyncs
+     */
+    public record Ports(
+            SerialExecutor control, Timers timers, CellWriter cell, SerialExecutor disk, FatalHandler fatal) {}
+
+    /** A shard's trust state and its event loop. */
+    public record OfShard(ShardTrust trust, SerialExecutor loop) {}
+
+    /**
+     * @param shards in the order of their numbers
+     * @param left the cell's content from the previous process
+     */
+    public NodeTrust(Ports ports, Membership membership, List<OfShard> shards, byte[] left) {
+        this.ports = ports;
+        this.membership = membership;
+        this.shards = List.copyOf(shards);
+        this.left = left.clone();
+        // After a restart during the checks, continue with the stored term.
+        this.firstTerm = RestoredTerm.in(left);
+        this.fromSnapshot = firstTerm != 0;
+        this.doubts = new UntrustedPartitionStore(ports.cell(), shards.size(), firstTerm);
+    }
+
+    /** Passes the previous process's untrusted partitions to the shards. Call once the node is assembled. */
+    public void begin() {
+        for (int i = 0; i < shards.size(); i++) {
+            int number = i;
+            OfShard shard = shards.get(i);
+            Consumer<byte[]> keep = encoded -> ports.control().execute(() -> doubts.keep(number, encoded));
+            shard.loop.execute(() -> shard.trust.restore(left, keep));
+        }
+    }
+
+    /** Stores the term before a ring of a later term can reach the disk, because one executor writes both. */
+    private void keepTerm() {
+        if (fromSnapshot && firstTerm != 0) {
+            doubts.keepTerm(firstTerm);
+        }
+    }
+
+    private void tell(Consumer<ShardTrust> news) {
+        shards.forEach(shard -> shard.loop.execute(() -> news.accept(shard.trust)));
+    }
+
+    /** Handles the loss of part of the log. Keys may be missing, and only the other owners know which. */
+    public void onLogDamage() {
+        damaged = true;
+        tell(trust -> trust.doubt(Level.NO_ABSENCE));
+        membership.onDamage();
+    }
+
+    /** Called when the store is open. Reports it to membership if it was restored from a snapshot. */
+    public void onStore(Engine engine) {
+        if (engine.wasRestored()) {
+            fromSnapshot = true;
+            keepTerm();
+            membership.onSnapshotRestored();
+        }
+    }
+
+    /**
+     * Called when the data directory counts as restored and the new generation is durable. Its data may be outdated, so
+     * it serves no reads until an exchange with each other owner has completed. This does not apply if only damage
+     * raised the generation, because the remaining data is then known to be current.
+     *
+     * @param engine {@code null} before the store is open
+     */
+    public void onIdentityRaised(@Nullable Engine engine) {
+        if (engine != null && engine.wasRestored()) {
+            tell(trust -> trust.doubt(Level.NOTHING));
+            onceKept(() -> clearRestored(engine));
+        } else if (!damaged) {
+            tell(trust -> trust.doubt(Level.NOTHING));
+        }
+        damaged = false;
+    }
+
+    /** Runs a task on the blocking executor once all partitions marked untrusted so far are persisted. */
+    void onceKept(Runnable task) {
+        Gather.<Boolean>onLoops(
+                shards.stream().map(OfShard::loop).toList(),
+                ports.control(),
+                shard -> true,
+                all -> ports.cell().afterWrites(() -> ports.disk().execute(task)));
+    }
+
+    private void clearRestored(Engine engine) {
+        try {
+            engine.clearRestored();
+        } catch (IOException fault) {
+            ports.fatal().onFatal("cannot remove the restore marker from the data directory", fault);
+        }
+    }
+
+    /** Handles a new ring. A term later than the one of the restore means that the whole cluster was restored. */
+    public void onRing(Ring ring, DiskIdentity identity) {
+        int term = ring.epoch().term();
+        if (firstTerm == 0) {
+            firstTerm = term;
+            keepTerm();
+        } else if (term > firstTerm && !hearing) {
+            hearing = true;
+            hear(false);
+        }
+        long restoredAt = identity.votesAfter();
+        boolean returned = restoredAt > 0
+                && restoredAt != DiskIdentity.VOTES_OPEN
+                && Epoch.unpack(restoredAt).term() < ring.epoch().term();
+        tell(trust -> trust.onReturn(returned));
+    }
+
+    /**
+     * Handles a term that the other members began without this node. This node knows which members they have seen only
+     * after it has been in contact with a majority of that term's voters for a while.
+     *
+     * @param before whether it was in contact with them at the previous check
+     */
+    private void hear(boolean before) {
+        boolean now = reachesVoterMajority();
+        if (!before || !now) {
+            ports.timers().schedule(HEARING_MILLIS, () -> hear(now));
+            return;
+        }
+        hearing = false;
+        if (fromSnapshot) {
+            tell(ShardTrust::onLateReturn);
+        }
+    }
+
+    private boolean reachesVoterMajority() {
+        Ring ring = membership.ring();
+        if (ring == null) {
+            return false;
+        }
+        Set<Integer> away = new TreeSet<>();
+        for (Member member : ring.members().all()) {
+            if (!membership.liveness(member.id()).isPresent()) {
+                away.add(member.index());
+            }
+        }
+        return ring.group().outlives(away);
+    }
+}

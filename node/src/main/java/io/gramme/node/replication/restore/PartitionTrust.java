@@ -1,0 +1,143 @@
+package io.gramme.node.replication.restore;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Tracks a shard's untrusted partitions. A partition of a restored disk serves no reads, and a partition that may have
+ * lost keys to damage returns no not-found, until it has completed one exchange with each other owner.
+ *
+ * <p>An exchange between two untrusted copies counts like any other, so a cluster that was restored as a whole recovers
+ * by itself. Exchanges with former owners are not awaited. Confined to the shard's event loop; the caller persists
+ * every change.
+ */
+public final class PartitionTrust {
+    private final Map<Integer, UntrustedPartition> doubts = new TreeMap<>();
+    private Runnable onChange = () -> {};
+
+    /** The trust level of a partition. */
+    public enum Level {
+        /** Fully trusted. */
+        FULL,
+        /** Records are served, but a not-found does not count towards R. */
+        NO_ABSENCE,
+        /** Nothing is served. */
+        NOTHING
+    }
+
+    private record UntrustedPartition(Level level, TreeSet<Integer> done) {}
+
+    /** Sets the listener that runs on this event loop after each change. Call once. */
+    public void onChange(Runnable listener) {
+        onChange = listener;
+    }
+
+    /** Returns a partition's trust level. Cheap, because every read calls it. */
+    public Level level(int partition) {
+        if (doubts.isEmpty()) {
+            return Level.FULL;
+        }
+        UntrustedPartition doubt = doubts.get(partition);
+        return doubt == null ? Level.FULL : doubt.level;
+    }
+
+    /** Returns the partitions that are not fully trusted, ascending. */
+    public List<Integer> doubtful() {
+        return List.copyOf(doubts.keySet());
+    }
+
+    /** Marks partitions as untrusted and discards their completed exchanges. A stricter existing level is kept. */
+    public void doubt(int[] partitions, Level level) {
+        for (int partition : partitions) {
+            Level before = level(partition);
+            doubts.put(
+                    partition, new UntrustedPartition(level.compareTo(before) > 0 ? level : before, new TreeSet<>()));
+        }
+        onChange.run();
+    }
+
+    /**
+     * Records a complete exchange with another owner.
+     *
+     * @param others the other owners in the current ring
+     */
+    public void onRound(int partition, int peer, int[] others) {
+        UntrustedPartition doubt = doubts.get(partition);
+        if (doubt != null && doubt.done.add(peer)) {
+            settle(partition, others);
+            onChange.run();
+        }
+    }
+
+    /** Handles a ring change, after which exchanges with former owners are no longer awaited. */
+    public void onOwners(int partition, int[] others) {
+        if (doubts.containsKey(partition) && settle(partition, others)) {
+            onChange.run();
+        }
+    }
+
+    private boolean settle(int partition, int[] others) {
+        UntrustedPartition doubt = doubts.get(partition);
+        if (doubt == null) {
+            return false;
+        }
+        List<Integer> row = new ArrayList<>();
+        for (int other : others) {
+            row.add(other);
+        }
+        doubt.done.retainAll(row);
+        if (!doubt.done.containsAll(row)) {
+            return false;
+        }
+        doubts.remove(partition);
+        return true;
+    }
+
+    /** Encodes each untrusted partition: its number, its level, and the count and peers of its completed exchanges. */
+    public byte[] encode() {
+        ByteBuffer bytes = ByteBuffer.allocate(doubts.values().stream()
+                .mapToInt(doubt -> 4 + 2 * doubt.done.size())
+                .sum());
+        doubts.forEach((partition, doubt) -> {
+            bytes.putShort(partition.shortValue());
+            bytes.put((byte) (doubt.level == Level.NOTHING ? 2 : 1));
+            bytes.put((byte) doubt.done.size());
+            doubt.done.forEach(peer -> bytes.putShort(peer.shortValue()));
+        });
+        return bytes.array();
+    }
+
+    /**
+     * Loads the encoded entries that belong to this shard.
+     *
+     * @param own this shard's partitions, ascending
+     * @throws IllegalArgumentException if the bytes were not produced by {@link #encode}
+     */
+    public void decode(byte[] encoded, int[] own) {
+        ByteBuffer bytes = ByteBuffer.wrap(encoded);
+        List<Integer> mine = new ArrayList<>();
+        for (int partition : own) {
+            mine.add(partition);
+        }
+        try {
+            while (bytes.hasRemaining()) {
+                int partition = bytes.getShort();
+                Level level = bytes.get() == 2 ? Level.NOTHING : Level.NO_ABSENCE;
+                TreeSet<Integer> done = new TreeSet<>();
+                for (int left = bytes.get(); left > 0; left--) {
+                    done.add((int) bytes.getShort());
+                }
+                if (mine.contains(partition)) {
+                    doubts.put(partition, new UntrustedPartition(level, done));
+                }
+            }
+        } catch (java.nio.BufferUnderflowException cut) {
+            throw new IllegalArgumentException(
+                    "the list of untrusted partitions is truncated at " + encoded.length + " bytes", cut);
+        }
+    }
+}

@@ -1,0 +1,238 @@
+package io.gramme.node.replication.restore;
+
+import io.gramme.node.base.background.Background;
+import io.gramme.node.base.metrics.BackgroundMetrics.Task;
+import io.gramme.node.base.metrics.PurgeMetrics;
+import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.Keyed;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckItem;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckReply;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckRequest;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckResult;
+import io.gramme.node.cluster.transport.Reply;
+import io.gramme.node.replication.purge.PurgePeers;
+import io.gramme.node.store.causality.ByteSink;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.ContextCodec;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.causality.Sibling;
+import io.gramme.node.store.causality.VersionVector;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.Storage.Cursor;
+import io.gramme.ring.Key;
+import io.gramme.ring.Ring;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks one partition in one key space for records that the other owners may have purged. This is needed on a restored
+ * disk, and for the retired data of a former owner that becomes an owner again. A record that no other owner knows and
+ * that one may have purged is quarantined, so that no read or exchange can see it.
+ *
+ * <p>All other owners must respond. A record stays if one of them knows all its dots, or if none of them can have
+ * purged it. Records are compared by version hash first, and by dots only if an owner has a different version. Confined
+ * to the shard's event loop.
+ */
+public final class PurgedRecordCheck {
+    private static final int MOST_KEYS = 256;
+    private static final long ITEM_BYTES = 64;
+
+    private final Ports ports;
+    private final Subject subject;
+    private final int partition;
+    private final Consumer<Boolean> onEnd;
+    private @Nullable Key after;
+
+    /**
+     * The dependencies. All are confined to the shard's event loop.
+     *
+     * @param awaited whether an owner's response is required
+     * @param stopped whether the node is stopping; a check in progress then never completes
+     */
+    public record Ports(
+            PurgePeers peers,
+            ClusterViews views,
+            Background background,
+            Quarantine quarantine,
+            PurgeMetrics metrics,
+            IntPredicate awaited,
+            BooleanSupplier stopped) {}
+
+    /** The records to check. */
+    public interface Subject {
+        Space space();
+
+        Storage storage();
+
+        /** Returns a key's record, or {@code null} if it is missing or unreadable. */
+        @Nullable
+        KeyRecord record(Key key);
+
+        /** Removes a record. Returns {@code false} if the disk currently has no space. */
+        boolean remove(int partition, Key key);
+    }
+
+    private PurgedRecordCheck(Ports ports, Subject subject, int partition, Consumer<Boolean> onEnd) {
+        this.ports = ports;
+        this.subject = subject;
+        this.partition = partition;
+        this.onEnd = onEnd;
+    }
+
+    /** @param onEnd called once on this event loop, with whether the check completed; if not, it must be restarted */
+    public static void start(Ports ports, Subject subject, int partition, Consumer<Boolean> onEnd) {
+        PurgedRecordCheck check = new PurgedRecordCheck(ports, subject, partition, onEnd);
+        check.unlessStopped(check::next);
+    }
+
+    private void unlessStopped(Runnable step) {
+        if (!ports.stopped().getAsBoolean()) {
+            step.run();
+        }
+    }
+
+    private void next() {
+        List<PurgeCheckItem> items = new ArrayList<>();
+        try (Cursor cursor = subject.storage().scan(subject.space(), partition, after)) {
+            while (items.size() < MOST_KEYS && cursor.next()) {
+                after = cursor.key();
+                items.add(new PurgeCheckItem(
+                        cursor.key(),
+                        cursor.header().versionHash(),
+                        cursor.header().hlc(),
+                        new byte[0]));
+            }
+            if (cursor.interruption() != null) {
+                onEnd.accept(false);
+                return;
+            }
+        }
+        if (items.isEmpty()) {
+            onEnd.accept(true);
+        } else if (!ports.background()
+                .request(
+                        Task.PURGE,
+                        items.size() * ITEM_BYTES,
+                        () -> unlessStopped(() -> ask(items, answers -> onHashes(items, answers))))) {
+            onEnd.accept(false);
+        }
+    }
+
+    /** Queries all other owners. {@code onAnswers} receives their responses for each item, in any order. */
+    private void ask(List<PurgeCheckItem> items, Consumer<List<List<PurgeCheckResult>>> onAnswers) {
+        Ring ring = ports.views().current().ring();
+        if (ring == null) {
+            onEnd.accept(false);
+            return;
+        }
+        int self = ports.views().current().selfIndex();
+        List<Integer> others = Arrays.stream(ring.current(partition).toArray())
+                .filter(owner -> owner != self && ports.awaited().test(owner))
+                .boxed()
+                .toList();
+        PurgeCheckRequest question = new PurgeCheckRequest(partition, ring.epoch(), items);
+        Gather.<Integer, List<PurgeCheckResult>>each(
+                others,
+                (other, answer) -> ports.peers().ask(ring, other, question, reply -> answer.accept(said(reply))),
+                all -> unlessStopped(() -> onReplies(items.size(), all, onAnswers)));
+    }
+
+    /** Returns an owner's responses, or an empty list if it did not respond. */
+    private static List<PurgeCheckResult> said(@Nullable Reply reply) {
+        return reply instanceof PurgeCheckReply report ? report.each() : List.of();
+    }
+
+    private void onReplies(
+            int items, List<List<PurgeCheckResult>> replies, Consumer<List<List<PurgeCheckResult>>> onAnswers) {
+        if (replies.stream().anyMatch(reply -> reply.size() != items || reply.contains(PurgeCheckResult.NOT_NOW))) {
+            onEnd.accept(false);
+            return;
+        }
+        List<List<PurgeCheckResult>> answers = new ArrayList<>();
+        for (int i = 0; i < items; i++) {
+            int item = i;
+            answers.add(replies.stream().map(reply -> reply.get(item)).toList());
+        }
+        onAnswers.accept(answers);
+    }
+
+    private void onHashes(List<PurgeCheckItem> items, List<List<PurgeCheckResult>> answers) {
+        List<PurgeCheckItem> aside = new ArrayList<>();
+        List<PurgeCheckItem> unclear = new ArrayList<>();
+        for (int i = 0; i < items.size(); i++) {
+            List<PurgeCheckResult> said = answers.get(i);
+            if (!said.contains(PurgeCheckResult.KNOWN) && said.contains(PurgeCheckResult.OTHER)) {
+                KeyRecord record = subject.record(items.get(i).key());
+                if (record != null) {
+                    unclear.add(withDots(items.get(i), record));
+                }
+            } else if (mayBePurged(said)) {
+                aside.add(items.get(i));
+            }
+        }
+        if (unclear.isEmpty()) {
+            putAside(aside);
+            return;
+        }
+        ask(unclear, dotAnswers -> {
+            for (int i = 0; i < unclear.size(); i++) {
+                if (mayBePurged(dotAnswers.get(i))) {
+                    aside.add(unclear.get(i));
+                }
+            }
+            putAside(aside);
+        });
+    }
+
+    private static boolean mayBePurged(List<PurgeCheckResult> said) {
+        return !said.contains(PurgeCheckResult.KNOWN)
+                && (said.contains(PurgeCheckResult.PURGED) || said.contains(PurgeCheckResult.FENCED));
+    }
+
+    private static PurgeCheckItem withDots(PurgeCheckItem item, KeyRecord record) {
+        CausalContext dots = CausalContext.of(
+                VersionVector.EMPTY,
+                record.siblings().stream().map(Sibling::dot).toList(),
+                record.hlc());
+        ByteSink sink = new ByteSink(32);
+        ContextCodec.write(dots, sink);
+        return new PurgeCheckItem(item.key(), item.versionHash(), item.hlc(), sink.toByteArray());
+    }
+
+    private void putAside(List<PurgeCheckItem> items) {
+        List<Keyed> records = new ArrayList<>();
+        for (PurgeCheckItem item : items) {
+            KeyRecord record = subject.record(item.key());
+            if (record != null) {
+                records.add(new Keyed(item.key(), RecordCodec.encode(record)));
+            }
+        }
+        if (records.isEmpty()) {
+            next();
+            return;
+        }
+        ports.quarantine().keep(partition, records, () -> unlessStopped(() -> takeOut(records)));
+    }
+
+    private void takeOut(List<Keyed> records) {
+        for (Keyed each : records) {
+            KeyRecord now = subject.record(each.key());
+            // A record that was written meanwhile is new, and stays.
+            boolean same = now != null && Arrays.equals(RecordCodec.encode(now), each.record());
+            if (same && !subject.remove(partition, each.key())) {
+                onEnd.accept(false);
+                return;
+            }
+        }
+        ports.metrics().behindHorizon(records.size());
+        next();
+    }
+}

@@ -1,0 +1,230 @@
+package io.gramme.node.replication.restore;
+
+import io.gramme.node.base.background.Background;
+import io.gramme.node.base.metrics.AntiEntropyMetrics;
+import io.gramme.node.base.metrics.PurgeMetrics;
+import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.node.cluster.membership.Liveness;
+import io.gramme.node.replication.coordinator.shard.ReadTrust;
+import io.gramme.node.replication.handoff.Hints;
+import io.gramme.node.replication.purge.PurgePeers;
+import io.gramme.node.replication.restore.PartitionTrust.Level;
+import io.gramme.node.replication.restore.RestoredCheck.Check;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Space;
+import io.gramme.ring.Ring;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks which of a shard's partitions are trusted after a restore. Reads, repair and rebalancing check it first.
+ * Confined to the shard's event loop.
+ */
+public final class ShardTrust implements ReadTrust {
+    private final Ports ports;
+    private final int[] partitions;
+    private final PartitionTrust trust = new PartitionTrust();
+    private final RestoredCheck restored;
+    private IntConsumer onDue = partition -> {};
+    private int toldUntrusted;
+    private boolean returned;
+    private boolean returnedLate;
+    private boolean stopped;
+
+    /**
+     * The dependencies. All are confined to the shard's event loop.
+     *
+     * @param peers queries the other owners about restored records
+     */
+    public record Ports(
+            Timers timers,
+            ClusterViews views,
+            Background background,
+            PurgePeers peers,
+            Quarantine quarantine,
+            PurgeMetrics purged,
+            AntiEntropyMetrics untrusted) {}
+
+    /** @param own this shard's partitions, ascending */
+    public ShardTrust(Ports ports, int[] own) {
+        this.ports = ports;
+        this.partitions = own.clone();
+        this.restored = new RestoredCheck(trust, ports.timers(), this::onChecked);
+    }
+
+    /**
+     * Subscribes to cluster view changes.
+     *
+     * @param due receives each partition that must be compared with its other owners soon
+     */
+    public void follow(IntConsumer due) {
+        onDue = due;
+        ports.views().onChange((before, after) -> onView(after));
+    }
+
+    /** Sets or replaces the shard's records, and starts checking those that may be outdated. */
+    public void open(RecordStore records, Hints hints) {
+        onView(ports.views().current());
+        restored.with(Check.inOrder(List.of(
+                new Rehash(records, ports.background(), () -> stopped),
+                recall(new KeySpaceRecords(records, Space.LIVE)),
+                recall(new KeySpaceRecords(records, Space.RETIRED)),
+                recall(new KeySpaceRecords.Hinted(records, hints)))));
+    }
+
+    private Check recall(PurgedRecordCheck.Subject subject) {
+        PurgedRecordCheck.Ports checking = new PurgedRecordCheck.Ports(
+                ports.peers(),
+                ports.views(),
+                ports.background(),
+                ports.quarantine(),
+                ports.purged(),
+                this::awaits,
+                () -> stopped);
+        return (partition, onEnd) -> PurgedRecordCheck.start(checking, subject, partition, onEnd);
+    }
+
+    /**
+     * Quarantines retired records that the other owners have purged, before this node owns the partition again.
+     *
+     * @param onEnd called once, possibly within this call, with whether the check completed; if not, it must be
+     *     restarted
+     */
+    public void checkRetired(RecordStore records, int partition, Consumer<Boolean> onEnd) {
+        recall(new KeySpaceRecords(records, Space.RETIRED)).start(partition, onEnd);
+    }
+
+    /** Stops before the store closes. A check in progress never completes. */
+    public void stop() {
+        stopped = true;
+    }
+
+    /** Whether the partition's data must not be exposed to other nodes yet. */
+    public boolean holdsBack(int partition) {
+        return restored.holdsBack(partition);
+    }
+
+    /** Returns the partitions that are not fully trusted, ascending. */
+    public List<Integer> untrusted() {
+        return trust.doubtful();
+    }
+
+    @Override
+    public boolean canVote(int partition) {
+        return trust.level(partition) != Level.NOTHING;
+    }
+
+    @Override
+    public boolean canVoteNotFound(int partition) {
+        return ports.views().current().isDiskConfirmed() && trust.level(partition) == Level.FULL;
+    }
+
+    /**
+     * Loads this shard's part of the state that the previous process stored.
+     *
+     * @param onChange receives the whole state, now and after each change, and must persist it
+     */
+    void restore(byte[] encoded, Consumer<byte[]> onChange) {
+        trust.decode(encoded, partitions);
+        begin();
+        trust.onChange(() -> onChange.accept(trust.encode()));
+        onChange.accept(trust.encode());
+    }
+
+    /** Marks all of the shard's partitions as untrusted until they are repaired. */
+    void doubt(Level level) {
+        trust.doubt(partitions, level);
+        begin();
+    }
+
+    private void begin() {
+        restored.begin();
+        trust.doubtful().forEach(onDue::accept);
+        onView(ports.views().current());
+    }
+
+    /**
+     * Sets whether the whole cluster has resumed from its backup since this disk was restored. Owners that have not
+     * returned are then not awaited: their data is lost or arrives later.
+     */
+    void onReturn(boolean all) {
+        if (returned != all) {
+            returned = all;
+            onView(ports.views().current());
+        }
+    }
+
+    /**
+     * Like {@link #onReturn}, for a node that missed the cluster's restart. Only owners that no member has seen since
+     * then are not awaited.
+     */
+    void onLateReturn() {
+        returnedLate = true;
+        onView(ports.views().current());
+    }
+
+    /** Whether an owner's response is required before a restored partition is trusted. */
+    private boolean awaits(int owner) {
+        Liveness believed = ports.views().current().peer(owner).liveness();
+        return returned ? believed.isPresent() : !returnedLate || believed != Liveness.UNKNOWN;
+    }
+
+    private void onChecked(int partition) {
+        onDue.accept(partition);
+        onView(ports.views().current());
+    }
+
+    /** Records a complete exchange with another owner, in which all differences were repaired. */
+    public void onRound(int partition, int peer) {
+        int[] others = others(partition);
+        if (others != null) {
+            trust.onRound(partition, peer, others);
+            tellUntrusted();
+        }
+    }
+
+    private void onView(ClusterView now) {
+        if (now.ring() == null) {
+            return;
+        }
+        for (int partition : trust.doubtful()) {
+            int[] others = others(partition);
+            if (others != null && !restored.holdsBack(partition)) {
+                trust.onOwners(partition, others);
+                onDue.accept(partition);
+            }
+        }
+        tellUntrusted();
+    }
+
+    private void tellUntrusted() {
+        int now = trust.doubtful().size();
+        if (now != toldUntrusted) {
+            ports.untrusted().untrusted(now - toldUntrusted);
+            toldUntrusted = now;
+        }
+    }
+
+    /**
+     * Returns the other owners to wait for: none if this node does not own the partition, and {@code null} if it has
+     * not joined a ring.
+     */
+    private int @Nullable [] others(int partition) {
+        Ring ring = ports.views().current().ring();
+        int self = ports.views().current().selfIndex();
+        if (ring == null || self == ClusterView.NOT_JOINED) {
+            return null;
+        }
+        if (!ring.isOwnerOrTarget(partition, self)) {
+            return new int[0];
+        }
+        return Arrays.stream(ring.current(partition).toArray())
+                .filter(owner -> owner != self && awaits(owner))
+                .toArray();
+    }
+}

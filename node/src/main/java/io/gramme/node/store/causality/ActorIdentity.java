@@ -1,0 +1,74 @@
+package io.gramme.node.store.causality;
+
+/**
+ * Identifies the actors that this process may use. Immutable; each start creates a new identity.
+ *
+ * @param nodeIndex assigned by the ring and never reused
+ * @param generation counts restores, clones and corruptions; peers remember the highest
+ * @param run the start number, which is local and not part of the actor. It invalidates markers from an earlier start,
+ *     whose dots may have been lost from the disk or may also be issued by another process on a copy of the disk
+ */
+public record ActorIdentity(int nodeIndex, int generation, long run) {
+    /**
+     * @throws IllegalArgumentException if the index or generation is outside 0..4095, or the start number is negative
+     */
+    public ActorIdentity {
+        Actor.of(nodeIndex, generation, 0);
+        if (run < 0) {
+            throw new IllegalArgumentException("start number " + run);
+        }
+    }
+
+    /**
+     * The identity after a restart. It invalidates every marker, because unsynced writes may have been lost and a copy
+     * of the disk may be running elsewhere.
+     */
+    public ActorIdentity afterStop() {
+        return new ActorIdentity(nodeIndex, generation, run + 1);
+    }
+
+    /**
+     * The identity after a restore, a clone, or corruption other than a torn tail.
+     *
+     * @param greatestKnown the highest generation of this node that it or any peer knows of
+     * @throws IllegalStateException if all 4096 generations are used, so that the node needs a new index
+     */
+    public ActorIdentity afterRestore(int greatestKnown) {
+        int next = Math.max(generation, greatestKnown) + 1;
+        if (next >= Actor.GENERATION_LIMIT) {
+            throw new IllegalStateException("generation " + next + " of node index " + nodeIndex
+                    + " exceeds the limit; replace the node so that it gets a new index");
+        }
+        return new ActorIdentity(nodeIndex, next, run + 1);
+    }
+
+    /** Whether the marker's actor may still be used. */
+    public boolean isValid(Marker marker) {
+        return marker.run() == run
+                && Actor.nodeIndex(marker.actor()) == nodeIndex
+                && Actor.generation(marker.actor()) == generation;
+    }
+
+    /** Creates a marker for a new actor number. */
+    public Marker newMarker(long epoch) {
+        return new Marker(Actor.of(nodeIndex, generation, epoch), run);
+    }
+
+    /** Whether this node has lost writes: {@code shown} has a dot of its own that the local context does not cover. */
+    public boolean isBehind(CausalContext mine, CausalContext shown) {
+        VersionVector vector = shown.vector();
+        for (int i = 0; i < vector.size(); i++) {
+            long actor = vector.actorAt(i);
+            if (Actor.nodeIndex(actor) == nodeIndex && mine.vector().counter(actor) < vector.counterAt(i)) {
+                return true;
+            }
+        }
+        for (int i = 0; i < shown.isolated().size(); i++) {
+            Dot dot = shown.isolated().get(i);
+            if (Actor.nodeIndex(dot.actor()) == nodeIndex && !mine.covers(dot)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,19 @@
+package io.gramme.node.store.causality;
+
+import java.util.Comparator;
+
+/** Keeps the merge deterministic if one dot identifies two writes, which can happen only if an actor was reused. */
+final class DuplicateDots {
+    private static final Comparator<Sibling> ORDER = Comparator.comparingLong(Sibling::hlc)
+            .thenComparing(sibling -> sibling.content().tombstone())
+            .thenComparing(sibling -> sibling.content().value(), ValueBytes::compare)
+            .thenComparing(sibling -> String.valueOf(sibling.content()))
+            .thenComparing(sibling -> String.valueOf(sibling.request()));
+
+    private DuplicateDots() {}
+
+    /** Returns the greater of the two by timestamp, then by content. */
+    static Sibling choose(Sibling one, Sibling other) {
+        return ORDER.compare(one, other) >= 0 ? one : other;
+    }
+}

@@ -1,0 +1,227 @@
+package io.gramme.node.store.causality;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One replica's state for a key, written (V, D): a causal context V and the current siblings D, each with an explicit
+ * dot. V covers every dot and alias in D. Immutable.
+ *
+ * @param context V
+ * @param siblings D, in ascending order of dot, including tombstones
+ * @param mode how concurrent writes are handled
+ * @param retired superseded writes that had a request id, newest first; at most 8
+ */
+public record KeyRecord(
+        CausalContext context, List<Sibling> siblings, SiblingsMode mode, List<RetiredRequest> retired) {
+    /** The maximum number of retired requests that a record remembers. */
+    public static final int MAX_RETIRED = 8;
+
+    /** Copies the lists unless they are already immutable. */
+    public KeyRecord {
+        siblings = List.copyOf(siblings);
+        retired = List.copyOf(retired);
+    }
+
+    /** The record of a key that has never been seen. */
+    public static KeyRecord empty(SiblingsMode mode) {
+        return new KeyRecord(CausalContext.EMPTY, List.of(), mode, List.of());
+    }
+
+    /** The highest timestamp of the writes that V covers. */
+    public long hlc() {
+        return context.hlc();
+    }
+
+    /**
+     * Joins two replicas' records. The merge is commutative, associative and idempotent, and depends on neither clocks
+     * nor settings. It returns one of its arguments if that already equals the result.
+     */
+    public static KeyRecord merge(KeyRecord one, KeyRecord other) {
+        return RecordMerge.merge(one, other).record();
+    }
+
+    /** Like {@link #merge}, but also counts versions discarded by LWW and dots that identified two values. */
+    public static Merged mergeCounting(KeyRecord one, KeyRecord other) {
+        return RecordMerge.merge(one, other);
+    }
+
+    /**
+     * The result of a merge, with counts for metrics.
+     *
+     * @param record the merged record
+     * @param discarded the concurrent versions that LWW discarded in this merge
+     * @param doubledDots the dots under which the two sides held different writes; above 0, a dot was issued twice and
+     *     the caller should raise an alarm
+     */
+    public record Merged(KeyRecord record, int discarded, int doubledDots) {}
+
+    /** Whether both records have the same versions, context and mode, so that no repair is needed. */
+    public boolean sameVersions(KeyRecord other) {
+        if (siblings.size() != other.siblings.size() || mode != other.mode || !context.sameDots(other.context)) {
+            return false;
+        }
+        for (int i = 0; i < siblings.size(); i++) {
+            if (!siblings.get(i).dot().equals(other.siblings.get(i).dot())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** The sibling with that dot or alias. */
+    public @Nullable Sibling sibling(Dot name) {
+        for (int i = 0; i < siblings.size(); i++) {
+            if (siblings.get(i).isNamed(name)) {
+                return siblings.get(i);
+            }
+        }
+        return null;
+    }
+
+    /** The dot of the live or retired write with this request tag, if any. A retry reuses it. */
+    public @Nullable Dot known(RequestTag request) {
+        for (int i = 0; i < siblings.size(); i++) {
+            if (request.equals(siblings.get(i).request())) {
+                return siblings.get(i).dot();
+            }
+        }
+        for (int i = 0; i < retired.size(); i++) {
+            if (request.equals(retired.get(i).request())) {
+                return retired.get(i).dot();
+            }
+        }
+        return null;
+    }
+
+    /** Whether no version holds a value, expired or not. */
+    public boolean holdsOnlyTombstones() {
+        for (int i = 0; i < siblings.size(); i++) {
+            if (!siblings.get(i).content().tombstone()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Whether any version is a tombstone. */
+    public boolean holdsTombstone() {
+        for (int i = 0; i < siblings.size(); i++) {
+            if (siblings.get(i).content().tombstone()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * The reader's view of the record. Tombstones and expired versions are hidden, but the context still covers them.
+     *
+     * @param nowMillis the wall clock
+     */
+    public LiveView liveAt(long nowMillis) {
+        List<Sibling> live = siblings;
+        for (int i = 0; i < siblings.size(); i++) {
+            if (!siblings.get(i).content().isLiveAt(nowMillis)) {
+                live = siblings.stream()
+                        .filter(sibling -> sibling.content().isLiveAt(nowMillis))
+                        .toList();
+                break;
+            }
+        }
+        return new LiveView(live, context);
+    }
+
+    /**
+     * Like {@link #liveAt(long)}, but applies the bucket's setting. In an LWW bucket only the version with the highest
+     * (timestamp, dot) is visible, even if the record holds siblings from before the setting reached all nodes.
+     */
+    public LiveView liveAt(long nowMillis, SiblingsMode bucket) {
+        if (bucket == SiblingsMode.KEEP || siblings.size() < 2) {
+            return liveAt(nowMillis);
+        }
+        Sibling newest = siblings.stream().max(Sibling::byStamp).orElseThrow();
+        return new LiveView(newest.content().isLiveAt(nowMillis) ? List.of(newest) : List.of(), context);
+    }
+
+    /**
+     * The 64-bit hash of V and the dots of D, which is equal on all replicas that hold the same versions. It excludes
+     * values, expiry times and timestamps.
+     *
+     * @param treeKey the cluster's hash key, fixed at bootstrap
+     */
+    public long versionHash(SipHash treeKey) {
+        SipHash.Stream hash = treeKey.stream();
+        VersionVector vector = context.vector();
+        hash.add(vector.size());
+        for (int i = 0; i < vector.size(); i++) {
+            hash.add(vector.actorAt(i)).add(vector.counterAt(i));
+        }
+        List<Dot> isolated = context.isolated();
+        hash.add(isolated.size());
+        for (int i = 0; i < isolated.size(); i++) {
+            hash.add(isolated.get(i).actor()).add(isolated.get(i).counter());
+        }
+        LiveView.addDots(hash, siblings);
+        return hash.end();
+    }
+
+    /** The summary that the index stores for this record. */
+    public HeaderValues headerValues(SipHash treeKey) {
+        long newest = 0;
+        long firstExpiry = 0;
+        for (int i = 0; i < siblings.size(); i++) {
+            Sibling sibling = siblings.get(i);
+            newest = Math.max(newest, sibling.hlc());
+            long expiry = sibling.content().expiryMillis();
+            if (expiry > 0 && (firstExpiry == 0 || expiry < firstExpiry)) {
+                firstExpiry = expiry;
+            }
+        }
+        return new HeaderValues(
+                versionHash(treeKey), holdsOnlyTombstones(), mode == SiblingsMode.LWW, newest, firstExpiry);
+    }
+
+    /**
+     * Removes actors that have no live dot from the version vector. This is safe only under the conditions for a purge,
+     * with the removed part recorded in every owner's purge ledger.
+     *
+     * @return the trimmed record and the removed context, or {@code null} if no actor can be removed
+     */
+    public @Nullable Trimmed trimmed() {
+        VersionVector vector = context.vector();
+        boolean[] removed = new boolean[vector.size()];
+        boolean[] kept = new boolean[vector.size()];
+        int count = 0;
+        for (int i = 0; i < removed.length; i++) {
+            removed[i] = !hasLiveDotOf(vector.actorAt(i)) && !hasIsolatedDotOf(vector.actorAt(i));
+            kept[i] = !removed[i];
+            count += removed[i] ? 1 : 0;
+        }
+        if (count == 0) {
+            return null;
+        }
+        CausalContext shorter = context.withVector(vector.without(removed));
+        CausalContext gone = CausalContext.of(vector.without(kept), List.of(), 0);
+        return new Trimmed(new KeyRecord(shorter, siblings, mode, retired), gone);
+    }
+
+    /** See {@link #trimmed()}. */
+    public record Trimmed(KeyRecord record, CausalContext removed) {}
+
+    private boolean hasIsolatedDotOf(long actor) {
+        return context.isolated().stream().anyMatch(dot -> dot.actor() == actor);
+    }
+
+    boolean hasLiveDotOf(long actor) {
+        for (Sibling sibling : siblings) {
+            List<Dot> names = new ArrayList<>(sibling.aliases());
+            names.add(sibling.dot());
+            if (names.stream().anyMatch(dot -> dot.actor() == actor)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,78 @@
+package io.gramme.node.store.causality;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An entry in the purge ledger. It is kept for a while to prevent delayed copies from resurrecting purged versions. In
+ * a merge it acts as a record with this context and no siblings.
+ *
+ * @param kind whether the whole key was purged or only old actors were trimmed
+ * @param context the purged record's context, or only the removed actors after a trim
+ */
+public record LedgerEntry(Kind kind, CausalContext context) {
+    /** The extent of the purge. */
+    public enum Kind {
+        /** The whole record. */
+        PURGED,
+        /** Actors without a live dot. */
+        TRIMMED
+    }
+
+    /**
+     * Merges an incoming record for this entry's key.
+     *
+     * @param local the local record, whose context lacks the purged part; {@code null} if there is none
+     * @return the record to store, or {@code null} if no version survives
+     */
+    public @Nullable KeyRecord merge(@Nullable KeyRecord local, KeyRecord incoming) {
+        KeyRecord gone = new KeyRecord(context, List.of(), incoming.mode(), List.of());
+        KeyRecord arrived = KeyRecord.merge(gone, incoming);
+        KeyRecord merged = local == null ? arrived : KeyRecord.merge(KeyRecord.merge(local, gone), arrived);
+        if (merged.siblings().isEmpty()) {
+            return local != null && isBeatenByDeletion(local, incoming) ? KeyRecord.merge(local, incoming) : null;
+        }
+        return kind == Kind.PURGED ? merged : trim(merged);
+    }
+
+    /**
+     * Whether the sender still holds the tombstone that was purged here, and has discarded a later local write in its
+     * favour because that write has a lower timestamp. The tombstone must then win here too. Otherwise the replicas
+     * would differ for as long as this entry exists, and the other replicas could not purge the tombstone. Restoring a
+     * tombstone exposes no data.
+     */
+    private boolean isBeatenByDeletion(KeyRecord local, KeyRecord incoming) {
+        return kind == Kind.PURGED
+                && local.mode() == SiblingsMode.LWW
+                && incoming.mode() == SiblingsMode.LWW
+                && !incoming.siblings().isEmpty()
+                && incoming.holdsOnlyTombstones()
+                && !KeyRecord.merge(local, asRecord()).siblings().isEmpty();
+    }
+
+    /**
+     * This entry as a record with its context and no siblings. Its mode is LWW, which yields in a merge, so a key that
+     * is written again takes its bucket's mode.
+     */
+    public KeyRecord asRecord() {
+        return new KeyRecord(context, List.of(), SiblingsMode.LWW, List.of());
+    }
+
+    /** Combines this entry with an older one for the same key, keeping this entry's kind. */
+    public LedgerEntry after(LedgerEntry older) {
+        return new LedgerEntry(kind, context.union(older.context));
+    }
+
+    /** Removes the trimmed actors again, unless the record has a newer counter or a live dot for them. */
+    public KeyRecord trim(KeyRecord merged) {
+        VersionVector vector = merged.context().vector();
+        boolean[] removed = new boolean[vector.size()];
+        for (int i = 0; i < removed.length; i++) {
+            long actor = vector.actorAt(i);
+            removed[i] = context.vector().counter(actor) == merged.context().greatestCounter(actor)
+                    && !merged.hasLiveDotOf(actor);
+        }
+        CausalContext shorter = merged.context().withVector(vector.without(removed));
+        return new KeyRecord(shorter, merged.siblings(), merged.mode(), merged.retired());
+    }
+}

@@ -1,0 +1,69 @@
+package io.gramme.node.store.causality;
+
+import java.util.List;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One version of a key.
+ *
+ * @param dot the version's identifier; the smallest, if retries produced several
+ * @param hlc the timestamp issued with the dot
+ * @param content the value or tombstone
+ * @param request the request id and value hash, if the client sent an id
+ * @param aliases the other dots of the same write, in ascending order; a context that covers any of them covers this
+ *     version
+ */
+public record Sibling(
+        Dot dot, long hlc, Content content, @Nullable RequestTag request, List<Dot> aliases) {
+    /** @throws IllegalArgumentException for aliases without a request, or not above the dot */
+    public Sibling {
+        aliases = List.copyOf(aliases);
+        if (!aliases.isEmpty() && (request == null || aliases.get(0).compareTo(dot) <= 0)) {
+            throw new IllegalArgumentException("aliases " + aliases + " of " + dot + " without a request or below it");
+        }
+    }
+
+    /** Whether {@code name} is this version's dot or one of its aliases. */
+    boolean isNamed(Dot name) {
+        return dot.equals(name) || (!aliases.isEmpty() && aliases.contains(name));
+    }
+
+    /** Whether a context covers the dot or an alias. */
+    boolean isCoveredBy(CausalContext context) {
+        if (context.covers(dot)) {
+            return true;
+        }
+        for (int i = 0; i < aliases.size(); i++) {
+            if (context.covers(aliases.get(i))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Combines two copies of one write into the version with the smaller dot, with all other dots as aliases. */
+    Sibling collapse(Sibling other) {
+        Sibling smaller = dot.compareTo(other.dot) <= 0 ? this : other;
+        TreeSet<Dot> names = new TreeSet<>(aliases);
+        names.addAll(other.aliases);
+        names.add(dot);
+        names.add(other.dot);
+        names.remove(smaller.dot);
+        List<Dot> all = List.copyOf(names);
+        return smaller.aliases.equals(all)
+                ? smaller
+                : new Sibling(smaller.dot, smaller.hlc, smaller.content, smaller.request, all);
+    }
+
+    /** The LWW order: by timestamp, then by dot. */
+    static int byStamp(Sibling one, Sibling other) {
+        int byStamp = Long.compare(one.hlc, other.hlc);
+        return byStamp != 0 ? byStamp : one.dot.compareTo(other.dot);
+    }
+
+    /** Whether both hold the same write. If they do not but share a dot, that dot was issued twice. */
+    boolean sameWrite(Sibling other) {
+        return hlc == other.hlc && java.util.Objects.equals(request, other.request) && content.equals(other.content);
+    }
+}

@@ -1,0 +1,15 @@
+package io.gramme.node.store.causality;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client's put or delete, as passed to the coordinator.
+ *
+ * @param content the value or tombstone to write
+ * @param context the versions that the client has seen; {@link CausalContext#EMPTY} for a blind write, which is
+ *     concurrent with all others
+ * @param request the request id and value hash, if the request has an id
+ * @param mode the bucket's setting; with {@code LWW} the write replaces every version in the record
+ */
+public record Write(
+        Content content, CausalContext context, @Nullable RequestTag request, SiblingsMode mode) {}

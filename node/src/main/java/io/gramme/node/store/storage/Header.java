@@ -1,0 +1,25 @@
+package io.gramme.node.store.storage;
+
+/**
+ * The summary of a record that the index stores, so that Merkle trees, digests and sweeps need not read values.
+ *
+ * @param versionHash the 64-bit keyed hash of the record's causal state; equal on all replicas that hold the same
+ *     versions
+ * @param flags a bit set of the constants in this class
+ * @param hlc the highest timestamp among the record's versions
+ * @param expiryMillis the earliest wall-clock expiry among the live versions, or 0 for none
+ */
+public record Header(long versionHash, int flags, long hlc, long expiryMillis) {
+    /** No version holds a value: only tombstones are left. */
+    public static final int TOMBSTONE = 1;
+    /** The record keeps only its newest version (last writer wins). */
+    public static final int LWW = 2;
+    /** A target owner missed this write during a ring change. */
+    public static final int TARGET_MISSED = 4;
+    /** The record's version vector has more than {@link #LONG_CLOCK_ENTRIES} entries. */
+    public static final int LONG_CLOCK = 8;
+    /** The record has both tombstones and values. The bucket's settings determine which are visible. */
+    public static final int PARTLY_DELETED = 16;
+    /** Version vectors with at most this many entries are not trimmed. */
+    public static final int LONG_CLOCK_ENTRIES = 200;
+}

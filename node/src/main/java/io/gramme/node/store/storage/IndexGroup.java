@@ -1,0 +1,281 @@
+package io.gramme.node.store.storage;
+
+import io.gramme.node.base.runtime.Invariants;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The index of one group, a small LSM tree: a sorted delta on the heap over immutable sorted runs on disk. The newest
+ * entry of a key wins. At most one flush and one merge are in progress.
+ *
+ * <p>The group does not decide which runs are durable. The engine writes {@link #runs()} to the manifest and deletes
+ * the runs returned by {@link #install} only once that manifest is durable.
+ *
+ * <p>A flush calls {@link #freeze} at a log position, then {@link RunBuild#step} until it is done, then
+ * {@link #install}, and finally writes a manifest with {@link #runs()} and that position. After a crash before that
+ * manifest, recovery uses the old runs and replays the log from the old position.
+ *
+ * <p>Confined to the shard's event loop. A {@link RunBuild} runs on another executor and is then handed back.
+ */
+public final class IndexGroup implements AutoCloseable {
+    private final RunStore store;
+    private final MergePolicy policy;
+    private final List<SharedRun> runs = new ArrayList<>();
+    private IndexDelta delta = new IndexDelta();
+    private @Nullable IndexDelta frozen;
+    private @Nullable RunBuild flush;
+    private @Nullable RunBuild merge;
+    private long nextNumber;
+
+    private IndexGroup(RunStore store, MergePolicy policy) {
+        this.store = store;
+        this.policy = policy;
+    }
+
+    /**
+     * Opens the sorted runs that a manifest lists and deletes all others. A damaged run is opened too: lookups that may
+     * concern it report the damage, and {@link #unreadableRuns} lists it.
+     *
+     * @param names the manifest's runs, oldest first
+     */
+    public static IndexGroup open(RunStore store, MergePolicy policy, List<String> names) throws IOException {
+        IndexGroup group = new IndexGroup(store, policy);
+        for (String present : store.list()) {
+            group.nextNumber = Math.max(group.nextNumber, numberOf(present) + 1);
+            if (!names.contains(present)) {
+                store.delete(present);
+            }
+        }
+        for (String name : names) {
+            group.nextNumber = Math.max(group.nextNumber, numberOf(name) + 1);
+            group.runs.add(new SharedRun(store.open(name)));
+        }
+        return group;
+    }
+
+    /** Looks up the newest entry of a key. */
+    public IndexLookup get(byte[] key) {
+        IndexEntry entry = delta.get(key);
+        if (entry == null && frozen != null) {
+            entry = frozen.get(key);
+        }
+        if (entry != null) {
+            return IndexLookup.of(entry);
+        }
+        for (int i = runs.size() - 1; i >= 0; i--) {
+            IndexLookup found = runs.get(i).run.get(key);
+            if (!(found instanceof IndexLookup.Missing)) {
+                return found;
+            }
+        }
+        return IndexLookup.Missing.MISSING;
+    }
+
+    /** Makes an entry (or a removal, {@link IndexEntry#removal}) the newest for its key. The key is copied. */
+    public void put(byte[] key, IndexEntry entry) {
+        delta.put(key, entry);
+    }
+
+    /**
+     * Scans the live entries from {@code from} (inclusive) to {@code to} (exclusive, or {@code null} for the end). A
+     * key that does not change during the scan is returned exactly once, regardless of flushes and merges. A key that
+     * changes is returned at most once, in its old or new state. The cursor keeps files open until it is closed.
+     */
+    public IndexCursor scan(byte[] from, byte @Nullable [] to) {
+        List<IndexCursor> newestFirst = new ArrayList<>();
+        newestFirst.add(delta.scan(from, to));
+        if (frozen != null) {
+            newestFirst.add(frozen.scan(from, to));
+        }
+        for (int i = runs.size() - 1; i >= 0; i--) {
+            newestFirst.add(runs.get(i).scan(from, to));
+        }
+        return new MergedIndexCursor(newestFirst, true);
+    }
+
+    /** The heap usage of the delta and any frozen delta, in bytes. */
+    public long deltaBytes() {
+        return delta.bytes() + (frozen == null ? 0 : frozen.bytes());
+    }
+
+    /** The number of entries in the delta, excluding a frozen one. */
+    public int deltaEntries() {
+        return delta.entries();
+    }
+
+    /** Whether a flush can start: the delta is not empty and no flush is in progress. */
+    public boolean canFreeze() {
+        return frozen == null && delta.entries() > 0;
+    }
+
+    /** Freezes the delta for a flush and starts a new delta for later entries. */
+    public RunBuild freeze() {
+        Invariants.check(canFreeze(), "nothing to freeze, or a flush is in progress");
+        frozen = delta;
+        frozen.freeze();
+        delta = new IndexDelta();
+        flush = RunBuild.ofDelta(store, nextName(), frozen);
+        return flush;
+    }
+
+    /** Restarts the flush of the frozen delta after {@link #abandon}. */
+    public RunBuild freezeAgain() {
+        Invariants.check(flush == null, "a flush is in progress");
+        flush = RunBuild.ofDelta(store, nextName(), Invariants.present(frozen, "no abandoned flush"));
+        return flush;
+    }
+
+    /**
+     * Plans a merge if the run sizes require one and none is in progress; otherwise returns {@code null}.
+     *
+     * @param gate consulted only if the merge includes the oldest run; otherwise all removals are kept
+     */
+    public @Nullable RunBuild planMerge(RunBuild.RemovalGate gate) {
+        if (merge != null) {
+            return null;
+        }
+        MergePolicy.Range range = policy.choose(
+                runs.stream().mapToLong(shared -> shared.run.bytes()).toArray());
+        return range == null ? null : planMerge(range, gate);
+    }
+
+    /**
+     * Plans a merge that drops removals, if there are enough of them and no merge is in progress; otherwise returns
+     * {@code null}.
+     *
+     * @param oldestSegment the oldest existing segment; removals located before it are no longer needed
+     * @param gate must allow at least those removals to be dropped
+     */
+    public @Nullable RunBuild planMergeOfRemovals(int oldestSegment, RunBuild.RemovalGate gate) {
+        if (merge != null) {
+            return null;
+        }
+        MergePolicy.Range range = policy.chooseForRemovals(
+                runs.stream().mapToLong(shared -> shared.run.entries()).toArray(),
+                removals().stream()
+                        .mapToLong(removals -> removals.in(segment -> segment < oldestSegment))
+                        .toArray());
+        return range == null ? null : planMerge(range, gate);
+    }
+
+    /** The removals of each run, oldest first. */
+    public List<RunRemovals> removals() {
+        return runs.stream().map(shared -> shared.run.removals()).toList();
+    }
+
+    /** Plans a merge of all runs, or returns {@code null} if there are fewer than two or a merge is in progress. */
+    public @Nullable RunBuild planFullMerge(RunBuild.RemovalGate gate) {
+        return merge != null || runs.size() < 2 ? null : planMerge(new MergePolicy.Range(0, runs.size() - 1), gate);
+    }
+
+    private RunBuild planMerge(MergePolicy.Range range, RunBuild.RemovalGate gate) {
+        List<String> inputs = runs().subList(range.first(), range.last() + 1);
+        merge = RunBuild.ofRuns(store, nextName(), inputs, range.first() == 0 ? gate : RunBuild.RemovalGate.KEEP_ALL);
+        return merge;
+    }
+
+    /**
+     * Replaces a build's inputs with the finished run.
+     *
+     * @return the runs that are no longer part of the index; delete them once a manifest without them is durable
+     */
+    public List<String> install(RunBuild build) {
+        Invariants.check(build.isDone(), "run %s is not finished", build.name());
+        IndexRun built = build.built();
+        if (build == flush) {
+            flush = null;
+            frozen = null;
+            if (built != null) {
+                runs.add(new SharedRun(built));
+            }
+            return List.of();
+        }
+        Invariants.check(build == merge, "run %s was not planned here", build.name());
+        merge = null;
+        int at = runs().indexOf(build.inputs().get(0));
+        for (int i = 0; i < build.inputs().size(); i++) {
+            SharedRun old = runs.remove(at);
+            Invariants.check(old.run.name().equals(build.inputs().get(i)), "run %s moved", old.run.name());
+            old.release();
+        }
+        if (built != null) {
+            runs.add(at, new SharedRun(built));
+        }
+        return build.inputs();
+    }
+
+    /**
+     * Discards a failed, cancelled or obsolete build. A flush's entries are kept; see {@link #freezeAgain}. Leftover
+     * files are deleted when the group is next opened.
+     */
+    public void abandon(RunBuild build) {
+        Invariants.check(build == flush || build == merge, "run %s was not planned here", build.name());
+        if (build.isDone()) {
+            IndexRun built = build.built();
+            if (built != null) {
+                built.close();
+            }
+        }
+        if (build == flush) {
+            flush = null;
+        } else {
+            merge = null;
+        }
+    }
+
+    /** Deletes runs that {@link #install} returned; open cursors keep reading them. */
+    public void delete(List<String> names) throws IOException {
+        for (String name : names) {
+            store.delete(name);
+        }
+    }
+
+    /** The runs for the manifest, oldest first. */
+    public List<String> runs() {
+        return runs.stream().map(shared -> shared.run.name()).toList();
+    }
+
+    /** The total size of all runs in bytes. */
+    public long runBytes() {
+        return runs.stream().mapToLong(shared -> shared.run.bytes()).sum();
+    }
+
+    /** The number of entries in all runs, including removals and overwritten entries. */
+    public long runEntries() {
+        return runs.stream().mapToLong(shared -> shared.run.entries()).sum();
+    }
+
+    /** The runs that are entirely unreadable, which make the engine rebuild the group from the log. */
+    public List<IndexDamage> unreadableRuns() {
+        List<IndexDamage> damages = new ArrayList<>();
+        for (SharedRun shared : runs) {
+            if (shared.run.get(new byte[IndexKey.PREFIX_BYTES]) instanceof IndexLookup.Damaged found
+                    && found.damage().page() == IndexDamage.WHOLE_RUN) {
+                damages.add(found.damage());
+            }
+        }
+        return damages;
+    }
+
+    /** Starts a scrub of every page of the current runs. */
+    public RunScrub scrub() {
+        return new RunScrub(store, runs());
+    }
+
+    /** Releases all runs. Open cursors keep theirs until they are closed. */
+    @Override
+    public void close() {
+        runs.forEach(SharedRun::release);
+        runs.clear();
+    }
+
+    private String nextName() {
+        return String.format("%08d", nextNumber++);
+    }
+
+    private static long numberOf(String name) {
+        return name.chars().allMatch(c -> c >= '0' && c <= '9') && !name.isEmpty() ? Long.parseLong(name) : -1;
+    }
+}

@@ -1,0 +1,137 @@
+package io.gramme.node.store.storage;
+
+import io.gramme.ring.Key;
+import io.gramme.ring.Partitions;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+
+/**
+ * The binary keys of the index, big-endian: space (1 byte), partition (2), leaf (2), hash (8), bucket length (1),
+ * bucket, name. Their unsigned order is the scan order. They are plain arrays because deltas hold millions of them.
+ *
+ * <p>The layout must not change, because every sorted run on disk depends on it.
+ */
+public final class IndexKey {
+    /** The number of bytes before the bucket length. */
+    public static final int PREFIX_BYTES = 13;
+    /** The maximum length of an index key in bytes. */
+    public static final int MAX_BYTES = PREFIX_BYTES + 1 + Key.MAX_BUCKET_BYTES + Key.MAX_KEY_BYTES;
+
+    private static final int PARTITION_AT = 1;
+    private static final int LEAF_AT = 3;
+    private static final int HASH_AT = 5;
+    private static final VarHandle BIG_ENDIAN_LONG =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+    private IndexKey() {}
+
+    /** The index key of a key in a space. */
+    public static byte[] of(Partitions partitions, Space space, Key key) {
+        byte[] bucket = key.bucket();
+        byte[] name = key.name();
+        byte[] bytes = new byte[PREFIX_BYTES + 1 + bucket.length + name.length];
+        bytes[0] = (byte) space.code();
+        putShort(bytes, PARTITION_AT, partitions.of(key.hash()));
+        putShort(bytes, LEAF_AT, partitions.leaf(key.hash()));
+        BIG_ENDIAN_LONG.set(bytes, HASH_AT, key.hash());
+        bytes[PREFIX_BYTES] = (byte) bucket.length;
+        System.arraycopy(bucket, 0, bytes, PREFIX_BYTES + 1, bucket.length);
+        System.arraycopy(name, 0, bytes, PREFIX_BYTES + 1 + bucket.length, name.length);
+        return bytes;
+    }
+
+    /**
+     * The inclusive lower bound of a partition, which is also the exclusive upper bound of the previous one.
+     *
+     * @param partition 0..4096; the last partition plus one gives the end of the last partition
+     */
+    public static byte[] partitionBound(Space space, int partition) {
+        byte[] bytes = new byte[LEAF_AT];
+        bytes[0] = (byte) space.code();
+        putShort(bytes, PARTITION_AT, partition);
+        return bytes;
+    }
+
+    /** The inclusive lower bound of a leaf. The last leaf plus one gives the end of the last leaf. */
+    public static byte[] leafBound(Space space, int partition, int leaf) {
+        byte[] bytes = new byte[HASH_AT];
+        bytes[0] = (byte) space.code();
+        putShort(bytes, PARTITION_AT, partition);
+        putShort(bytes, LEAF_AT, leaf);
+        return bytes;
+    }
+
+    /** The inclusive lower bound of the keys with this hash. */
+    public static byte[] hashBound(Partitions partitions, Space space, long hash) {
+        byte[] bytes = new byte[PREFIX_BYTES];
+        bytes[0] = (byte) space.code();
+        putShort(bytes, PARTITION_AT, partitions.of(hash));
+        putShort(bytes, LEAF_AT, partitions.leaf(hash));
+        BIG_ENDIAN_LONG.set(bytes, HASH_AT, hash);
+        return bytes;
+    }
+
+    /**
+     * The first eight bytes of a key, zero-padded, as a long whose signed order matches the keys' unsigned order. If
+     * two prefixes are equal, the remaining bytes decide.
+     *
+     * @param at the key's offset in the array; the key extends to the array's end
+     */
+    static long first8(byte[] bytes, int at) {
+        if (bytes.length - at >= Long.BYTES) {
+            return (long) BIG_ENDIAN_LONG.get(bytes, at) ^ Long.MIN_VALUE;
+        }
+        long value = 0;
+        for (int i = 0; i < Long.BYTES; i++) {
+            value = value << 8 | (at + i < bytes.length ? bytes[at + i] & 0xFF : 0);
+        }
+        return value ^ Long.MIN_VALUE;
+    }
+
+    /** The smallest bound above a key, from which a scan resumes strictly after that key. */
+    public static byte[] after(byte[] indexKey) {
+        return Arrays.copyOf(indexKey, indexKey.length + 1);
+    }
+
+    /** The code of the key's space. */
+    public static int spaceCode(byte[] indexKey) {
+        return indexKey[0] & 0xff;
+    }
+
+    public static int partition(byte[] indexKey) {
+        return getShort(indexKey, PARTITION_AT);
+    }
+
+    public static int leaf(byte[] indexKey) {
+        return getShort(indexKey, LEAF_AT);
+    }
+
+    /** The ring hash of the key. */
+    public static long hash(byte[] indexKey) {
+        return (long) BIG_ENDIAN_LONG.get(indexKey, HASH_AT);
+    }
+
+    /** Extracts the bucket and name as a key, recomputing its hash. */
+    public static Key key(byte[] indexKey) {
+        int bucketEnd = PREFIX_BYTES + 1 + (indexKey[PREFIX_BYTES] & 0xff);
+        return Key.of(
+                Arrays.copyOfRange(indexKey, PREFIX_BYTES + 1, bucketEnd),
+                Arrays.copyOfRange(indexKey, bucketEnd, indexKey.length));
+    }
+
+    /** Compares in scan order. */
+    public static int compare(byte[] left, byte[] right) {
+        return Arrays.compareUnsigned(left, right);
+    }
+
+    private static void putShort(byte[] bytes, int at, int value) {
+        bytes[at] = (byte) (value >>> 8);
+        bytes[at + 1] = (byte) value;
+    }
+
+    private static int getShort(byte[] bytes, int at) {
+        return (bytes[at] & 0xff) << 8 | (bytes[at + 1] & 0xff);
+    }
+}

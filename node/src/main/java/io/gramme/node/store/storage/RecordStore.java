@@ -1,0 +1,288 @@
+package io.gramme.node.store.storage;
+
+import io.gramme.node.store.causality.ActorIdentity;
+import io.gramme.node.store.causality.HeaderValues;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.LedgerEntry;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.Marker;
+import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.causality.SipHash;
+import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.storage.Storage.Durability;
+import io.gramme.node.store.storage.Storage.Entry;
+import io.gramme.node.store.storage.Storage.Found;
+import io.gramme.node.store.storage.Storage.OnDurable;
+import io.gramme.node.store.storage.Storage.ReadOutcome;
+import io.gramme.node.store.storage.Storage.RefusalReason;
+import io.gramme.node.store.storage.Storage.Refused;
+import io.gramme.node.store.storage.Storage.Reservation;
+import io.gramme.node.store.storage.Storage.ReserveOutcome;
+import io.gramme.node.store.storage.Storage.Reserved;
+import io.gramme.node.store.storage.Storage.Unreadable;
+import io.gramme.node.store.storage.Storage.WriteKind;
+import io.gramme.ring.Key;
+import java.util.function.IntConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One shard's records, on top of the byte store. It decodes records, merges those that arrive from other nodes, and
+ * applies the purge ledger so that purged keys are not resurrected. Coordination, replication, hints, repair, transfer
+ * and purge all store through it.
+ *
+ * <p>Invariants: an incoming record is merged with the local one and never overwrites it. An unreadable record is never
+ * treated as missing.
+ *
+ * <p>Confined to the shard's event loop.
+ */
+public final class RecordStore {
+    private final Storage storage;
+    private final ActorIdentity identity;
+    private final SipHash treeKey;
+    private final LedgerLookup ledger;
+    private Runnable onMarkerEnded = () -> {};
+    private Predicate<Key> takesLive = key -> true;
+    private IntConsumer onDiscarded = versions -> {};
+
+    /** Looks up a key in the purge ledger, returning {@code null} if it has no entry. */
+    @FunctionalInterface
+    public interface LedgerLookup {
+        @Nullable
+        LedgerEntry entry(Key key);
+
+        /** An empty ledger. */
+        LedgerLookup NONE = key -> null;
+    }
+
+    /**
+     * @param identity identifies the actors of this process
+     * @param treeKey the cluster's key for version hashes, fixed at bootstrap
+     */
+    public RecordStore(Storage storage, ActorIdentity identity, SipHash treeKey, LedgerLookup ledger) {
+        this.storage = storage;
+        this.identity = identity;
+        this.treeKey = treeKey;
+        this.ledger = ledger;
+    }
+
+    /** Sets the listener for actor markers that an incoming record invalidates. Call it once, before use. */
+    public void onMarkerEnded(Runnable listener) {
+        onMarkerEnded = listener;
+    }
+
+    /**
+     * Sets the filter for keys that the live space accepts. It is needed because a requested record may arrive after
+     * this node has stopped owning the partition. Call it once, before use.
+     */
+    public void takesLive(Predicate<Key> takes) {
+        takesLive = takes;
+    }
+
+    /** Sets the listener for versions that LWW discards in merges of live records. Call it once, before use. */
+    public void onDiscarded(IntConsumer listener) {
+        onDiscarded = listener;
+    }
+
+    /** The result of looking up a key. */
+    public sealed interface Lookup {}
+
+    /** A record, with the payload it was decoded from. */
+    public record Held(StoredRecord stored, Entry entry) implements Lookup {}
+
+    /** The store has no record for the key. */
+    public record Missing() implements Lookup {
+        public static final Missing MISSING = new Missing();
+    }
+
+    /** The read failed, so it is unknown whether a record exists. */
+    public record Broken(String reason) implements Lookup {}
+
+    /** The result of merging an incoming record. */
+    public sealed interface Received {}
+
+    /** The local record changed. The durability callback follows. */
+    public record Merged(KeyRecord record) implements Received {}
+
+    /**
+     * The local record already covers the incoming one.
+     *
+     * @param durability the durability already reached, or {@code null} if the durability callback follows
+     */
+    public record AlreadyHeld(KeyRecord record, @Nullable Durability durability) implements Received {}
+
+    /** All of the record's versions were purged, so nothing needs to be stored. */
+    public record Dead() implements Received {
+        public static final Dead DEAD = new Dead();
+    }
+
+    /** The store rejected the reservation. Nothing was changed. */
+    public record NoRoom(RefusalReason reason) implements Received {}
+
+    /** The local record is unreadable, or this node does not hold the partition. Nothing was changed. */
+    public record NotReadable(String reason) implements Received {}
+
+    /** The underlying byte store, for scans and headers. */
+    public Storage storage() {
+        return storage;
+    }
+
+    /** The actor identity of this process. */
+    public ActorIdentity identity() {
+        return identity;
+    }
+
+    /** The newest applied record. */
+    public Lookup lookup(Space space, Key key) {
+        ReadOutcome outcome = storage.read(space, key);
+        if (outcome instanceof Found found) {
+            return decode(found.entry());
+        }
+        return outcome instanceof Unreadable unreadable ? new Broken(unreadable.reason()) : Missing.MISSING;
+    }
+
+    /**
+     * The record that represents a purged key in reads and in writes that find no local record: its context, without
+     * siblings.
+     *
+     * @return {@code null} if the ledger has no purge of this key
+     */
+    public @Nullable KeyRecord purged(Key key) {
+        LedgerEntry entry = ledger.entry(key);
+        return entry == null || entry.kind() != LedgerEntry.Kind.PURGED ? null : entry.asRecord();
+    }
+
+    /** Removes previously trimmed actors from a record that its coordinator is about to store. */
+    public StoredRecord trimmed(Key key, StoredRecord stored) {
+        LedgerEntry entry = ledger.entry(key);
+        if (entry == null || entry.kind() != LedgerEntry.Kind.TRIMMED) {
+            return stored;
+        }
+        return new StoredRecord(stored.marker(), entry.trim(stored.record()));
+    }
+
+    /** Decodes an entry from a cursor or a read. */
+    public static Lookup decode(Entry entry) {
+        try {
+            return new Held(RecordCodec.decodeStored(entry.payload()), entry);
+        } catch (MalformedRecordException e) {
+            return new Broken("the record does not decode: " + e.getMessage());
+        }
+    }
+
+    /** The version hash by which replicas compare records. */
+    public long versionHash(KeyRecord record) {
+        return record.versionHash(treeKey);
+    }
+
+    /** Stores a record with its header; consumes the reservation. */
+    public void store(Reservation room, Space space, Key key, StoredRecord stored, OnDurable onDurable) {
+        storage.write(room, space, key, entryOf(stored), onDurable);
+    }
+
+    /** Encodes a stored record and its header for the byte store. */
+    public Entry entryOf(StoredRecord stored) {
+        HeaderValues values = stored.record().headerValues(treeKey);
+        int flags = (values.onlyTombstones() ? Header.TOMBSTONE : 0) | (values.lww() ? Header.LWW : 0);
+        if (stored.record().context().vector().size() > Header.LONG_CLOCK_ENTRIES) {
+            flags |= Header.LONG_CLOCK;
+        }
+        if (!values.onlyTombstones() && stored.record().holdsTombstone()) {
+            flags |= Header.PARTLY_DELETED;
+        }
+        Header header = new Header(values.versionHash(), flags, values.hlc(), values.expiryMillis());
+        return new Entry(header, RecordCodec.encodeStored(stored));
+    }
+
+    /** Reserves space for this record and its marker. */
+    public ReserveOutcome reserve(WriteKind kind, KeyRecord record) {
+        return storage.reserve(kind, (int) Math.min(Integer.MAX_VALUE, RecordCodec.sizeBound(record) + 20));
+    }
+
+    /**
+     * Merges an incoming record with the local record and the key's purge ledger entry. Clears the actor marker if the
+     * incoming record shows that this node has lost writes.
+     *
+     * @param onDurable called on this loop once the result is durable, only for {@link Merged} and for
+     *     {@link AlreadyHeld} without a durability
+     */
+    public Received receive(WriteKind kind, Space space, Key key, KeyRecord incoming, OnDurable onDurable) {
+        if (space == Space.LIVE && !takesLive.test(key)) {
+            return new NotReadable("this node does not hold the partition now");
+        }
+        return merge(kind, space, key, incoming, onDurable);
+    }
+
+    /** Like {@link #receive}, for a record that this node had set aside and now returns to the live space. */
+    public Received reinstate(Key key, KeyRecord own) {
+        return merge(WriteKind.RELIEF, Space.LIVE, key, own, durability -> {});
+    }
+
+    @SuppressWarnings("ReferenceEquality") // receive returns the same instance if nothing changed
+    private Received merge(WriteKind kind, Space space, Key key, KeyRecord incoming, OnDurable onDurable) {
+        Lookup lookup = lookup(space, key);
+        if (lookup instanceof Broken broken) {
+            return new NotReadable(broken.reason());
+        }
+        LedgerEntry purged = ledger.entry(key);
+        StoredRecord local = lookup instanceof Held held ? held.stored() : null;
+        if (purged != null) {
+            return receivePurged(kind, space, key, new Arrival(local, incoming, purged), onDurable);
+        }
+        if (local == null) {
+            return write(kind, space, key, new StoredRecord(null, incoming), onDurable);
+        }
+        StoredRecord.Received received = local.receiveCounting(incoming, identity);
+        StoredRecord merged = received.stored();
+        if (space == Space.LIVE && received.discarded() > 0) {
+            onDiscarded.accept(received.discarded());
+        }
+        if (local.marker() != null && merged.marker() == null) {
+            onMarkerEnded.run();
+        }
+        if (merged == local && isHashed((Held) lookup)) {
+            return new AlreadyHeld(local.record(), storage.settled(space, key, onDurable));
+        }
+        return write(kind, space, key, merged, onDurable);
+    }
+
+    /**
+     * Whether the stored version hash was computed with this cluster's key. It was not if the record was restored into
+     * a newly bootstrapped cluster. Such a record is stored again, because it would otherwise always differ from
+     * identical copies.
+     */
+    public boolean isHashed(Held held) {
+        return held.entry().header().versionHash() == versionHash(held.stored().record());
+    }
+
+    private record Arrival(@Nullable StoredRecord local, KeyRecord incoming, LedgerEntry purged) {}
+
+    private Received receivePurged(WriteKind kind, Space space, Key key, Arrival arrival, OnDurable onDurable) {
+        StoredRecord local = arrival.local;
+        KeyRecord merged = arrival.purged.merge(local == null ? null : local.record(), arrival.incoming);
+        if (merged == null) {
+            return Dead.DEAD;
+        }
+        if (local != null && merged.sameVersions(local.record())) {
+            return new AlreadyHeld(local.record(), storage.settled(space, key, onDurable));
+        }
+        return write(kind, space, key, new StoredRecord(markerAfter(arrival), merged), onDurable);
+    }
+
+    private @Nullable Marker markerAfter(Arrival arrival) {
+        StoredRecord local = arrival.local;
+        if (local == null || identity.isBehind(local.record().context(), arrival.incoming.context())) {
+            return null;
+        }
+        return local.marker();
+    }
+
+    private Received write(WriteKind kind, Space space, Key key, StoredRecord stored, OnDurable onDurable) {
+        ReserveOutcome room = reserve(kind, stored.record());
+        if (room instanceof Refused refused) {
+            return new NoRoom(refused.reason());
+        }
+        store(((Reserved) room).reservation(), space, key, stored, onDurable);
+        return new Merged(stored.record());
+    }
+}

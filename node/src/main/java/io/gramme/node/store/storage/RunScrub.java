@@ -1,0 +1,63 @@
+package io.gramme.node.store.storage;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Incrementally reads every page of some sorted runs from disk and verifies its checksum. Not thread-safe. */
+public final class RunScrub implements AutoCloseable {
+    private static final int MOST_DAMAGES = 1_000;
+
+    private final RunStore store;
+    private final List<String> names;
+    private final List<IndexDamage> damages = new ArrayList<>();
+    private @Nullable IndexRun run;
+    private int runAt;
+    private int page;
+
+    RunScrub(RunStore store, List<String> names) {
+        this.store = store;
+        this.names = List.copyOf(names);
+    }
+
+    /**
+     * Verifies up to {@code mostPages} pages. A run that was deleted in the meantime is reported as missing, so the
+     * caller should compare with {@link IndexGroup#runs()}.
+     *
+     * @return whether pages remain
+     */
+    public boolean step(int mostPages) {
+        for (int i = 0; i < mostPages && runAt < names.size(); i++) {
+            IndexRun current = run == null ? store.open(names.get(runAt)) : run;
+            run = current;
+            if (page < current.pages()) {
+                note(current.verify(page++));
+            }
+            if (page >= current.pages()) {
+                close();
+                runAt++;
+                page = 0;
+            }
+        }
+        return runAt < names.size();
+    }
+
+    /** The damage found so far, limited to the first 1,000 findings. */
+    public List<IndexDamage> damages() {
+        return List.copyOf(damages);
+    }
+
+    private void note(@Nullable IndexDamage damage) {
+        if (damage != null && damages.size() < MOST_DAMAGES) {
+            damages.add(damage);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (run != null) {
+            run.close();
+            run = null;
+        }
+    }
+}

@@ -1,0 +1,190 @@
+package io.gramme.node.store.storage;
+
+import io.gramme.ring.Key;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's durable byte store. Payloads are opaque; the caller encodes the records.
+ *
+ * <p>Reads see the newest applied record immediately, even before it is synced. A caller that must not act on an
+ * unsynced record waits for its durability callback.
+ *
+ * <p>Every call for a key is made on the event loop of the shard that owns the key's index group (partition mod 16),
+ * and callbacks run on that loop.
+ */
+public interface Storage {
+    /** The newest applied record of a key in a space. */
+    ReadOutcome read(Space space, Key key);
+
+    /** The newest applied header, without touching the value. */
+    HeaderOutcome header(Space space, Key key);
+
+    /**
+     * Reserves log space and queue capacity before an irreversible step, such as issuing a dot. The caller must use or
+     * release the reservation.
+     *
+     * @param kind the purpose of the write; above the disk watermark only relief writes are accepted
+     * @param payloadBytes the largest payload that will be written with the reservation
+     */
+    ReserveOutcome reserve(WriteKind kind, int payloadBytes);
+
+    /** Describes the free and the required disk space, for disk-full error messages. */
+    default String room() {
+        return "the disk is full";
+    }
+
+    /** Releases an unused reservation. */
+    void release(Reservation reservation);
+
+    /**
+     * Applies a record immediately and appends it to the log. Consumes the reservation.
+     *
+     * @param onDurable called on the shard's loop after the fsync, unless the node stops first. With {@code sync:
+     *     interval} it is called before the fsync, and {@link Durability#isDurable()} is false
+     */
+    void write(Reservation reservation, Space space, Key key, Entry entry, OnDurable onDurable);
+
+    /**
+     * Reports the durability of a key's newest applied record.
+     *
+     * @param onDurable called as for {@link #write}, but only if this method returns {@code null}
+     * @return the durability already reached, or {@code null} while a write of this key is in flight
+     */
+    @Nullable
+    Durability settled(Space space, Key key, OnDurable onDurable);
+
+    /**
+     * Fsyncs all earlier writes through this port, even with {@code sync: interval}. Call it before recording in
+     * another file that those writes are complete.
+     *
+     * @param onForced called later on the shard's loop, unless the node stops first
+     */
+    void force(Runnable onForced);
+
+    /** During a durability callback, the fsync that triggered it; {@code null} if there was none. */
+    default @Nullable Fsync fsync() {
+        return null;
+    }
+
+    /** The start and end of an fsync, on the monotonic clock. */
+    record Fsync(long beganNanos, long endedNanos) {}
+
+    /** Removes a key from a space immediately and logs the removal. Consumes the reservation. */
+    void remove(Reservation reservation, Space space, Key key, OnDurable onDurable);
+
+    /**
+     * Scans one partition of a space in (leaf, hash, bucket, key) order. Each key that does not change during the scan
+     * is returned exactly once. The cursor must be closed.
+     *
+     * @param after the key after which to resume, or {@code null} to start at the beginning
+     */
+    Cursor scan(Space space, int partition, @Nullable Key after);
+
+    /**
+     * Like {@link #scan}, but starts at a ring position.
+     *
+     * @param fromHash a hash within the partition; keys with this hash are included
+     */
+    Cursor scanFrom(Space space, int partition, long fromHash);
+
+    /** The keys of one anti-entropy leaf of a partition (LIVE space), in (hash, bucket, key) order. */
+    Cursor scanLeaf(int partition, int leaf);
+
+    /** The purpose of a reservation. */
+    enum WriteKind {
+        /** A client's or a peer's new data. */
+        ORDINARY,
+        /** Deletes, purges and repair, which are allowed above the disk watermark because they reduce data. */
+        RELIEF
+    }
+
+    /** Capacity reserved by {@link #reserve}. */
+    interface Reservation {}
+
+    /** Called once, on the shard's loop. */
+    @FunctionalInterface
+    interface OnDurable {
+        void onDurable(Durability durability);
+    }
+
+    /** The durability of an acknowledged write. */
+    enum Durability {
+        /** fsynced. */
+        DURABLE,
+        /** In the log's buffer or page cache only ({@code sync: interval}). */
+        BUFFERED;
+
+        public boolean isDurable() {
+            return this == DURABLE;
+        }
+    }
+
+    /** A key's record, its absence, or a read failure. */
+    sealed interface ReadOutcome {}
+
+    /** The newest applied record. */
+    record Found(Entry entry) implements ReadOutcome {}
+
+    /** The stored form of a key: a header for the index and a payload for the log. The array is not copied. */
+    record Entry(Header header, byte[] payload) {}
+
+    /** A key's header, its absence, or a read failure. */
+    sealed interface HeaderOutcome {}
+
+    /** The newest applied header and the payload's length in bytes. */
+    record HeaderFound(Header header, int payloadBytes) implements HeaderOutcome {}
+
+    /** The key is not in that space. */
+    record Absent() implements ReadOutcome, HeaderOutcome {
+        public static final Absent ABSENT = new Absent();
+    }
+
+    /** The record may exist but is unreadable. Must never be treated as not-found. */
+    record Unreadable(String reason) implements ReadOutcome, HeaderOutcome {}
+
+    /** A reservation, or the reason why it was rejected. */
+    sealed interface ReserveOutcome {}
+
+    record Reserved(Reservation reservation) implements ReserveOutcome {}
+
+    record Refused(RefusalReason reason) implements ReserveOutcome {}
+
+    /** The reason why a reservation was rejected. */
+    enum RefusalReason {
+        /** Above the disk watermark, or the disk refused the allocation. */
+        DISK_FULL,
+        /** Too many writes are waiting for the disk. */
+        OVERLOADED,
+        /** The payload exceeds the maximum record size. */
+        TOO_LARGE,
+        /** The store is closing or has failed. */
+        STOPPED
+    }
+
+    /** A forward scan. Not thread-safe. */
+    interface Cursor extends AutoCloseable {
+        /** Moves to the next key. Returns {@code false} at the end or after an {@link #interruption()}. */
+        boolean next();
+
+        /**
+         * The reason why the scan stopped early, or {@code null}. Check it after {@link #next()} returns {@code false},
+         * because keys beyond the damage are unknown rather than absent.
+         */
+        default @Nullable Unreadable interruption() {
+            return null;
+        }
+
+        Key key();
+
+        Header header();
+
+        /** Payload length in bytes. */
+        int payloadBytes();
+
+        /** Reads the current payload: {@link Found}, {@link Unreadable}, or {@link Absent} if the key was removed. */
+        ReadOutcome read();
+
+        @Override
+        void close();
+    }
+}

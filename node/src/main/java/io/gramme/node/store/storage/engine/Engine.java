@@ -1,0 +1,429 @@
+package io.gramme.node.store.storage.engine;
+
+import io.gramme.node.base.runtime.DurableCell;
+import io.gramme.node.base.runtime.Files;
+import io.gramme.node.base.runtime.SerialExecutor;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.Trees;
+import io.gramme.node.store.storage.log.DiskSpaceState;
+import io.gramme.node.store.storage.log.LogListener;
+import io.gramme.node.store.storage.log.LogPosition;
+import io.gramme.node.store.storage.log.LogWriter;
+import io.gramme.node.store.storage.log.SegmentFile;
+import io.gramme.node.store.storage.log.SegmentReads;
+import io.gramme.node.store.storage.log.ShardLog;
+import io.gramme.node.store.storage.log.SyncMode;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's storage engine: the value log and sixteen index groups, exposed as one {@link Storage} per shard.
+ *
+ * <p>The engine is opened once per process and closed at shutdown. Each {@link #storage} is confined to its shard's
+ * event loop; the other methods document their threads. The data directory contains:
+ *
+ * <pre>
+ * LOCK, MANIFEST, CLEAN (only between a clean stop and the next start), RESTORED (only until clearRestored)
+ * log/NNNNNNNNNN.seg    index/GG/NNNNNNNN and its side file, index/GG/trees    snapshots/NAME
+ * </pre>
+ */
+public final class Engine {
+    private static final String LOCK = "LOCK";
+    private static final String CLEAN = "CLEAN";
+
+    private final EngineSettings settings;
+    private final EnginePorts ports;
+    private final AutoCloseable lock;
+    private final Recovery.Recovered recovered;
+    private final EngineContext context;
+    private boolean restored;
+    private long forcedEnd;
+    private final Compactor compactor;
+    private final List<ShardStorage> shards = new ArrayList<>();
+    private final List<List<GroupMaintenance>> maintenance = new ArrayList<>();
+
+    private Engine(EngineSettings settings, EnginePorts ports, AutoCloseable lock, Recovery.Recovered recovered) {
+        this.settings = settings;
+        this.ports = ports;
+        this.lock = lock;
+        this.recovered = recovered;
+        this.forcedEnd = recovered.end();
+        LogWriter.Ports writerPorts = new LogWriter.Ports(
+                ports.files(),
+                ports.writer(),
+                ports.writerTimers(),
+                new Announcer(),
+                ports.fatal(),
+                ports.meter().clock(),
+                ports.meter().metrics().get());
+        LogWriter writer = new LogWriter(settings.log(), writerPorts, LogPosition.segment(recovered.end()) + 1);
+        ManifestWriter manifest = new ManifestWriter(
+                cell(ports.files(), Manifest.NAME), recovered.manifest(), ports.background(), ports.fatal());
+        this.context = new EngineContext(settings, ports, writer, manifest, recovered.segments());
+        List<ShardCompactor> movers = new ArrayList<>();
+        for (int shard = 0; shard < settings.shards(); shard++) {
+            movers.add(compose(shard));
+        }
+        this.compactor = new Compactor(context, movers);
+        manifest.afterWrite(compactor::consider);
+    }
+
+    /**
+     * Opens a data directory and recovers it if necessary. Blocks on disk I/O. The event loops must not run engine
+     * tasks until it returns.
+     *
+     * @throws IOException if another process has locked the directory, a newer release wrote it, its partition count
+     *     differs, or the disk fails
+     */
+    public static Engine open(EngineSettings settings, EnginePorts ports) throws IOException {
+        Files files = ports.files();
+        createDirectories(files);
+        AutoCloseable lock = files.lock(LOCK);
+        try {
+            boolean restored = Restore.isRestored(files);
+            boolean clean = takeCleanMarker(files);
+            Recovery recovery = new Recovery(settings, ports, cell(files, Manifest.NAME));
+            Engine engine = new Engine(settings, ports, lock, recovery.recover(clean));
+            engine.restored = restored;
+            engine.context.writer().start();
+            return engine;
+        } catch (IOException | RuntimeException fault) {
+            closeQuietly(lock);
+            throw fault;
+        }
+    }
+
+    private static void closeQuietly(AutoCloseable lock) throws IOException {
+        try {
+            lock.close();
+        } catch (Exception fault) {
+            throw new IOException("the lock of the data directory could not be released", fault);
+        }
+    }
+
+    private static DurableCell cell(Files files, String name) {
+        return new DurableCell(files, "", name);
+    }
+
+    private static void createDirectories(Files files) throws IOException {
+        files.createDirectories(SegmentFile.DIRECTORY);
+        for (int group = 0; group < Groups.COUNT; group++) {
+            files.createDirectories(Groups.directory(group));
+        }
+        files.forceDirectory("index");
+        files.forceDirectory("");
+    }
+
+    /** Returns whether the last process stopped cleanly, and deletes the marker. */
+    private static boolean takeCleanMarker(Files files) throws IOException {
+        if (!files.exists(CLEAN)) {
+            return false;
+        }
+        boolean sound;
+        try {
+            sound = cell(files, CLEAN).read().isPresent();
+        } catch (DurableCell.DamagedCell damaged) {
+            sound = false;
+        }
+        files.delete(CLEAN);
+        files.forceDirectory("");
+        return sound;
+    }
+
+    private ShardCompactor compose(int shard) {
+        SerialExecutor loop = ports.shardLoops().get(shard);
+        ShardLog log = new ShardLog(settings.log(), loop, context.writer(), recovered.end());
+        SegmentReads reads = new SegmentReads();
+        recovered.segments().all().forEach(segment -> reads.add(segment.number, segment.file));
+        List<GroupStore> own = recovered.groups().stream()
+                .filter(group -> Groups.shardOf(group.number, settings.shards()) == shard)
+                .toList();
+        ShardStorage storage = new ShardStorage(
+                settings.partitions(), new ShardStorage.Parts(log, reads, own, context::onIndexDamage), ports.meter());
+        List<GroupMaintenance> ofShard = own.stream()
+                .map(group -> new GroupMaintenance(
+                        group, log, context, recovered.manifest().groups().get(group.number)))
+                .toList();
+        log.afterCommit(() -> ofShard.forEach(GroupMaintenance::check));
+        shards.add(storage);
+        maintenance.add(ofShard);
+        return new ShardCompactor(context, storage, own, ofShard);
+    }
+
+    /** The store of a shard, for its loop. */
+    public Storage storage(int shard) {
+        return shards.get(shard);
+    }
+
+    /** Visible for testing. */
+    List<GroupStore> groups() {
+        return recovered.groups();
+    }
+
+    /** Counts all index entries, including removals and overwritten ones. Safe only if all loops share a thread. */
+    public long indexEntries() {
+        return recovered.groups().stream()
+                .mapToLong(group -> group.index().runEntries() + group.index().deltaEntries())
+                .sum();
+    }
+
+    /** The Merkle trees of a shard's partitions, confined to its loop. */
+    public Trees trees(int shard) {
+        return shards.get(shard);
+    }
+
+    /** Whether the last process stopped without {@link #close}, so that the log was read to its end. */
+    boolean wasUnclean() {
+        return recovered.unclean();
+    }
+
+    /** The end of the log when the engine was opened. Later writes go to later segments. */
+    public long openedEnd() {
+        return recovered.end();
+    }
+
+    /**
+     * Whether this directory was restored from a snapshot and {@link #clearRestored} has not been called. The node must
+     * then ignore actor markers, raise its generation, and treat each partition as untrusted until it has been checked
+     * against its other owners.
+     */
+    public boolean wasRestored() {
+        return restored;
+    }
+
+    /** Clears the restore marker once the generation is durably raised. Blocks; call it before the loops run. */
+    public void clearRestored() throws IOException {
+        ports.files().delete(Restore.MARK);
+        ports.files().forceDirectory("");
+        restored = false;
+    }
+
+    /**
+     * Snapshots all durable data into {@code snapshots/NAME} while writes continue. The snapshot uses disk space only
+     * for files that the engine deletes later. Callable from any thread.
+     *
+     * @param name an unused name of letters, digits, dots and dashes
+     * @param companions small files to include with the data
+     */
+    public void snapshot(String name, List<SnapshotCompanion> companions, SnapshotListener listener) {
+        if (!name.matches("[A-Za-z0-9][A-Za-z0-9.-]{0,63}")) {
+            throw new IllegalArgumentException("'" + name + "' is not a valid snapshot name");
+        }
+        ports.background().execute(() -> new Snapshot(context, name, List.copyOf(companions), listener).start());
+    }
+
+    /**
+     * Describes a snapshot directory.
+     *
+     * @param directory the path relative to the data directory
+     * @param complete whether its file list exists and the file sizes match; checksums are verified only on restore
+     * @param cluster the cluster snapshot that it is part of, or {@code null}
+     */
+    public record SnapshotSummary(
+            String name,
+            String directory,
+            boolean complete,
+            int files,
+            long bytes,
+            @Nullable ClusterManifest cluster) {}
+
+    /** Lists the snapshots by name. Blocks on disk I/O, so call it on the background executor. */
+    public List<SnapshotSummary> snapshots() {
+        return Snapshot.list(ports.files());
+    }
+
+    /**
+     * Records the cluster snapshot that a local snapshot is part of. Blocks on disk I/O, so call it on the background
+     * executor.
+     *
+     * @return {@code false} if there is no complete snapshot with that name
+     */
+    public boolean describe(String name, ClusterManifest cluster) {
+        return Snapshot.describe(ports.files(), name, cluster);
+    }
+
+    /** A snapshot's copy of a companion file. */
+    public DurableCell companion(String name, SnapshotCompanion companion) {
+        return companion.in(ports.files(), Snapshot.DIRECTORY + "/" + name + "/");
+    }
+
+    /** Notified on the background executor when a compaction has finished. */
+    @FunctionalInterface
+    public interface CompactionListener {
+        /** Reports the number and total size of the log's segments, excluding the active one. */
+        void onSettled(int segments, long bytes);
+    }
+
+    /**
+     * Seals the active segment and flushes the whole index, so that recovery needs none of the earlier log, and then
+     * lets the compactor reclaim the segments that are dead enough. Callable from any thread.
+     */
+    public void compact(CompactionListener listener) {
+        Compactor.Request request = compactor.new Request(settings.shards(), listener);
+        context.writer().seal(() -> {
+            for (int shard = 0; shard < settings.shards(); shard++) {
+                List<GroupMaintenance> ofShard = maintenance.get(shard);
+                ShardLog log = shards.get(shard).log();
+                ports.shardLoops().get(shard).execute(() -> {
+                    long end = log.committedEnd();
+                    ofShard.forEach(one -> one.advanceTo(end));
+                    ports.background().execute(() -> request.asked(end));
+                });
+            }
+        });
+    }
+
+    /** Receives a snapshot's progress and result on the background executor. */
+    public interface SnapshotListener {
+        /** Reports how many files have been linked and read. */
+        default void onFile(int done, int total) {}
+
+        /** The snapshot is complete and durable in this directory. */
+        void onTaken(String directory);
+
+        /** The snapshot was aborted. A directory without a file list is not a snapshot and can be deleted. */
+        void onFailed(IOException fault);
+    }
+
+    /**
+     * The log position up to which data is known to be fsynced and survives a power failure. It never decreases, even
+     * across restarts. Call it on the first shard's loop.
+     */
+    public long syncedEnd() {
+        boolean lazy = settings.log().sync() == SyncMode.INTERVAL;
+        return lazy ? forcedEnd : shards.get(0).log().committedEnd();
+    }
+
+    /**
+     * Asynchronously flushes every group, so that recovery needs none of the earlier log. Used in tests and before a
+     * planned restart. Callable from any thread.
+     */
+    public void flush() {
+        for (int shard = 0; shard < settings.shards(); shard++) {
+            List<GroupMaintenance> ofShard = maintenance.get(shard);
+            ShardLog log = shards.get(shard).log();
+            ports.shardLoops().get(shard).execute(() -> ofShard.forEach(one -> one.advanceTo(log.committedEnd())));
+        }
+    }
+
+    /** Asynchronously reports the store's current size to the metrics. Callable from any thread. */
+    public void takeStock() {
+        StorageSizeCollector.start(context, shards);
+    }
+
+    /**
+     * Verifies the checksums of all sorted runs and sealed segments, and reports damage as a read would. Callable from
+     * any thread, but only one scrub may run at a time.
+     *
+     * @param onEnd called on the background executor, unless the engine stops first
+     */
+    public void scrub(Runnable onEnd) {
+        ports.background().execute(() -> new Scrub(context, recovered.groups(), onEnd).start());
+    }
+
+    /**
+     * Shuts down cleanly: rejects new writes, commits and acknowledges earlier ones, seals the log and marks the
+     * directory as clean. Callable from any thread; {@code closed} runs on the background executor at the end.
+     */
+    public void close(Runnable closed) {
+        ports.background().execute(context::halt);
+        Countdown all = new Countdown(settings.shards(), () -> context.writer().close(end -> onLogClosed(end, closed)));
+        for (int shard = 0; shard < settings.shards(); shard++) {
+            ShardStorage storage = shards.get(shard);
+            List<GroupMaintenance> ofShard = maintenance.get(shard);
+            ports.shardLoops().get(shard).execute(() -> {
+                ofShard.forEach(GroupMaintenance::stop);
+                storage.log().close(() -> {
+                    storage.close();
+                    ports.writer().execute(all::done);
+                });
+            });
+        }
+    }
+
+    private void onLogClosed(long end, Runnable closed) {
+        ports.background().execute(() -> {
+            context.manifest().stop();
+            try {
+                for (SegmentCatalog.Segment segment : context.segments().all()) {
+                    segment.file.close();
+                }
+                cell(ports.files(), CLEAN)
+                        .write(ByteBuffer.allocate(Long.BYTES).putLong(end).array());
+                lock.close();
+            } catch (Exception fault) {
+                ports.fatal().onFatal("the data directory could not be marked as cleanly closed", fault);
+            }
+            closed.run();
+        });
+    }
+
+    /** Counts down on the writer's executor. */
+    private static final class Countdown {
+        private final Runnable atZero;
+        private int left;
+
+        Countdown(int from, Runnable atZero) {
+            this.left = from;
+            this.atZero = atZero;
+        }
+
+        void done() {
+            if (--left == 0) {
+                atZero.run();
+            }
+        }
+    }
+
+    /** Forwards the log writer's events to the shards and the background executor. */
+    private final class Announcer implements LogListener {
+        @Override
+        public void onSegment(int segment, Files.ReadFile file) {
+            ports.background().execute(() -> context.segments().opened(segment, file));
+            forEachShard((storage, groups) -> {
+                storage.reads().add(segment, file);
+                storage.log().onSegment(segment);
+                groups.forEach(GroupMaintenance::check);
+            });
+        }
+
+        @Override
+        public void onSealed(int segment, int endOffset) {
+            ports.background().execute(() -> {
+                context.segments().sealed(segment, endOffset);
+                compactor.consider();
+            });
+        }
+
+        @Override
+        public void onForced(long position) {
+            ports.shardLoops().get(0).execute(() -> forcedEnd = position);
+        }
+
+        @Override
+        public void onRoom(DiskSpaceState room) {
+            forEachShard((storage, groups) -> {
+                storage.log().onRoom(room);
+                if (room.isFull()) {
+                    groups.forEach(GroupMaintenance::onFull);
+                }
+            });
+        }
+
+        private void forEachShard(ShardTask task) {
+            for (int shard = 0; shard < settings.shards(); shard++) {
+                ShardStorage storage = shards.get(shard);
+                List<GroupMaintenance> groups = maintenance.get(shard);
+                ports.shardLoops().get(shard).execute(() -> task.run(storage, groups));
+            }
+        }
+    }
+
+    @FunctionalInterface
+    private interface ShardTask {
+        void run(ShardStorage storage, List<GroupMaintenance> groups);
+    }
+}

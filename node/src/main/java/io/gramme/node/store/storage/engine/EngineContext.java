@@ -1,0 +1,189 @@
+package io.gramme.node.store.storage.engine;
+
+import io.gramme.node.base.metrics.StorageMetrics;
+import io.gramme.node.base.runtime.Files;
+import io.gramme.node.base.runtime.SerialExecutor;
+import io.gramme.node.store.storage.IndexDamage;
+import io.gramme.node.store.storage.log.LogWriter;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The state that an engine's components share. Its mutable state is confined to the background executor, to which the
+ * event loops submit tasks.
+ */
+final class EngineContext {
+    private static final long WHILE_MILLIS = 1_000;
+    private static final long LEAST_FREE_BYTES = 1 << 20;
+
+    private final EngineSettings settings;
+    private final EnginePorts ports;
+    private final LogWriter writer;
+    private final ManifestWriter manifest;
+    private final SegmentCatalog segments;
+    private final Set<String> reportedPages = new HashSet<>();
+    private final StorageMetrics metrics;
+    private final List<Runnable> heldDeletions = new ArrayList<>();
+    private int holds;
+    private boolean halted;
+
+    EngineContext(
+            EngineSettings settings,
+            EnginePorts ports,
+            LogWriter writer,
+            ManifestWriter manifest,
+            SegmentCatalog segments) {
+        this.settings = settings;
+        this.ports = ports;
+        this.writer = writer;
+        this.manifest = manifest;
+        this.segments = segments;
+        this.metrics = ports.meter().metrics().get();
+        writer.onRoom(ports.events()::onRoom);
+        manifest.whereFull(this::lacksRoom, this::afterAWhile);
+    }
+
+    EngineSettings settings() {
+        return settings;
+    }
+
+    EnginePorts ports() {
+        return ports;
+    }
+
+    LogWriter writer() {
+        return writer;
+    }
+
+    ManifestWriter manifest() {
+        return manifest;
+    }
+
+    /** The metrics for work on the background executor. */
+    StorageMetrics backgroundMetrics() {
+        return metrics;
+    }
+
+    long nowNanos() {
+        return ports.meter().clock().monotonicNanos();
+    }
+
+    /** Background executor only. */
+    SegmentCatalog segments() {
+        return segments;
+    }
+
+    SerialExecutor background() {
+        return ports.background();
+    }
+
+    /** Runs a task on the loop of a group's shard. */
+    void onLoop(int group, Runnable task) {
+        ports.shardLoops().get(Groups.shardOf(group, settings.shards())).execute(task);
+    }
+
+    /** Runs the next step of background work when the pace allows. */
+    void later(long bytes, Runnable step) {
+        ports.pace().next(bytes, () -> ports.background().execute(step));
+    }
+
+    /** Runs the next step immediately, because it frees heap. Its bytes are charged, which delays other work. */
+    void soon(long bytes, Runnable step) {
+        ports.pace().took(bytes);
+        ports.background().execute(step);
+    }
+
+    /** Reports an unreadable page once and schedules the group's rebuild for the next start. Any engine thread. */
+    void onIndexDamage(int group, IndexDamage damage) {
+        ports.background().execute(() -> {
+            if (reportedPages.size() < 10_000 && reportedPages.add(damage.run() + "/" + group + "/" + damage.page())) {
+                manifest.publishRebuild(group);
+                ports.events().onIndexDamage(group, damage);
+            }
+        });
+    }
+
+    /** Whether the disk is almost full, in which case a failed write is retried later. */
+    boolean lacksRoom() {
+        return lackedRoom(Long.MAX_VALUE);
+    }
+
+    /** Whether the disk is almost full now or was with {@code freeBytes} free, before a failed write's cleanup. */
+    boolean lackedRoom(long freeBytes) {
+        try {
+            Files.Space space = ports.files().space();
+            return Math.min(freeBytes, space.freeBytes()) < Math.max(LEAST_FREE_BYTES, space.totalBytes() / 200);
+        } catch (IOException unknown) {
+            return false;
+        }
+    }
+
+    /** Runs a task on the background executor after a second's delay. */
+    void afterAWhile(Runnable task) {
+        ports.writerTimers().schedule(WHILE_MILLIS, () -> ports.background().execute(task));
+    }
+
+    void fatal(String what, IOException cause) {
+        halted = true;
+        ports.fatal().onFatal(what + "; the node is stopping. Check the disk, then restart the node", cause);
+    }
+
+    /** Stops all further background steps. Background executor only. */
+    void halt() {
+        halted = true;
+    }
+
+    boolean isHalted() {
+        return halted;
+    }
+
+    /** Makes a group's Merkle trees durable. Background executor only. */
+    void saveTrees(int group, byte[] encoded) {
+        try {
+            GroupTrees.save(ports.files(), group, encoded);
+        } catch (IOException fault) {
+            // Without the saved trees, the next start recomputes them from the index.
+            if (!lacksRoom()) {
+                fatal("the trees of group " + group + " could not be saved", fault);
+            }
+        }
+    }
+
+    /** Deletes sorted runs that no durable manifest lists. Background executor only. */
+    void deleteRuns(GroupStore group, List<String> names) {
+        whenNotHeld(() -> {
+            try {
+                group.index().delete(names);
+            } catch (IOException fault) {
+                fatal("index runs of group " + group.number + " could not be deleted", fault);
+            }
+        });
+    }
+
+    /** Defers file deletions, for example while a snapshot links files. Background executor only. */
+    void hold() {
+        holds++;
+    }
+
+    /** Releases a {@link #hold()} and runs the deferred deletions if it was the last. */
+    void unhold() {
+        holds--;
+        if (holds == 0) {
+            List<Runnable> now = List.copyOf(heldDeletions);
+            heldDeletions.clear();
+            now.forEach(Runnable::run);
+        }
+    }
+
+    /** Runs a deletion now or when the last hold ends; background executor only. */
+    void whenNotHeld(Runnable deletion) {
+        if (holds > 0) {
+            heldDeletions.add(deletion);
+        } else {
+            deletion.run();
+        }
+    }
+}

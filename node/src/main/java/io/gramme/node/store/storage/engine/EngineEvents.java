@@ -1,0 +1,37 @@
+package io.gramme.node.store.storage.engine;
+
+import io.gramme.node.store.storage.IndexDamage;
+import io.gramme.node.store.storage.log.DiskSpaceState;
+import io.gramme.node.store.storage.log.LogDamage;
+
+/**
+ * Receives the engine's reports of damage, after which the node raises its generation. Called from any of the engine's
+ * threads.
+ */
+public interface EngineEvents {
+    /** Ignores all events. */
+    EngineEvents NONE = new EngineEvents() {
+        @Override
+        public void onLogDamage(LogDamage damage) {}
+
+        @Override
+        public void onIndexDamage(int group, IndexDamage damage) {}
+    };
+
+    /**
+     * A durable range of the log is unreadable. The affected keys are unknown, so every partition needs repair, and
+     * until then this node's not-found does not count towards R.
+     */
+    void onLogDamage(LogDamage damage);
+
+    /**
+     * Part of a group's index is unreadable. Its keys are reported as unreadable until the next start rebuilds the
+     * group's index from the log. Reported once per page.
+     *
+     * @param group the affected index group (partition mod 16)
+     */
+    void onIndexDamage(int group, IndexDamage damage);
+
+    /** The disk has filled up, or has free space again. */
+    default void onRoom(DiskSpaceState room) {}
+}

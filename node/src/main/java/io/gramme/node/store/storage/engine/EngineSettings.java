@@ -1,0 +1,77 @@
+package io.gramme.node.store.storage.engine;
+
+import io.gramme.node.store.storage.MergePolicy;
+import io.gramme.node.store.storage.log.LogSettings;
+import io.gramme.node.store.tree.TreeKey;
+import io.gramme.ring.Partitions;
+
+/**
+ * The engine's sizes and thresholds.
+ *
+ * @param partitions the partitions and leaves, fixed at bootstrap
+ * @param treeKey the secret key of the Merkle trees, fixed at bootstrap
+ * @param shards the number of event loops that share the groups: 1, 2, 4, 8 or 16
+ * @param log the sizes and limits of the value log
+ * @param merge the policy for merging sorted runs
+ * @param deltaBytes the heap size at which a group's delta is flushed
+ * @param flushAgeBytes the log growth after which a group is flushed even if its delta is small
+ * @param stepEntries the number of index entries processed per background step
+ * @param liveRatio the fraction of live bytes below which a sealed segment is compacted, 0..1
+ */
+public record EngineSettings(
+        Partitions partitions,
+        TreeKey treeKey,
+        int shards,
+        LogSettings log,
+        MergePolicy merge,
+        long deltaBytes,
+        long flushAgeBytes,
+        int stepEntries,
+        double liveRatio) {
+    private static final long LEAST_DELTA = 64 << 10;
+
+    public EngineSettings {
+        if (shards < 1 || shards > Groups.COUNT || Integer.bitCount(shards) != 1) {
+            throw new IllegalArgumentException(shards + " shards; 1, 2, 4, 8 or 16 are possible");
+        }
+        if (deltaBytes < 1 || flushAgeBytes < 1 || stepEntries < 1 || liveRatio < 0 || liveRatio > 1) {
+            throw new IllegalArgumentException("delta " + deltaBytes + ", age " + flushAgeBytes + " and step "
+                    + stepEntries + " must be positive, live ratio " + liveRatio + " within 0..1");
+        }
+    }
+
+    /** The default settings for a production node. */
+    public static EngineSettings of(Partitions partitions, TreeKey treeKey, int shards) {
+        return new EngineSettings(
+                partitions,
+                treeKey,
+                shards,
+                LogSettings.DEFAULT,
+                MergePolicy.DEFAULT,
+                8L << 20,
+                256L << 20,
+                2_000,
+                0.5);
+    }
+
+    /**
+     * Scales the sizes down for a small volume, so that the unflushed log, the deltas of all groups and one segment are
+     * each a small part of it. Has no effect on volumes of 4 GiB or more.
+     */
+    public EngineSettings fitting(long volumeBytes) {
+        LogSettings fit = log.fitting(volumeBytes, shards);
+        long delta = Math.min(deltaBytes, Math.max(LEAST_DELTA, volumeBytes / 512));
+        long age = Math.min(flushAgeBytes, Math.max(4L * fit.segmentBytes(), volumeBytes / 16));
+        return new EngineSettings(partitions, treeKey, shards, fit, merge, delta, age, stepEntries, liveRatio);
+    }
+
+    public EngineSettings withLog(LogSettings settings) {
+        return new EngineSettings(
+                partitions, treeKey, shards, settings, merge, deltaBytes, flushAgeBytes, stepEntries, liveRatio);
+    }
+
+    public EngineSettings withFlush(long newDeltaBytes, long newFlushAgeBytes) {
+        return new EngineSettings(
+                partitions, treeKey, shards, log, merge, newDeltaBytes, newFlushAgeBytes, stepEntries, liveRatio);
+    }
+}

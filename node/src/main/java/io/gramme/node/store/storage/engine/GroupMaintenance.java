@@ -1,0 +1,243 @@
+package io.gramme.node.store.storage.engine;
+
+import io.gramme.node.store.storage.IndexDamage;
+import io.gramme.node.store.storage.RunBuild;
+import io.gramme.node.store.storage.log.DiskSpaceState;
+import io.gramme.node.store.storage.log.LogPosition;
+import io.gramme.node.store.storage.log.ShardLog;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Schedules and drives one group's flushes and merges. Each builds a sorted run in the background, installs it on the
+ * loop, writes the manifest, and only then deletes the replaced runs. Confined to the group's event loop.
+ */
+final class GroupMaintenance {
+    /** The flush threshold on a full disk. It is low because deleted data is reclaimed only after a flush. */
+    private static final long FULL_AGE_BYTES = 4 << 10;
+    /** The minimum number of disk checks between such flushes, whose fsyncs compete with client deletes. */
+    private static final int FULL_LOOKS = 5;
+
+    private final GroupStore group;
+    private final ShardLog log;
+    private final EngineContext context;
+    private GroupState installed;
+    private int oldestSegment;
+    /** The highest log position that the manifest has been asked to reach. */
+    private long wanted;
+
+    private int looks = FULL_LOOKS;
+    private boolean flushing;
+    private boolean merging;
+    private boolean damaged;
+    private boolean stopped;
+
+    /** @param manifest the group's state in the manifest */
+    GroupMaintenance(GroupStore group, ShardLog log, EngineContext context, GroupState manifest) {
+        this.group = group;
+        this.log = log;
+        this.context = context;
+        this.installed = manifest;
+        this.oldestSegment = context.segments().oldest();
+    }
+
+    /** Starts a flush if one is due. Called after each of the shard's commits and when a segment begins. */
+    void check() {
+        if (flushing || stopped) {
+            return;
+        }
+        boolean old = age() >= context.settings().flushAgeBytes();
+        boolean leavings = group.hasLetGoBefore(oldestSegment);
+        if (leavings || group.index().deltaBytes() >= context.settings().deltaBytes()) {
+            flush();
+        } else if (old) {
+            advanceTo(log.committedEnd());
+        }
+    }
+
+    /** Called after each check that finds the disk full, which is once a second. */
+    void onFull() {
+        looks++;
+        if (looks >= FULL_LOOKS && age() >= FULL_AGE_BYTES) {
+            looks = 0;
+            advanceTo(log.committedEnd());
+        }
+    }
+
+    /** Bytes of log that a restart would have to replay for this group. */
+    private long age() {
+        long end = log.committedEnd();
+        long segments = (long) LogPosition.segment(end) - LogPosition.segment(installed.position());
+        return segments * context.settings().log().segmentBytes()
+                + LogPosition.offset(end)
+                - LogPosition.offset(installed.position());
+    }
+
+    /** Advances the group's manifest position to a committed position, flushing the delta if it is not empty. */
+    void advanceTo(long position) {
+        wanted = Math.max(wanted, position);
+        if (flushing || stopped || installed.position() >= position) {
+            return;
+        }
+        if (group.index().canFreeze()) {
+            flush();
+        } else {
+            flushing = true;
+            GroupState state = stateNow();
+            byte[] trees = group.trees().encode(state.position());
+            context.writer()
+                    .barrier(() -> context.background().execute(() -> {
+                        context.saveTrees(group.number, trees);
+                        context.onLoop(group.number, () -> installFlushed(state));
+                    }));
+        }
+    }
+
+    private GroupState stateNow() {
+        return new GroupState(
+                group.number,
+                List.of(),
+                log.committedEnd(),
+                group.sequence(),
+                group.live().copy());
+    }
+
+    private void flush() {
+        if (!group.index().canFreeze()) {
+            return;
+        }
+        flushing = true;
+        GroupState state = stateNow();
+        byte[] trees = group.trees().encode(state.position());
+        RunBuild build = group.freeze();
+        context.writer()
+                .barrier(() -> context.background().execute(() -> {
+                    context.saveTrees(group.number, trees);
+                    step(build, new Built(context.nowNanos(), state), 0);
+                }));
+    }
+
+    /**
+     * A build in progress.
+     *
+     * @param flushed the group's state once the run is installed; {@code null} for a merge
+     */
+    private record Built(long beganNanos, @Nullable GroupState flushed) {}
+
+    /** Runs on the background executor. */
+    private void step(RunBuild build, Built built, long bytesBefore) {
+        if (context.isHalted()) {
+            build.cancel();
+            return;
+        }
+        RunBuild.Progress progress = build.step(context.settings().stepEntries());
+        if (progress instanceof RunBuild.Working working) {
+            Runnable next = () -> step(build, built, working.bytes());
+            if (built.flushed() == null) {
+                context.later(working.bytes() - bytesBefore, next);
+            } else {
+                context.soon(working.bytes() - bytesBefore, next);
+            }
+        } else if (progress instanceof RunBuild.Done) {
+            context.backgroundMetrics().runBuilt(build.written(), context.nowNanos() - built.beganNanos());
+            context.onLoop(group.number, () -> onBuilt(build, built.flushed()));
+        } else if (progress instanceof RunBuild.InputDamaged found) {
+            context.onLoop(group.number, () -> onInputDamaged(build, found.damage()));
+        } else if (progress instanceof RunBuild.DiskFailed failure && context.lackedRoom(failure.freeBytes())) {
+            context.afterAWhile(() -> context.onLoop(group.number, () -> again(build, built)));
+        } else if (progress instanceof RunBuild.DiskFailed failure) {
+            context.fatal("an index run of group " + group.number + " could not be written", failure.cause());
+        }
+    }
+
+    /** Retries a build that ran out of disk space. Nothing was replaced, so the work is only delayed. */
+    private void again(RunBuild build, Built built) {
+        if (stopped) {
+            return;
+        }
+        group.index().abandon(build);
+        if (built.flushed() == null) {
+            onMerged();
+        } else {
+            RunBuild next = group.index().freezeAgain();
+            context.background().execute(() -> step(next, built, 0));
+        }
+    }
+
+    /** A merge temporarily needs as much free space as the runs that it replaces. */
+    private boolean hasRoomToMerge() {
+        DiskSpaceState room = log.room();
+        return !room.isFull() || room.space().freeBytes() / 2 > group.index().runBytes();
+    }
+
+    private void onBuilt(RunBuild build, @Nullable GroupState flushed) {
+        if (stopped) {
+            return;
+        }
+        List<String> replaced = group.index().install(build);
+        if (flushed != null) {
+            installFlushed(flushed);
+            return;
+        }
+        installed = installed.withRuns(group.index().runs());
+        context.manifest().publish(installed, () -> {
+            context.deleteRuns(group, replaced);
+            context.onLoop(group.number, this::onMerged);
+        });
+    }
+
+    private void installFlushed(GroupState flushed) {
+        installed = flushed.withRuns(group.index().runs());
+        context.manifest().publish(installed, () -> context.onLoop(group.number, this::onFlushed));
+    }
+
+    private void onFlushed() {
+        flushing = false;
+        mergeIfDue();
+        check();
+        // Serve a request that arrived during this flush, because no later event may trigger it.
+        if (log.committedEnd() > installed.position()) {
+            advanceTo(wanted);
+        }
+    }
+
+    private void onMerged() {
+        merging = false;
+        mergeIfDue();
+    }
+
+    /** Records that all segments before this one have been deleted. */
+    void onOldestSegment(int segment) {
+        oldestSegment = segment;
+        mergeIfDue();
+        check();
+    }
+
+    private void mergeIfDue() {
+        if (merging || damaged || stopped || !hasRoomToMerge()) {
+            return;
+        }
+        RunBuild.RemovalGate gate = removal -> !context.segments().exists(removal.segment());
+        RunBuild build = group.index().planMerge(gate);
+        if (build == null) {
+            build = group.index().planMergeOfRemovals(oldestSegment, gate);
+        }
+        if (build != null) {
+            RunBuild planned = build;
+            merging = true;
+            context.background().execute(() -> step(planned, new Built(context.nowNanos(), null), 0));
+        }
+    }
+
+    /** Stops merging. The runs remain unchanged until the next start rebuilds the group. */
+    private void onInputDamaged(RunBuild build, IndexDamage damage) {
+        group.index().abandon(build);
+        damaged = true;
+        merging = false;
+        context.onIndexDamage(group.number, damage);
+    }
+
+    void stop() {
+        stopped = true;
+    }
+}

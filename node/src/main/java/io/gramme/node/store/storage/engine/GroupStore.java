@@ -1,0 +1,171 @@
+package io.gramme.node.store.storage.engine;
+
+import io.gramme.node.store.storage.IndexEntry;
+import io.gramme.node.store.storage.IndexGroup;
+import io.gramme.node.store.storage.IndexKey;
+import io.gramme.node.store.storage.IndexLookup;
+import io.gramme.node.store.storage.RunBuild;
+import io.gramme.node.store.storage.log.LogPosition;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of one index group: its index, its applied but uncommitted writes, and its live bytes per segment.
+ *
+ * <p>The index holds only committed frames. A write stays in {@code pending}, which reads check first, until its commit
+ * moves it to the index. Sorted runs, Merkle trees and the manifest therefore never reflect a write that a crash could
+ * lose.
+ *
+ * <p>Confined to the opening thread during recovery, and to the shard's event loop afterwards.
+ */
+final class GroupStore {
+    final int number;
+    private final IndexGroup index;
+    private final GroupTrees trees;
+    private final LiveBytes live;
+    private final TreeMap<byte[], PendingWrite> pending = new TreeMap<>(IndexKey::compare);
+    private final IndexEntryCache hot = new IndexEntryCache();
+    private long sequence;
+    private int firstLetGo = Integer.MAX_VALUE;
+
+    GroupStore(GroupState state, IndexGroup index, GroupTrees trees) {
+        this.number = state.group();
+        this.index = index;
+        this.trees = trees;
+        this.live = state.live().copy();
+        this.sequence = state.sequence();
+    }
+
+    IndexGroup index() {
+        return index;
+    }
+
+    GroupTrees trees() {
+        return trees;
+    }
+
+    LiveBytes live() {
+        return live;
+    }
+
+    long sequence() {
+        return sequence;
+    }
+
+    long nextSequence() {
+        return ++sequence;
+    }
+
+    /** Records that a frame with this sequence number exists. */
+    void sawSequence(long seen) {
+        sequence = Math.max(sequence, seen);
+    }
+
+    /** The newest write of a key that is not yet committed. */
+    @Nullable
+    PendingWrite pending(byte[] indexKey) {
+        return pending.isEmpty() ? null : pending.get(indexKey);
+    }
+
+    /** A sorted copy of the keys with uncommitted writes, from {@code from} (inclusive) to {@code to} (exclusive). */
+    Deque<byte[]> pendingBetween(byte[] from, byte[] to) {
+        return pending.isEmpty()
+                ? new ArrayDeque<>(1)
+                : new ArrayDeque<>(pending.subMap(from, to).keySet());
+    }
+
+    void begin(PendingWrite write) {
+        pending.put(write.indexKey, write);
+    }
+
+    void onCommitted(PendingWrite write, long position) {
+        int segment = LogPosition.segment(position);
+        int offset = LogPosition.offset(position);
+        apply(
+                write.indexKey,
+                write.entry == null
+                        ? IndexEntry.removal(segment, offset, write.frameBytes)
+                        : IndexEntry.live(segment, offset, write.frameBytes, write.entry.header()));
+        if (pending.get(write.indexKey) == write) {
+            pending.remove(write.indexKey);
+        }
+    }
+
+    /** Makes a committed frame the newest of its key. */
+    void apply(byte[] indexKey, IndexEntry entry) {
+        replace(indexKey, lookup(indexKey), entry);
+    }
+
+    /** Looks up a key in the index, through the cache of recent entries. */
+    IndexLookup lookup(byte[] indexKey) {
+        IndexLookup known = hot.get(indexKey);
+        if (known == null) {
+            known = index.get(indexKey);
+            hot.asked(indexKey, known);
+        }
+        return known;
+    }
+
+    /**
+     * Points a key to the copy of its frame, if it still points to the original.
+     *
+     * @return whether the entry was updated
+     */
+    boolean move(byte[] indexKey, long source, long target) {
+        IndexLookup found = lookup(indexKey);
+        IndexEntry old = entryOf(found);
+        if (old == null || !pointsTo(old, source)) {
+            return false;
+        }
+        replace(indexKey, found, old.movedTo(LogPosition.segment(target), LogPosition.offset(target)));
+        return true;
+    }
+
+    /** The key's index entry if it points to this frame, which is then still live; otherwise {@code null}. */
+    @Nullable
+    IndexEntry pointingTo(byte[] indexKey, long position) {
+        IndexEntry entry = entryOf(index.get(indexKey));
+        return entry != null && pointsTo(entry, position) ? entry : null;
+    }
+
+    /** Releases a removal whose key has no older frames, so that its frame need not outlive its segment. */
+    void letGo(byte[] indexKey, IndexEntry removal) {
+        firstLetGo = Math.min(firstLetGo, removal.segment());
+        replace(indexKey, IndexLookup.of(removal), IndexEntry.removal(removal.segment(), removal.offset(), 0));
+    }
+
+    /** Whether the delta has released removals from earlier segments, which a merge can drop after a flush. */
+    boolean hasLetGoBefore(int segment) {
+        return firstLetGo < segment;
+    }
+
+    /** Freezes the delta for a flush. */
+    RunBuild freeze() {
+        firstLetGo = Integer.MAX_VALUE;
+        return index.freeze();
+    }
+
+    private void replace(byte[] indexKey, IndexLookup found, IndexEntry entry) {
+        IndexEntry old = entryOf(found);
+        if (old != null) {
+            live.add(old.segment(), -old.length());
+        }
+        live.add(entry.segment(), entry.length());
+        trees.onReplaced(indexKey, found, entry);
+        index.put(indexKey, entry);
+        hot.replaced(indexKey, entry);
+    }
+
+    static @Nullable IndexEntry entryOf(IndexLookup found) {
+        if (found instanceof IndexLookup.Hit hit) {
+            return hit.entry();
+        }
+        return found instanceof IndexLookup.Removed removed ? removed.entry() : null;
+    }
+
+    static boolean pointsTo(IndexEntry entry, long position) {
+        return entry.pointsTo(LogPosition.segment(position), LogPosition.offset(position));
+    }
+}

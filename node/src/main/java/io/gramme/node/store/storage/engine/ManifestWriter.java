@@ -1,0 +1,122 @@
+package io.gramme.node.store.storage.engine;
+
+import io.gramme.node.base.runtime.DurableCell;
+import io.gramme.node.base.runtime.FatalHandler;
+import io.gramme.node.base.runtime.SerialExecutor;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Writes the manifest. Changes that groups publish during one write are batched into the next. Confined to the
+ * background executor, except for {@link #publish} and {@link #publishRebuild}.
+ */
+final class ManifestWriter {
+    private final DurableCell cell;
+    private final SerialExecutor background;
+    private final FatalHandler fatal;
+    private final List<Runnable> waiting = new ArrayList<>();
+    private Runnable afterWrite = () -> {};
+    private BooleanSupplier lacksRoom = () -> false;
+    private Consumer<Runnable> later = task -> {};
+    private Manifest manifest;
+    private boolean writeQueued;
+    private boolean stopped;
+
+    ManifestWriter(DurableCell cell, Manifest manifest, SerialExecutor background, FatalHandler fatal) {
+        this.cell = cell;
+        this.manifest = manifest;
+        this.background = background;
+        this.fatal = fatal;
+    }
+
+    /** Sets the task that runs on the background executor after each write. */
+    void afterWrite(Runnable task) {
+        afterWrite = task;
+    }
+
+    /** Sets how a full disk is detected and the write retried. The old manifest remains in place meanwhile. */
+    void whereFull(BooleanSupplier full, Consumer<Runnable> afterAWhile) {
+        lacksRoom = full;
+        later = afterAWhile;
+    }
+
+    /** The newest manifest, durable unless a replacement is queued. */
+    Manifest current() {
+        return manifest;
+    }
+
+    /** Replaces a group's state; {@code durable} runs on the background executor when a manifest with it is durable. */
+    void publish(GroupState state, Runnable durable) {
+        background.execute(() -> {
+            List<GroupState> groups = new ArrayList<>(manifest.groups());
+            groups.set(state.group(), state);
+            change(new Manifest(manifest.partitions(), groups, manifest.cuts(), manifest.rebuild()), durable);
+        });
+    }
+
+    /** Marks a group's index to be rebuilt at the next start. */
+    void publishRebuild(int group) {
+        background.execute(() -> {
+            TreeSet<Integer> rebuild = new TreeSet<>(manifest.rebuild());
+            if (rebuild.add(group)) {
+                change(
+                        new Manifest(manifest.partitions(), manifest.groups(), manifest.cuts(), List.copyOf(rebuild)),
+                        () -> {});
+            }
+        });
+    }
+
+    /** Drops a deleted segment's truncation offset. The change is persisted with the next write. */
+    void forgetCut(int segment) {
+        if (manifest.cuts().containsKey(segment)) {
+            TreeMap<Integer, Integer> cuts = new TreeMap<>(manifest.cuts());
+            cuts.remove(segment);
+            manifest = new Manifest(manifest.partitions(), manifest.groups(), cuts, manifest.rebuild());
+        }
+    }
+
+    /** Stops all further writes, because the directory is about to be closed. */
+    void stop() {
+        stopped = true;
+    }
+
+    private void change(Manifest next, Runnable durable) {
+        manifest = next;
+        waiting.add(durable);
+        if (!writeQueued) {
+            writeQueued = true;
+            background.execute(this::write);
+        }
+    }
+
+    private void write() {
+        writeQueued = false;
+        if (stopped) {
+            return;
+        }
+        List<Runnable> now = List.copyOf(waiting);
+        waiting.clear();
+        try {
+            cell.write(manifest.encode());
+        } catch (IOException fault) {
+            if (lacksRoom.getAsBoolean()) {
+                waiting.addAll(0, now);
+                writeQueued = true;
+                later.accept(this::write);
+                return;
+            }
+            stopped = true;
+            fatal.onFatal(
+                    "the manifest could not be replaced; the node is stopping. Check the disk, then restart the node",
+                    fault);
+            return;
+        }
+        now.forEach(Runnable::run);
+        afterWrite.run();
+    }
+}

@@ -1,0 +1,80 @@
+package io.gramme.node.store.storage.engine;
+
+import io.gramme.node.base.runtime.DurableCell;
+import io.gramme.node.base.runtime.Files;
+import java.io.IOException;
+import java.util.TreeSet;
+
+/**
+ * Restores a snapshot into a data directory and verifies every file against the snapshot's checksums. The records are
+ * not modified. Instead the directory is marked as restored, so the node that opens it ignores actor markers, raises
+ * its generation, and serves no partition until it has been checked against its other owners
+ * ({@link Engine#wasRestored}).
+ */
+public final class Restore {
+    /** The marker file, which exists from the restore until the node has handled it. */
+    static final String MARK = "RESTORED";
+
+    private static final byte UNFINISHED = 0;
+    private static final byte FINISHED = 1;
+
+    private Restore() {}
+
+    /**
+     * Copies a snapshot into an empty data directory. Blocks on disk I/O. After a failure the target is unusable and
+     * should be deleted.
+     *
+     * @param directory the snapshot's directory relative to {@code from}; empty if it is {@code from} itself
+     * @throws IOException if the snapshot is incomplete, a file does not match its checksum, or the target is not empty
+     */
+    public static void copy(Files from, String directory, Files to) throws IOException {
+        // A newly formatted volume already contains lost+found.
+        if (to.list("").stream().anyMatch(name -> !name.equals("lost+found"))) {
+            throw new IOException("the directory to restore into is not empty");
+        }
+        DurableCell mark = new DurableCell(to, "", MARK);
+        mark.write(new byte[] {UNFINISHED});
+        TreeSet<String> directories = new TreeSet<>();
+        for (SnapshotFile file : SnapshotFile.readList(from, directory)) {
+            String parent = Files.parentOf(file.path());
+            if (!parent.isEmpty()) {
+                to.createDirectories(parent);
+                directories.add(parent);
+                directories.add(Files.parentOf(parent));
+            }
+            copy(from, directory, to, file);
+        }
+        for (String each : directories) {
+            to.forceDirectory(each);
+        }
+        to.forceDirectory("");
+        mark.write(new byte[] {FINISHED});
+    }
+
+    /**
+     * Whether a directory was restored and no node has handled that yet.
+     *
+     * @throws IOException if the restore did not finish
+     */
+    static boolean isRestored(Files files) throws IOException {
+        byte[] mark = new DurableCell(files, "", MARK).read().orElse(new byte[0]);
+        if (mark.length > 0 && mark[0] == UNFINISHED) {
+            throw new IOException("the restore of this directory did not finish; delete it and restore again");
+        }
+        if (files.exists(SnapshotFile.LIST)) {
+            throw new IOException("this directory is a snapshot; restore it into an empty one");
+        }
+        return mark.length > 0;
+    }
+
+    private static void copy(Files from, String directory, Files to, SnapshotFile file) throws IOException {
+        String source = directory.isEmpty() ? file.path() : directory + "/" + file.path();
+        try (Files.AppendFile target = to.create(file.path())) {
+            SnapshotFile found = SnapshotFile.read(from, source, file.path(), target::append);
+            if (!found.equals(file)) {
+                throw new IOException(source + ": does not match the snapshot's checksum");
+            }
+            target.force();
+        }
+    }
+}

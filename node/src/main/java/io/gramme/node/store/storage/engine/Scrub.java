@@ -1,0 +1,137 @@
+package io.gramme.node.store.storage.engine;
+
+import io.gramme.node.store.storage.IndexDamage;
+import io.gramme.node.store.storage.RunScrub;
+import io.gramme.node.store.storage.engine.SegmentCatalog.Segment;
+import io.gramme.node.store.storage.log.Frame;
+import io.gramme.node.store.storage.log.LogDamage;
+import io.gramme.node.store.storage.log.SegmentScan;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Verifies the checksums of every page of every sorted run and every frame of every sealed segment. Damage is reported
+ * as if a read had found it. Runs on the background executor, throttled by {@link BackgroundThrottle}, one scrub at a time.
+ */
+final class Scrub {
+    private static final int PAGES_A_STEP = 64;
+    /** The approximate size of one step's pages. */
+    private static final long STEP_BYTES = 256 << 10;
+
+    private final EngineContext context;
+    private final Deque<GroupStore> groups;
+    private final Runnable onEnd;
+    private final Deque<Integer> segments = new ArrayDeque<>();
+
+    /** @param groups all of the engine's groups */
+    Scrub(EngineContext context, List<GroupStore> groups, Runnable onEnd) {
+        this.context = context;
+        this.groups = new ArrayDeque<>(groups);
+        this.onEnd = onEnd;
+    }
+
+    /** Starts the scrub. File deletions are deferred until it has read the index. */
+    void start() {
+        context.hold();
+        for (Segment segment : context.segments().all()) {
+            if (segment.isSealed() && !segment.damaged) {
+                segments.add(segment.number);
+            }
+        }
+        nextGroup();
+    }
+
+    private void nextGroup() {
+        GroupStore group = groups.poll();
+        if (group == null || context.isHalted()) {
+            context.unhold();
+            nextSegment();
+            return;
+        }
+        // The list of runs is confined to the loop.
+        context.onLoop(group.number, () -> {
+            RunScrub scrub = group.index().scrub();
+            context.background().execute(() -> pages(group, scrub));
+        });
+    }
+
+    private void pages(GroupStore group, RunScrub scrub) {
+        boolean more = !context.isHalted() && scrub.step(PAGES_A_STEP);
+        if (more) {
+            context.later(STEP_BYTES, () -> pages(group, scrub));
+            return;
+        }
+        for (IndexDamage damage : scrub.damages()) {
+            context.onIndexDamage(group.number, damage);
+        }
+        scrub.close();
+        nextGroup();
+    }
+
+    private void nextSegment() {
+        Integer number = segments.poll();
+        if (number == null || context.isHalted()) {
+            onEnd.run();
+            return;
+        }
+        Segment segment = find(number);
+        if (segment == null) {
+            nextSegment();
+            return;
+        }
+        try {
+            frames(segment, new SegmentScan(segment.file, number, 0));
+        } catch (IOException fault) {
+            onDamage(segment, 0, String.valueOf(fault.getMessage()));
+        }
+    }
+
+    /** The segment, or {@code null} if it has been deleted or marked as damaged. */
+    private @Nullable Segment find(int number) {
+        return context.segments().exists(number) && !context.segments().get(number).damaged
+                ? context.segments().get(number)
+                : null;
+    }
+
+    private void frames(Segment segment, SegmentScan scan) throws IOException {
+        int from = scan.offset();
+        while (scan.offset() - from < STEP_BYTES) {
+            Frame frame = scan.next();
+            if (frame == null) {
+                end(segment, scan);
+                return;
+            }
+        }
+        context.later((long) scan.offset() - from, () -> resume(segment, scan));
+    }
+
+    private void resume(Segment segment, SegmentScan scan) {
+        if (context.isHalted() || find(segment.number) == null) {
+            nextSegment();
+            return;
+        }
+        try {
+            frames(segment, scan);
+        } catch (IOException fault) {
+            onDamage(segment, scan.offset(), String.valueOf(fault.getMessage()));
+        }
+    }
+
+    private void end(Segment segment, SegmentScan scan) {
+        Integer cut = context.manifest().current().cuts().get(segment.number);
+        if (scan.ending() == SegmentScan.Ending.SEALED || (cut != null && scan.offset() >= cut)) {
+            nextSegment();
+        } else {
+            onDamage(segment, scan.offset(), "no valid frame");
+        }
+    }
+
+    private void onDamage(Segment segment, int offset, String reason) {
+        segment.damaged = true;
+        context.ports().events().onLogDamage(new LogDamage(segment.number, offset, segment.bytes, reason));
+        nextSegment();
+    }
+}

@@ -1,0 +1,93 @@
+package io.gramme.node.store.storage.engine;
+
+import io.gramme.node.base.runtime.Files;
+import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.store.storage.log.LogPosition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The log's segments and their compaction state. Confined to the opening thread during recovery, and to the background
+ * executor afterwards.
+ */
+final class SegmentCatalog {
+    /** An existing segment. */
+    static final class Segment {
+        final int number;
+        final Files.ReadFile file;
+        /** The segment's length once it is sealed; 0 while it is active. */
+        int bytes;
+        /** Whether part of the segment is unreadable. It is then kept until it has no live frames. */
+        boolean damaged;
+        /** Whether its removals were released, which happens once it is the oldest segment. */
+        boolean removalsReleased;
+        /** The segment can be deleted once the manifest has reached this position; 0 while it is still needed. */
+        long relocatedUntil;
+
+        private Segment(int number, Files.ReadFile file) {
+            this.number = number;
+            this.file = file;
+        }
+
+        boolean isSealed() {
+            return bytes > 0;
+        }
+    }
+
+    private final TreeMap<Integer, Segment> segments = new TreeMap<>();
+
+    void opened(int number, Files.ReadFile file) {
+        segments.put(number, new Segment(number, file));
+    }
+
+    void sealed(int number, int bytes) {
+        get(number).bytes = bytes;
+    }
+
+    Segment get(int number) {
+        return Invariants.present(segments.get(number), "segment is not in the catalog");
+    }
+
+    boolean exists(int number) {
+        return segments.containsKey(number);
+    }
+
+    void remove(int number) {
+        segments.remove(number);
+    }
+
+    /** Number of the oldest segment. */
+    int oldest() {
+        return segments.isEmpty() ? 0 : segments.firstKey();
+    }
+
+    /** The sealed segments that lie entirely before a position, oldest first. */
+    List<Segment> sealedBefore(long position) {
+        List<Segment> sealed = new ArrayList<>();
+        for (Segment segment : segments.headMap(LogPosition.segment(position)).values()) {
+            if (segment.isSealed()) {
+                sealed.add(segment);
+            }
+        }
+        return sealed;
+    }
+
+    /** All segments, oldest first. */
+    List<Segment> all() {
+        return List.copyOf(segments.values());
+    }
+
+    /** The segments that can be deleted once every group has been flushed up to this position. */
+    List<Segment> deletable(long position) {
+        List<Segment> deletable = new ArrayList<>();
+        for (Map.Entry<Integer, Segment> entry : segments.entrySet()) {
+            long until = entry.getValue().relocatedUntil;
+            if (until > 0 && until <= position) {
+                deletable.add(entry.getValue());
+            }
+        }
+        return deletable;
+    }
+}

@@ -1,0 +1,130 @@
+package io.gramme.node.store.storage.engine;
+
+import io.gramme.node.store.storage.RunRemovals;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the next segment to compact, based on the data that the shards still need. Each choice uses a new instance,
+ * confined to the background executor.
+ *
+ * <p>A removal frame is needed while an older frame of its key may exist, so removals in the oldest segment can be
+ * dropped. The priorities are:
+ *
+ * <ol>
+ *   <li>Release the removals in the oldest segment.
+ *   <li>Relocate the segment with the lowest live ratio, if that is below the threshold.
+ *   <li>If removals that wait for older segments have become a large part of the log, relocate the oldest segment even
+ *       though it is mostly live.
+ * </ol>
+ *
+ * <p>Removals therefore remain a small part of the stored data, and each of their bytes causes at most
+ * {@value #REMOVALS_WORTH_A_MOVE} bytes to be moved.
+ */
+final class SegmentChoice {
+    private static final int REMOVALS_WORTH_A_MOVE = 16;
+    /** The approximate size of a removal in the log and the index together. */
+    private static final long REMOVAL_BYTES = 100;
+    /** Waiting removals must amount to at least half a segment to justify a move. */
+    private static final int LEAST_PART = 2;
+
+    private final EngineContext context;
+    private final List<LiveBytes> live = new ArrayList<>();
+    private final List<RunRemovals> removals = new ArrayList<>();
+    private long committedEnd;
+
+    SegmentChoice(EngineContext context) {
+        this.context = context;
+    }
+
+    /**
+     * The data that one shard still needs.
+     *
+     * @param live the live bytes of each of its groups
+     * @param removals the removals of each of its sorted runs
+     * @param committedEnd the log position up to which it has committed
+     */
+    record ShardNeeds(List<LiveBytes> live, List<RunRemovals> removals, long committedEnd) {}
+
+    /** The action to take on a segment. */
+    enum Work {
+        /** Release its removals. */
+        RELEASE_REMOVALS,
+        /** Move its live frames and delete it. */
+        RELOCATE
+    }
+
+    record Chosen(SegmentCatalog.Segment segment, Work work) {}
+
+    void add(ShardNeeds needs) {
+        live.addAll(needs.live());
+        removals.addAll(needs.removals());
+        committedEnd = Math.max(committedEnd, needs.committedEnd());
+    }
+
+    /** The highest log position that any shard has committed. */
+    long committedEnd() {
+        return committedEnd;
+    }
+
+    /** The next segment and action, or {@code null} if there is nothing to do. */
+    @Nullable
+    Chosen choose() {
+        List<SegmentCatalog.Segment> sealed =
+                context.segments().sealedBefore(context.manifest().current().leastPosition());
+        SegmentCatalog.Segment oldest = oldest(sealed);
+        if (oldest != null && !oldest.removalsReleased && removalsIn(oldest.number) > 0) {
+            return new Chosen(oldest, Work.RELEASE_REMOVALS);
+        }
+        SegmentCatalog.Segment deadest = deadest(sealed);
+        if (deadest == null && oldest != null && manyRemovalsWait(oldest)) {
+            deadest = oldest;
+        }
+        return deadest == null ? null : new Chosen(deadest, Work.RELOCATE);
+    }
+
+    /** The oldest segment, if it is sealed, undamaged and not yet relocated. */
+    private SegmentCatalog.@Nullable Segment oldest(List<SegmentCatalog.Segment> sealed) {
+        if (sealed.isEmpty()) {
+            return null;
+        }
+        SegmentCatalog.Segment first = sealed.get(0);
+        boolean fit = first.number == context.segments().oldest() && !first.damaged && first.relocatedUntil == 0;
+        return fit ? first : null;
+    }
+
+    /** The segment with the lowest live ratio below the threshold. A damaged one must have no live bytes. */
+    private SegmentCatalog.@Nullable Segment deadest(List<SegmentCatalog.Segment> sealed) {
+        SegmentCatalog.Segment best = null;
+        double bestRatio = context.settings().liveRatio();
+        for (SegmentCatalog.Segment segment : sealed) {
+            long needed = live.stream().mapToLong(one -> one.of(segment.number)).sum();
+            double ratio = (double) needed / segment.bytes;
+            boolean eligible = segment.relocatedUntil == 0 && (!segment.damaged || needed == 0);
+            if (eligible && ratio < bestRatio) {
+                best = segment;
+                bestRatio = ratio;
+            }
+        }
+        return best;
+    }
+
+    private long removalsIn(int segment) {
+        return removals.stream()
+                .mapToLong(run -> run.in(each -> each == segment))
+                .sum();
+    }
+
+    private boolean manyRemovalsWait(SegmentCatalog.Segment oldest) {
+        long waiting = removals.stream()
+                .mapToLong(run -> run.in(
+                        each -> each > oldest.number && context.segments().exists(each)))
+                .sum();
+        long log = context.segments().all().stream()
+                .mapToLong(segment -> segment.bytes)
+                .sum();
+        long bytes = waiting * REMOVAL_BYTES;
+        return bytes >= context.settings().log().segmentBytes() / LEAST_PART && bytes >= log / REMOVALS_WORTH_A_MOVE;
+    }
+}

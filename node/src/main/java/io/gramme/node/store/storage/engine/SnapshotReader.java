@@ -1,0 +1,169 @@
+package io.gramme.node.store.storage.engine;
+
+import io.gramme.node.base.runtime.DurableCell;
+import io.gramme.node.base.runtime.Files;
+import io.gramme.node.store.storage.IndexCursor;
+import io.gramme.node.store.storage.IndexDamage;
+import io.gramme.node.store.storage.IndexKey;
+import io.gramme.node.store.storage.RunStore;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.log.LogDamage;
+import io.gramme.node.store.storage.log.SegmentReads;
+import io.gramme.node.store.tree.TreeKey;
+import io.gramme.ring.Key;
+import io.gramme.ring.Partitions;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the records of a snapshot in place, without modifying it. Blocks on disk I/O; not thread-safe. */
+public final class SnapshotReader implements AutoCloseable {
+    private final Partitions partitions;
+    private final Recovery.Recovered recovered;
+    private final SegmentReads reads = new SegmentReads();
+    private final int[] damages;
+
+    private SnapshotReader(Partitions partitions, Recovery.Recovered recovered, int[] damages) {
+        this.partitions = partitions;
+        this.recovered = recovered;
+        this.damages = damages;
+        recovered.segments().all().forEach(segment -> reads.add(segment.number, segment.file));
+    }
+
+    /**
+     * Opens a snapshot.
+     *
+     * @param folder the snapshot's directory
+     * @param runStores opens the store of a directory's sorted runs
+     * @throws IOException if the directory holds no complete snapshot, or the disk fails
+     */
+    public static SnapshotReader open(Files folder, BiFunction<Files, String, RunStore> runStores) throws IOException {
+        SnapshotFile.readList(folder, "");
+        Files files = new ReadOnlyFiles(folder);
+        DurableCell cell = new DurableCell(files, "", Manifest.NAME);
+        Manifest manifest =
+                Manifest.decode(cell.read().orElseThrow(() -> new IOException("the snapshot has no " + Manifest.NAME)));
+        Partitions partitions = new Partitions(manifest.partitions());
+        int[] damages = new int[1];
+        EngineEvents events = new EngineEvents() {
+            @Override
+            public void onLogDamage(LogDamage damage) {
+                damages[0]++;
+            }
+
+            @Override
+            public void onIndexDamage(int group, IndexDamage damage) {
+                damages[0]++;
+            }
+        };
+        EnginePorts ports = new EnginePorts(
+                files,
+                List.of(),
+                task -> {},
+                (delay, task) -> () -> {},
+                task -> {},
+                directory -> runStores.apply(files, directory),
+                BackgroundThrottle.UNLIMITED,
+                events,
+                (message, cause) -> {});
+        EngineSettings settings = EngineSettings.of(partitions, new TreeKey(0, 0), 1);
+        // The log was sealed before the snapshot was taken.
+        return new SnapshotReader(partitions, new Recovery(settings, ports, cell).recover(true), damages);
+    }
+
+    public int partitions() {
+        return partitions.count();
+    }
+
+    /** The number of damaged locations found so far. If it is above 0, keys may be missing. */
+    public int damages() {
+        return damages[0];
+    }
+
+    /** Iterates over the records of a partition in one key space. */
+    public Records records(Space space, int partition) {
+        return new Records(space, partition);
+    }
+
+    @Override
+    public void close() throws IOException {
+        recovered.groups().forEach(group -> group.index().close());
+        for (SegmentCatalog.Segment segment : recovered.segments().all()) {
+            segment.file.close();
+        }
+    }
+
+    /** A cursor in key order, which is the same in all of a cluster's snapshots and in all spaces. */
+    public final class Records implements AutoCloseable {
+        private final Space space;
+        private final IndexCursor index;
+        private byte @Nullable [] at;
+
+        private Records(Space space, int partition) {
+            this.space = space;
+            this.index = recovered
+                    .groups()
+                    .get(Groups.ofPartition(partition))
+                    .index()
+                    .scan(IndexKey.partitionBound(space, partition), IndexKey.partitionBound(space, partition + 1));
+            next();
+        }
+
+        /** Whether the cursor is at a record. */
+        public boolean isAtRecord() {
+            return at != null;
+        }
+
+        public void next() {
+            IndexCursor.Step step = index.next();
+            damages[0] += step == IndexCursor.Step.DAMAGED ? 1 : 0;
+            at = step == IndexCursor.Step.ENTRY ? index.key().clone() : null;
+        }
+
+        /** Compares the current keys of two cursors, which must both be at a record. */
+        public int order(Records other) {
+            byte[] mine = present();
+            byte[] theirs = other.present();
+            // The first byte is the space.
+            return Arrays.compareUnsigned(mine, 1, mine.length, theirs, 1, theirs.length);
+        }
+
+        public Space space() {
+            return space;
+        }
+
+        public Key key() {
+            return IndexKey.key(present());
+        }
+
+        /** The stored bytes, or {@code null} if they are unreadable. */
+        public byte @Nullable [] payload() {
+            if (reads.read(index.entry(), space, key()) instanceof Storage.Found found) {
+                return found.entry().payload();
+            }
+            damages[0]++;
+            return null;
+        }
+
+        /** Counts the current record as damaged, because the caller could not decode it. */
+        public void damaged() {
+            damages[0]++;
+        }
+
+        private byte[] present() {
+            byte[] now = at;
+            if (now == null) {
+                throw new IllegalStateException("the cursor is exhausted");
+            }
+            return now;
+        }
+
+        @Override
+        public void close() {
+            index.close();
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package io.gramme.node.store.storage.engine;
+
+import io.gramme.node.base.metrics.StorageMetrics;
+import io.gramme.node.base.metrics.StorageMetrics.Kind;
+import io.gramme.node.store.storage.log.LogPosition;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * Measures the store's size for the metrics. Each shard counts on its own loop, and the background executor adds the
+ * results. It costs one pass over the segment counts of the 16 groups and the roots of all Merkle trees.
+ */
+final class StorageSizeCollector {
+    private final EngineContext context;
+    private final StorageMetrics metrics;
+    private int repliesDue;
+    private long liveBytes;
+    private long indexBytes;
+    private long keys;
+    private long end;
+
+    private StorageSizeCollector(EngineContext context, int shards) {
+        this.context = context;
+        this.metrics = context.backgroundMetrics();
+        this.repliesDue = shards;
+    }
+
+    /** Callable from any thread. */
+    static void start(EngineContext context, List<ShardStorage> shards) {
+        StorageSizeCollector stock = new StorageSizeCollector(context, shards.size());
+        for (int shard = 0; shard < shards.size(); shard++) {
+            ShardStorage storage = shards.get(shard);
+            context.ports().shardLoops().get(shard).execute(() -> stock.ask(storage));
+        }
+    }
+
+    /** Runs on the shard's loop. */
+    private void ask(ShardStorage storage) {
+        long[] found = new long[3];
+        for (GroupStore group : storage.ownGroups()) {
+            group.live().forEach((segment, bytes) -> found[0] += bytes);
+            found[1] += group.index().runBytes();
+            for (int partition = group.number; partition < storage.partitions().count(); partition += Groups.COUNT) {
+                var tree = group.trees().tree(partition);
+                found[2] += tree == null ? 0 : tree.count();
+            }
+        }
+        long committed = storage.log().committedEnd();
+        context.background().execute(() -> onFound(found, committed));
+    }
+
+    private void onFound(long[] found, long committed) {
+        liveBytes += found[0];
+        indexBytes += found[1];
+        keys += found[2];
+        end = Math.max(end, committed);
+        if (--repliesDue == 0 && !context.isHalted()) {
+            tell();
+        }
+    }
+
+    private void tell() {
+        long logBytes = LogPosition.offset(end);
+        for (SegmentCatalog.Segment segment : context.segments().all()) {
+            logBytes += segment.number == LogPosition.segment(end) ? 0 : segment.bytes;
+        }
+        metrics.stored(Kind.LOG_LIVE, liveBytes);
+        metrics.stored(Kind.LOG_DEAD, Math.max(0, logBytes - liveBytes));
+        metrics.stored(Kind.INDEX, indexBytes);
+        metrics.keys(keys);
+        try {
+            metrics.stored(Kind.FREE, context.ports().files().space().freeBytes());
+        } catch (IOException fault) {
+            context.fatal("the free disk space could not be determined", fault);
+        }
+    }
+}

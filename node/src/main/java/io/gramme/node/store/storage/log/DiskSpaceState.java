@@ -1,0 +1,63 @@
+package io.gramme.node.store.storage.log;
+
+import io.gramme.node.base.runtime.Files;
+import io.gramme.node.store.storage.Storage.WriteKind;
+import java.util.Locale;
+
+/**
+ * The free disk space, and the kinds of write that it allows.
+ *
+ * @param space the result of the last check
+ * @param wantedBytes the free space that ordinary writes require
+ */
+public record DiskSpaceState(Level level, Files.Space space, long wantedBytes) {
+    /** The state before the first check. */
+    static final DiskSpaceState UNKNOWN = new DiskSpaceState(Level.AMPLE, new Files.Space(0, 0), 0);
+
+    /** Hysteresis: a full disk accepts ordinary writes again once a tenth more than the limit is free. */
+    private static final int RETURN_SHARE = 10;
+
+    private static final double MIB = 1 << 20;
+
+    /** The writes that are accepted. */
+    public enum Level {
+        /** All writes. */
+        AMPLE,
+        /** Above the watermark: only deletes, purges, repair and compaction. */
+        RELIEF_ONLY,
+        /** No writes. */
+        NONE
+    }
+
+    /** Computes the state from the current free space and the previous state. */
+    static DiskSpaceState of(LogSettings.DiskLimits limits, Files.Space space, DiskSpaceState before) {
+        long ordinary = limits.ordinaryFreeBytes(space.totalBytes());
+        long toReturn = before.level == Level.AMPLE ? ordinary : ordinary + ordinary / RETURN_SHARE;
+        if (space.freeBytes() < limits.reserveBytes(space.totalBytes())) {
+            return new DiskSpaceState(Level.NONE, space, toReturn);
+        }
+        return new DiskSpaceState(space.freeBytes() < toReturn ? Level.RELIEF_ONLY : Level.AMPLE, space, toReturn);
+    }
+
+    /** Whether a write of this kind is accepted. */
+    public boolean takes(WriteKind kind) {
+        return level == Level.AMPLE || (level == Level.RELIEF_ONLY && kind == WriteKind.RELIEF);
+    }
+
+    /** Whether ordinary writes are rejected. */
+    public boolean isFull() {
+        return level != Level.AMPLE;
+    }
+
+    /** Describes the free and the required space, for messages. */
+    public String text() {
+        return size(space.freeBytes()) + " of " + size(space.totalBytes()) + " are free, but new values require "
+                + size(wantedBytes) + " (storage.highWatermark)";
+    }
+
+    private static String size(long bytes) {
+        return bytes < 10 * 1024 * MIB
+                ? String.format(Locale.ROOT, "%.0f MiB", bytes / MIB)
+                : String.format(Locale.ROOT, "%.0f GiB", bytes / MIB / 1024);
+    }
+}

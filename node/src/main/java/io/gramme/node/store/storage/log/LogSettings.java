@@ -1,0 +1,83 @@
+package io.gramme.node.store.storage.log;
+
+/**
+ * The log's sizes and limits.
+ *
+ * @param sync when appends are acknowledged
+ * @param segmentBytes the size of a segment; a larger frame gets a segment of its own
+ * @param batchBytes the size at which a shard hands its buffer to the writer
+ * @param outstandingBytes the maximum bytes per shard that are reserved or written but not yet committed
+ * @param maxPayloadBytes the maximum record size
+ * @param intervalMillis the time between fsyncs with {@link SyncMode#INTERVAL}
+ * @param preallocate whether a new segment is first filled with zeros. Off by default, because it writes every byte
+ *     twice, stalls the writer at each new segment, and did not speed up puts on the disk measured
+ * @param disk the limits at which the disk counts as full
+ */
+public record LogSettings(
+        SyncMode sync,
+        int segmentBytes,
+        int batchBytes,
+        long outstandingBytes,
+        int maxPayloadBytes,
+        long intervalMillis,
+        boolean preallocate,
+        DiskLimits disk) {
+    public static final LogSettings DEFAULT =
+            new LogSettings(SyncMode.GROUP, 64 << 20, 256 << 10, 64L << 20, 32 << 20, 10, false, DiskLimits.DEFAULT);
+
+    private static final int LEAST_SEGMENT = 256 << 10;
+
+    public LogSettings {
+        if (segmentBytes < 4096 || batchBytes < 1024 || maxPayloadBytes < 1 || maxPayloadBytes > 512 << 20) {
+            throw new IllegalArgumentException("segment >= 4096, batch >= 1024, payload 1..512 MiB, got " + segmentBytes
+                    + ", " + batchBytes + ", " + maxPayloadBytes);
+        }
+    }
+
+    public LogSettings withSync(SyncMode mode) {
+        return new LogSettings(
+                mode, segmentBytes, batchBytes, outstandingBytes, maxPayloadBytes, intervalMillis, preallocate, disk);
+    }
+
+    public LogSettings withSegmentBytes(int bytes) {
+        return new LogSettings(
+                sync, bytes, batchBytes, outstandingBytes, maxPayloadBytes, intervalMillis, preallocate, disk);
+    }
+
+    /** Scales the limits to a volume, so that the writes in flight can never consume the whole reserve. */
+    public LogSettings fitting(long volumeBytes, int shards) {
+        long reserve = disk.reserveBytes(volumeBytes);
+        if (disk.ordinaryFreeFraction() == 0) {
+            return this;
+        }
+        return new LogSettings(
+                sync,
+                (int) Math.min(segmentBytes, Math.max(LEAST_SEGMENT, reserve / 2)),
+                batchBytes,
+                Math.min(outstandingBytes, Math.max(LEAST_SEGMENT, reserve / 2 / shards)),
+                (int) Math.min(maxPayloadBytes, Math.max(LEAST_SEGMENT, reserve / 2)),
+                intervalMillis,
+                preallocate,
+                disk);
+    }
+
+    /**
+     * The limits at which the disk counts as full.
+     *
+     * @param ordinaryFreeFraction the fraction of the volume that must be free for ordinary writes, 0..1
+     * @param mostReserveBytes deletes, repair and compaction require half of that fraction, but at most this many bytes
+     */
+    public record DiskLimits(double ordinaryFreeFraction, long mostReserveBytes) {
+        public static final DiskLimits DEFAULT = new DiskLimits(0.10, 256L << 20);
+
+        /** The free space that ordinary writes require. */
+        public long ordinaryFreeBytes(long volumeBytes) {
+            return (long) (volumeBytes * ordinaryFreeFraction);
+        }
+
+        /** The free space that deletes, repair and compaction leave for the index and the node's small files. */
+        public long reserveBytes(long volumeBytes) {
+            return Math.min(mostReserveBytes, ordinaryFreeBytes(volumeBytes) / 2);
+        }
+    }
+}

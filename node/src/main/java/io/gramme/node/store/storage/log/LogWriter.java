@@ -1,0 +1,314 @@
+package io.gramme.node.store.storage.log;
+
+import io.gramme.node.base.metrics.StorageMetrics;
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.FatalHandler;
+import io.gramme.node.base.runtime.Files;
+import io.gramme.node.base.runtime.SerialExecutor;
+import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.store.storage.Storage.Durability;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The log's single writer. It appends the shards' batches, fsyncs them and notifies the shards.
+ *
+ * <p>It uses group commit without a timer: the first batch to arrive queues a commit behind the tasks already on the
+ * writer's executor. An idle writer therefore commits immediately, and a busy one commits all batches that arrived
+ * during the previous fsync. A failed append or fsync is fatal, because the kernel may have dropped the pages and a
+ * retry could falsely succeed.
+ *
+ * <p>{@link #submit}, {@link #barrier}, {@link #seal} and {@link #close} may be called from any thread. The writer's
+ * state is confined to its executor.
+ */
+public final class LogWriter {
+    /** The free space is checked after at most this many appended bytes, and sooner on a small disk. */
+    private static final long ROOM_CHECK_BYTES = 8L << 20;
+    /** It is also checked at this interval, because other processes may fill the disk. */
+    private static final long ROOM_CHECK_MILLIS = 1000;
+    /** Appends wait unless this much would remain free, because a failed append stops the node. */
+    private static final long LEAST_FREE_BYTES = 64 << 10;
+
+    private final LogSettings settings;
+    private final Files files;
+    private final SerialExecutor executor;
+    private final Timers timers;
+    private final LogListener listener;
+    private final FatalHandler fatal;
+    private final Clock clock;
+    private final StorageMetrics metrics;
+    private final List<Submission> waiting = new ArrayList<>();
+    private final ActiveSegment active;
+    private DiskSpaceState room = DiskSpaceState.UNKNOWN;
+    private Consumer<DiskSpaceState> onRoom = now -> {};
+    private long roomCheckBytes = ROOM_CHECK_BYTES;
+    private long bytesSinceRoomCheck;
+    private boolean lookTimed;
+    /** When the last fsync began and ended. */
+    private long forcingNanos;
+
+    private long forcedNanos;
+    private int unsyncedRecords;
+    private long unsyncedBytes;
+    private boolean commitQueued;
+    private boolean forceTimed;
+    private boolean failed;
+    private boolean closed;
+
+    private record Submission(ShardLog shard, ShardBatch batch) {}
+
+    private record Committed(Submission submission, long base) {}
+
+    /** The writer's dependencies. */
+    public record Ports(
+            Files files,
+            SerialExecutor executor,
+            Timers timers,
+            LogListener listener,
+            FatalHandler fatal,
+            Clock clock,
+            StorageMetrics metrics) {}
+
+    /** @param nextSegment the number of the first segment to create; higher than that of any existing segment */
+    public LogWriter(LogSettings settings, Ports ports, int nextSegment) {
+        this.settings = settings;
+        this.files = ports.files();
+        this.executor = ports.executor();
+        this.timers = ports.timers();
+        this.listener = ports.listener();
+        this.fatal = ports.fatal();
+        this.clock = ports.clock();
+        this.metrics = ports.metrics();
+        this.active = new ActiveSegment(settings, files, listener, nextSegment);
+    }
+
+    /**
+     * Sets the listener for changes of the disk's level, called on the writer's executor. Set it before {@link #start}.
+     */
+    public void onRoom(Consumer<DiskSpaceState> told) {
+        onRoom = told;
+    }
+
+    /** Creates the first segment and checks the free space. Call it on the opening thread, before any write. */
+    public void start() throws IOException {
+        active.roll(0);
+        // Must come last, because shards request barriers as soon as they learn that the disk is full.
+        checkRoom();
+    }
+
+    void submit(ShardLog shard, ShardBatch batch) {
+        executor.execute(() -> onSubmitted(new Submission(shard, batch)));
+    }
+
+    private void onSubmitted(Submission submission) {
+        waiting.add(submission);
+        if (settings.sync() == SyncMode.ALWAYS) {
+            onceThereIsRoom(this::commit);
+        } else if (!commitQueued) {
+            commitQueued = true;
+            executor.execute(() -> onceThereIsRoom(this::onCommitTurn));
+        }
+    }
+
+    private void onCommitTurn() {
+        commitQueued = false;
+        commit();
+    }
+
+    /** Runs the task once there is disk space, which other processes may have used up. Batches keep their order. */
+    private void onceThereIsRoom(Runnable task) {
+        if (failed || closed || hasRoom()) {
+            task.run();
+        } else {
+            guarded(this::checkRoom);
+            timers.schedule(ROOM_CHECK_MILLIS, () -> onceThereIsRoom(task));
+        }
+    }
+
+    private boolean hasRoom() {
+        long wanted = LEAST_FREE_BYTES;
+        for (Submission submission : waiting) {
+            wanted += submission.batch().bytes();
+        }
+        try {
+            return files.freeBytes() >= wanted || files.space().totalBytes() == 0;
+        } catch (IOException unknown) {
+            return true;
+        }
+    }
+
+    private void commit() {
+        if (waiting.isEmpty() || failed || closed) {
+            return;
+        }
+        List<Submission> now = List.copyOf(waiting);
+        waiting.clear();
+        try {
+            List<Committed> appended = new ArrayList<>();
+            for (Submission submission : now) {
+                if (!active.fits(submission.batch().bytes())) {
+                    force();
+                    deliver(appended, Durability.DURABLE);
+                    active.roll(submission.batch().bytes());
+                    bytesSinceRoomCheck = roomCheckBytes;
+                }
+                bytesSinceRoomCheck += submission.batch().bytes();
+                unsyncedRecords += submission.batch().count();
+                unsyncedBytes += submission.batch().bytes();
+                appended.add(new Committed(submission, active.append(submission.batch())));
+            }
+            finishCommit(appended);
+        } catch (IOException | RuntimeException fault) {
+            fail(fault);
+        }
+    }
+
+    private void finishCommit(List<Committed> appended) throws IOException {
+        if (settings.sync() == SyncMode.INTERVAL) {
+            timeForce();
+            deliver(appended, Durability.BUFFERED);
+        } else {
+            force();
+            deliver(appended, Durability.DURABLE);
+        }
+        if (bytesSinceRoomCheck >= roomCheckBytes) {
+            checkRoom();
+        }
+    }
+
+    private void force() throws IOException {
+        forcingNanos = clock.monotonicNanos();
+        active.force();
+        forcedNanos = clock.monotonicNanos();
+        if (unsyncedRecords > 0) {
+            metrics.synced(forcedNanos - forcingNanos, unsyncedRecords, unsyncedBytes);
+            unsyncedRecords = 0;
+            unsyncedBytes = 0;
+        }
+        if (settings.sync() == SyncMode.INTERVAL) {
+            listener.onForced(active.position());
+        }
+    }
+
+    private void deliver(List<Committed> appended, Durability durability) {
+        for (Committed committed : appended) {
+            Submission submission = committed.submission();
+            if (durability.isDurable()) {
+                submission.batch().forcingNanos = forcingNanos;
+                submission.batch().forcedNanos = forcedNanos;
+            }
+            submission.shard().deliver(submission.batch(), committed.base(), durability);
+        }
+        appended.clear();
+    }
+
+    private void timeForce() {
+        if (!forceTimed) {
+            forceTimed = true;
+            timers.schedule(settings.intervalMillis(), this::onForceTimer);
+        }
+    }
+
+    private void onForceTimer() {
+        forceTimed = false;
+        guarded(this::force);
+    }
+
+    /** Makes all earlier submissions durable, then runs the task on the writer's executor. */
+    public void barrier(Runnable then) {
+        executor.execute(() -> onceThereIsRoom(() -> {
+            commit();
+            if (guarded(this::force)) {
+                then.run();
+            }
+        }));
+    }
+
+    /** Seals the active segment and begins another, then runs the task on the writer's executor. */
+    public void seal(Runnable then) {
+        executor.execute(() -> onceThereIsRoom(() -> {
+            commit();
+            if (guarded(() -> {
+                force();
+                active.roll(0);
+            })) {
+                then.run();
+            }
+        }));
+    }
+
+    /** Commits the queued batches, seals the segment and reports the log's end. Later batches are ignored. */
+    public void close(CloseListener then) {
+        executor.execute(() -> {
+            commit();
+            if (guarded(() -> {
+                force();
+                active.close();
+            })) {
+                closed = true;
+                then.onClosed(active.position());
+            }
+        });
+    }
+
+    /** Receives the log's final end position. */
+    @FunctionalInterface
+    public interface CloseListener {
+        void onClosed(long endPosition);
+    }
+
+    private void checkRoom() throws IOException {
+        bytesSinceRoomCheck = 0;
+        Files.Space space = files.space();
+        long reserve = settings.disk().reserveBytes(space.totalBytes());
+        roomCheckBytes = Math.max(1, Math.min(ROOM_CHECK_BYTES, reserve / 4));
+        DiskSpaceState before = room;
+        room = DiskSpaceState.of(settings.disk(), space, before);
+        if (room.level() != before.level()) {
+            metrics.full(room.isFull());
+            onRoom.accept(room);
+        }
+        if (room.isFull() || before.isFull()) {
+            listener.onRoom(room);
+        }
+        if (!lookTimed) {
+            lookTimed = true;
+            timers.schedule(ROOM_CHECK_MILLIS, this::onLookTimer);
+        }
+    }
+
+    private void onLookTimer() {
+        lookTimed = false;
+        guarded(this::checkRoom);
+    }
+
+    /** @return whether the task succeeded */
+    private boolean guarded(DiskTask task) {
+        if (failed || closed) {
+            return false;
+        }
+        try {
+            task.run();
+            return true;
+        } catch (IOException | RuntimeException fault) {
+            fail(fault);
+            return false;
+        }
+    }
+
+    @FunctionalInterface
+    private interface DiskTask {
+        void run() throws IOException;
+    }
+
+    private void fail(Exception fault) {
+        failed = true;
+        fatal.onFatal(
+                "the log could not be written or fsynced at " + LogPosition.text(active.position())
+                        + "; the node is stopping and has not acknowledged the failed write. Check the disk, then"
+                        + " restart the node",
+                fault);
+    }
+}

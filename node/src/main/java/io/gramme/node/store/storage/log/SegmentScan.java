@@ -1,0 +1,208 @@
+package io.gramme.node.store.storage.log;
+
+import io.gramme.node.base.runtime.Files;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the frames of one segment in order. Not thread-safe; the caller retains ownership of the file.
+ *
+ * <p>The scan stops at the seal, at the end of the file or at the first invalid frame. The caller can use
+ * {@link #nextBatch} to distinguish a torn tail from corruption.
+ */
+public final class SegmentScan {
+    /** The reason why {@link #next()} found no more frames. */
+    public enum Ending {
+        /** At the seal. */
+        SEALED,
+        /** At the end of the file, the zeros of a preallocated tail, or a torn or damaged frame. */
+        STOPPED
+    }
+
+    /**
+     * A valid batch frame found after an invalid frame.
+     *
+     * @param offset the offset at which it begins
+     * @param durableOffset everything before this offset was durable when the batch was written
+     */
+    public record Batch(int offset, int durableOffset) {}
+
+    private static final int WINDOW_BYTES = 1 << 20;
+    private static final int SECTOR_BYTES = 4096;
+    /** With more unreadable sectors the disk is considered failed, and the scan throws instead of skipping them. */
+    private static final int MOST_BAD_SECTORS = 64;
+
+    private final Files.ReadFile file;
+    private final int segment;
+    private final int end;
+    private final CRC32C crc = new CRC32C();
+    private ByteBuffer window;
+    private int windowStart;
+    private int offset;
+    private int badSectors;
+    private Ending ending = Ending.STOPPED;
+
+    /**
+     * @param from offset of a frame, or 0
+     */
+    public SegmentScan(Files.ReadFile file, int segment, int from) throws IOException {
+        this.file = file;
+        this.segment = segment;
+        this.end = Math.toIntExact(file.size());
+        this.offset = from;
+        this.window = ByteBuffer.allocate(Math.min(WINDOW_BYTES, Math.max(64, end - from)));
+        this.window.limit(0);
+        this.windowStart = from;
+    }
+
+    /**
+     * The next frame with a key, or {@code null}; {@link #ending()} and {@link #offset()} then give reason and place.
+     */
+    public @Nullable Frame next() throws IOException {
+        while (load()) {
+            int at = offset - windowStart;
+            FrameType type = FrameType.of(window.get(at + 8));
+            if (type == FrameType.SEAL) {
+                ending = Ending.SEALED;
+                return null;
+            }
+            int bytes = FrameFormat.HEADER_BYTES + window.getInt(at);
+            if (type.hasKey()) {
+                Frame frame = Frame.parse(window, at, LogPosition.of(segment, offset));
+                if (frame != null) {
+                    offset += bytes;
+                }
+                return frame;
+            }
+            if (!inPlace(type, at)) {
+                return null;
+            }
+            offset += bytes;
+        }
+        return null;
+    }
+
+    /** Whether a segment or batch frame records the location at which it was found. */
+    private boolean inPlace(FrameType type, int at) {
+        int payload = at + FrameFormat.HEADER_BYTES;
+        if (type == FrameType.SEGMENT) {
+            return offset == 0 && window.getInt(payload) == FrameFormat.MAGIC && window.getInt(payload + 6) == segment;
+        }
+        return offset > 0 && window.getInt(payload) == segment && window.getInt(payload + 4) == offset;
+    }
+
+    /** Loads the frame at the offset into the window. Returns {@code false} if there is no valid frame. */
+    private boolean load() throws IOException {
+        int at = offset - windowStart;
+        if (window.limit() - at < FrameFormat.HEADER_BYTES && !refill(FrameFormat.HEADER_BYTES)) {
+            return false;
+        }
+        at = offset - windowStart;
+        int length = window.getInt(at);
+        long frame = (long) FrameFormat.HEADER_BYTES + length;
+        if (length <= 0 || frame > end - offset) {
+            return false;
+        }
+        if (window.limit() - at < frame && !refill((int) frame)) {
+            return false;
+        }
+        return Frame.valid(window, offset - windowStart, crc);
+    }
+
+    /** Moves the window to the offset, with at least that many bytes in it. */
+    private boolean refill(int bytes) throws IOException {
+        if (end - offset < bytes) {
+            return false;
+        }
+        if (window.capacity() < bytes) {
+            window = ByteBuffer.allocate(bytes);
+        }
+        window.clear();
+        windowStart = offset;
+        read(offset, window);
+        window.flip();
+        return window.limit() >= bytes;
+    }
+
+    /** Fills the buffer like {@code file.read}, but returns unreadable sectors as zeros, which never form a frame. */
+    private void read(int from, ByteBuffer into) throws IOException {
+        try {
+            file.read(from, into);
+            return;
+        } catch (IOException somewhere) {
+            into.clear().limit(Math.min(into.capacity(), end - from));
+        }
+        while (into.hasRemaining()) {
+            int inSector = SECTOR_BYTES - (from + into.position()) % SECTOR_BYTES;
+            ByteBuffer sector = into.slice().limit(Math.min(inSector, into.remaining()));
+            int bytes = sector.limit();
+            try {
+                file.read((long) from + into.position(), sector);
+            } catch (IOException bad) {
+                if (++badSectors > MOST_BAD_SECTORS) {
+                    throw bad;
+                }
+                sector.clear().limit(bytes).put(new byte[bytes]);
+            }
+            into.position(into.position() + bytes);
+        }
+    }
+
+    /** Whether any sector was unreadable, in which case an apparently torn tail may have been complete. */
+    boolean metBadSectors() {
+        return badSectors > 0;
+    }
+
+    public Ending ending() {
+        return ending;
+    }
+
+    /** The scan's offset: after the last frame returned, or at the point where it stopped. */
+    public int offset() {
+        return offset;
+    }
+
+    /** The file's length in bytes, preallocated space included. */
+    public int fileBytes() {
+        return end;
+    }
+
+    /** Continues the scan at another frame. */
+    public void resume(int at) {
+        offset = at;
+        windowStart = at;
+        window.limit(0);
+    }
+
+    /**
+     * Finds the first valid batch frame at or after an offset. A batch frame records its own location, so bytes inside
+     * a record are not mistaken for one.
+     */
+    public @Nullable Batch nextBatch(int from) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(Math.min(WINDOW_BYTES, Math.max(0, end - from)));
+        int start = from;
+        while (end - start >= FrameFormat.BATCH_FRAME_BYTES) {
+            bytes.clear();
+            read(start, bytes);
+            bytes.flip();
+            int candidates = bytes.limit() - FrameFormat.BATCH_FRAME_BYTES;
+            for (int at = 0; at <= candidates; at++) {
+                if (isBatch(bytes, at, start + at)) {
+                    return new Batch(start + at, bytes.getInt(at + FrameFormat.HEADER_BYTES + 8));
+                }
+            }
+            start += candidates + 1;
+        }
+        return null;
+    }
+
+    private boolean isBatch(ByteBuffer bytes, int at, int position) {
+        return bytes.get(at + 8) == FrameType.BATCH.code()
+                && bytes.getInt(at) == FrameFormat.BATCH_FRAME_BYTES - FrameFormat.HEADER_BYTES
+                && bytes.getInt(at + FrameFormat.HEADER_BYTES) == segment
+                && bytes.getInt(at + FrameFormat.HEADER_BYTES + 4) == position
+                && Frame.valid(bytes, at, crc);
+    }
+}

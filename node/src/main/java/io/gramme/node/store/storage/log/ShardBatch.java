@@ -1,0 +1,94 @@
+package io.gramme.node.store.storage.log;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * The frames that one shard submits to one commit, in a buffer that begins with space for the batch frame. The writer
+ * owns it from submission to commit; at all other times the shard's event loop does.
+ */
+final class ShardBatch {
+    private static final int SMALLEST = 64 << 10;
+    /** A buffer larger than this is not reused for the next batch. */
+    private static final int LARGEST_KEPT = 1 << 20;
+
+    private ByteBuffer buffer = ByteBuffer.allocateDirect(SMALLEST);
+    private Ticket[] tickets = new Ticket[64];
+    private int[] offsets = new int[64];
+    private int count;
+    private long reservedBytes;
+    /** When the batch's fsync began and ended; both are 0 until then. */
+    long forcingNanos;
+
+    long forcedNanos;
+
+    ShardBatch() {
+        clear();
+    }
+
+    /** Empties the batch for reuse. */
+    void clear() {
+        if (buffer.capacity() > LARGEST_KEPT) {
+            buffer = ByteBuffer.allocateDirect(SMALLEST);
+        }
+        buffer.clear().position(FrameFormat.BATCH_FRAME_BYTES);
+        Arrays.fill(tickets, 0, count, null);
+        count = 0;
+        reservedBytes = 0;
+        forcingNanos = 0;
+        forcedNanos = 0;
+    }
+
+    boolean isEmpty() {
+        return count == 0;
+    }
+
+    /** The bytes that the batch will occupy in the segment. */
+    int bytes() {
+        return buffer.position();
+    }
+
+    /** Bytes of the reservations that its frames used. */
+    long reservedBytes() {
+        return reservedBytes;
+    }
+
+    /** The buffer, positioned at its end and grown if necessary to take this many more bytes. */
+    ByteBuffer room(int bytes) {
+        if (buffer.remaining() < bytes) {
+            int wanted = Math.addExact(buffer.position(), bytes);
+            int grown = (int) Math.min(Integer.MAX_VALUE - 8L, Math.max(2L * buffer.capacity(), wanted));
+            buffer = ByteBuffer.allocateDirect(grown).put(buffer.flip());
+        }
+        return buffer;
+    }
+
+    /** Registers the ticket for the frame that begins at {@code offset} in the buffer. */
+    void add(int offset, long reserved, Ticket ticket) {
+        if (count == tickets.length) {
+            tickets = Arrays.copyOf(tickets, 2 * count);
+            offsets = Arrays.copyOf(offsets, 2 * count);
+        }
+        tickets[count] = ticket;
+        offsets[count] = offset;
+        count++;
+        reservedBytes += reserved;
+    }
+
+    int count() {
+        return count;
+    }
+
+    Ticket ticket(int index) {
+        return tickets[index];
+    }
+
+    int offset(int index) {
+        return offsets[index];
+    }
+
+    /** The buffer, for the writer to fill in the batch frame and append. */
+    ByteBuffer buffer() {
+        return buffer;
+    }
+}

@@ -1,0 +1,283 @@
+package io.gramme.node.store.storage.log;
+
+import io.gramme.node.base.runtime.SerialExecutor;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage.Durability;
+import io.gramme.node.store.storage.Storage.Entry;
+import io.gramme.node.store.storage.Storage.Fsync;
+import io.gramme.node.store.storage.Storage.RefusalReason;
+import io.gramme.node.store.storage.Storage.WriteKind;
+import io.gramme.ring.Key;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One shard's side of the log. It encodes frames into its own buffer and submits the buffer to the writer.
+ *
+ * <p>While one batch is in flight, new frames accumulate in the next, which is submitted when the first commits or when
+ * it is full. A busy shard therefore needs one fsync and one round trip to the writer's thread for all writes that
+ * arrived during the previous fsync, and an idle shard adds no delay.
+ *
+ * <p>Confined to the shard's event loop.
+ */
+public final class ShardLog {
+    /** A second batch may be in flight only if it is full; a small one would delay later writes by an extra fsync. */
+    private static final int MOST_UNDER_WAY = 2;
+
+    private final LogSettings settings;
+    private final SerialExecutor loop;
+    private final LogWriter writer;
+    private final CRC32C crc = new CRC32C();
+    private final ArrayDeque<ShardBatch> spare = new ArrayDeque<>();
+    private ShardBatch filling = new ShardBatch();
+    private boolean handOverQueued;
+    private int underWay;
+    private long outstanding;
+    private long committedEnd;
+    private DiskSpaceState room = DiskSpaceState.UNKNOWN;
+    private boolean stopped;
+    private @Nullable Runnable closing;
+    private Runnable afterCommit = () -> {};
+    /** The batch whose tickets are being called. */
+    private @Nullable ShardBatch told;
+    /** The callbacks that wait for an fsync of the batch being filled. */
+    private List<Runnable> forcing = new ArrayList<>();
+
+    /** @param startPosition the log's end when it was opened */
+    public ShardLog(LogSettings settings, SerialExecutor loop, LogWriter writer, long startPosition) {
+        this.settings = settings;
+        this.loop = loop;
+        this.writer = writer;
+        this.committedEnd = startPosition;
+    }
+
+    /** Sets the task that runs after all tickets of a commit have been called. */
+    public void afterCommit(Runnable task) {
+        afterCommit = task;
+    }
+
+    /** The reason to reject a write of this size now, or {@code null} if the caller may {@link #reserve}. */
+    public @Nullable RefusalReason refusal(WriteKind kind, int payloadBytes) {
+        if (stopped || closing != null) {
+            return RefusalReason.STOPPED;
+        }
+        if (payloadBytes > settings.maxPayloadBytes()) {
+            return RefusalReason.TOO_LARGE;
+        }
+        if (!room.takes(kind)) {
+            return RefusalReason.DISK_FULL;
+        }
+        return outstanding > 0 && outstanding + reserved(payloadBytes) > settings.outstandingBytes()
+                ? RefusalReason.OVERLOADED
+                : null;
+    }
+
+    /** Reserves capacity for a payload. The caller must use it in an append or {@link #release} it. */
+    public void reserve(int payloadBytes) {
+        outstanding += reserved(payloadBytes);
+    }
+
+    public void release(int payloadBytes) {
+        outstanding -= reserved(payloadBytes);
+    }
+
+    private static long reserved(int payloadBytes) {
+        return (long) payloadBytes + FrameFormat.HEADER_BYTES + FrameFormat.MAX_OVERHEAD_BYTES;
+    }
+
+    /** The durability that a write has when its ticket is called. */
+    public Durability reachedBeforeAck() {
+        return settings.sync() == SyncMode.INTERVAL ? Durability.BUFFERED : Durability.DURABLE;
+    }
+
+    /** The bytes that are reserved or written but not yet committed. */
+    public long outstandingBytes() {
+        return outstanding;
+    }
+
+    /** Every frame of this shard before this position has been committed and its ticket called. */
+    public long committedEnd() {
+        return committedEnd;
+    }
+
+    /** The length of a record's frame, excluding the source position of a moved frame. */
+    public static int putFrameBytes(Key key, int recordBytes) {
+        return FrameFormat.HEADER_BYTES + FrameFormat.keyBytes(key) + FrameFormat.RECORD_HEADER_BYTES + recordBytes;
+    }
+
+    /** The length of a removal's frame. */
+    public static int removeFrameBytes(Key key) {
+        return FrameFormat.HEADER_BYTES + FrameFormat.keyBytes(key);
+    }
+
+    /** Appends a record and consumes the grant's reservation. */
+    public void put(long sequence, Space space, Key key, Entry entry, Grant grant) {
+        ByteBuffer buffer = filling.room(putFrameBytes(key, entry.payload().length));
+        int start = FrameFormat.begin(buffer, FrameType.PUT, sequence);
+        FrameFormat.putKey(buffer, space, key);
+        FrameFormat.putHeader(buffer, entry.header());
+        buffer.put(entry.payload());
+        finish(buffer, start, grant);
+    }
+
+    /** Appends a removal and consumes the grant's reservation. */
+    public void remove(long sequence, Space space, Key key, Grant grant) {
+        ByteBuffer buffer = filling.room(removeFrameBytes(key));
+        int start = FrameFormat.begin(buffer, FrameType.REMOVE, sequence);
+        FrameFormat.putKey(buffer, space, key);
+        finish(buffer, start, grant);
+    }
+
+    /** Appends compaction's copy of a frame, with its sequence number and source position. Consumes the reservation. */
+    public void move(Frame frame, Grant grant) {
+        boolean record = frame.type().hasRecord();
+        int bytes = record ? putFrameBytes(frame.key(), frame.recordView().remaining()) : removeFrameBytes(frame.key());
+        ByteBuffer buffer = filling.room(bytes + FrameFormat.SOURCE_BYTES);
+        FrameType type = record ? FrameType.MOVED_PUT : FrameType.MOVED_REMOVE;
+        int start = FrameFormat.begin(buffer, type, frame.sequence());
+        buffer.putLong(frame.position());
+        FrameFormat.putKey(buffer, frame.space(), frame.key());
+        if (record) {
+            FrameFormat.putHeader(buffer, frame.recordHeader());
+            buffer.put(frame.recordView());
+        }
+        finish(buffer, start, grant);
+    }
+
+    /** The reserved payload size for one append, and the ticket to call when it commits. */
+    public record Grant(int payloadBytes, Ticket ticket) {}
+
+    private void finish(ByteBuffer buffer, int start, Grant grant) {
+        FrameFormat.finish(buffer, start, crc);
+        filling.add(start, reserved(grant.payloadBytes()), grant.ticket());
+        if (isFull()) {
+            handOver();
+        } else if (!handOverQueued && underWay == 0) {
+            handOverQueued = true;
+            loop.execute(this::onTurnEnd);
+        }
+    }
+
+    private void onTurnEnd() {
+        handOverQueued = false;
+        handOver();
+    }
+
+    private boolean isFull() {
+        return filling.bytes() >= settings.batchBytes();
+    }
+
+    private void handOver() {
+        if (filling.isEmpty() || stopped || underWay >= (isFull() ? MOST_UNDER_WAY : 1)) {
+            return;
+        }
+        ShardBatch batch = filling;
+        underWay++;
+        ShardBatch next = spare.poll();
+        filling = next == null ? new ShardBatch() : next;
+        writer.submit(this, batch);
+        handOverForces();
+    }
+
+    /** Runs a task on the loop once all earlier appends are fsynced, regardless of the sync mode. */
+    public void force(Runnable onForced) {
+        forcing.add(onForced);
+        if (filling.isEmpty()) {
+            handOverForces();
+        } else {
+            handOver();
+        }
+    }
+
+    /** Requests a barrier for the waiting callbacks. The writer already has their frames, so it covers them. */
+    private void handOverForces() {
+        List<Runnable> waiting = forcing;
+        if (!waiting.isEmpty() && !stopped) {
+            forcing = new ArrayList<>();
+            writer.barrier(() -> loop.execute(() -> tellForced(waiting)));
+        }
+    }
+
+    private void tellForced(List<Runnable> waiting) {
+        if (!stopped) {
+            waiting.forEach(Runnable::run);
+        }
+    }
+
+    /** Called by the writer when a batch has been committed at {@code base}. */
+    void deliver(ShardBatch batch, long base, Durability durability) {
+        loop.execute(() -> onCommitted(batch, base, durability));
+    }
+
+    private void onCommitted(ShardBatch batch, long base, Durability durability) {
+        if (stopped) {
+            return;
+        }
+        underWay--;
+        handOver();
+        outstanding -= batch.reservedBytes();
+        told = batch;
+        for (int i = 0; i < batch.count(); i++) {
+            batch.ticket(i).onCommitted(base + batch.offset(i), durability);
+        }
+        told = null;
+        committedEnd = base + batch.bytes();
+        batch.clear();
+        spare.add(batch);
+        handOver();
+        afterCommit.run();
+        tellIfEmpty();
+    }
+
+    /** During a ticket's callback, the fsync of its commit; {@code null} if there was none. */
+    public @Nullable Fsync fsync() {
+        ShardBatch batch = told;
+        return batch == null || batch.forcedNanos == 0 ? null : new Fsync(batch.forcingNanos, batch.forcedNanos);
+    }
+
+    /**
+     * Advances the committed end to a new segment, so that an idle shard does not hold back the replay position. This
+     * is safe because all of the shard's batches in older segments were delivered before this call.
+     */
+    public void onSegment(int segment) {
+        committedEnd = Math.max(committedEnd, LogPosition.of(segment, 0));
+    }
+
+    /**
+     * Advances the committed end to another shard's, so that an idle shard does not hold back the replay position. This
+     * is safe if no batch is in flight, because later batches are appended after that position.
+     */
+    public void onOthersEnd(long position) {
+        if (underWay == 0) {
+            committedEnd = Math.max(committedEnd, position);
+        }
+    }
+
+    /** The disk's state at the last check. */
+    public DiskSpaceState room() {
+        return room;
+    }
+
+    /** The disk's state changed. */
+    public void onRoom(DiskSpaceState now) {
+        room = now;
+    }
+
+    /** Rejects further writes. {@code empty} runs on the loop once all appends are committed and acknowledged. */
+    public void close(Runnable empty) {
+        closing = empty;
+        tellIfEmpty();
+    }
+
+    private void tellIfEmpty() {
+        if (closing != null && underWay == 0 && filling.isEmpty()) {
+            closing.run();
+            closing = null;
+            stopped = true;
+        }
+    }
+}

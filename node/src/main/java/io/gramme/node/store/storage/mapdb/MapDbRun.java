@@ -1,0 +1,165 @@
+package io.gramme.node.store.storage.mapdb;
+
+import io.gramme.node.base.runtime.Files;
+import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.store.storage.IndexCursor;
+import io.gramme.node.store.storage.IndexDamage;
+import io.gramme.node.store.storage.IndexEntry;
+import io.gramme.node.store.storage.IndexLookup;
+import io.gramme.node.store.storage.IndexRun;
+import io.gramme.node.store.storage.RunRemovals;
+import java.io.IOException;
+import java.util.Iterator;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.mapdb.SortedTableMap;
+
+/** An open sorted run. A lookup checks the Bloom filter, then MapDB's table over verified pages. Not thread-safe. */
+final class MapDbRun implements IndexRun {
+    private final String name;
+    private final Files.ReadFile pagesFile;
+    private final SideFile side;
+    private final ReadVolume volume;
+    private final SortedTableMap<RunKey, IndexEntry> table;
+    private final RunKey wanted = new RunKey();
+    private final long bytes;
+    private boolean closed;
+
+    /** @param sideBytes the length of the side file */
+    MapDbRun(String name, Files.ReadFile pagesFile, long sideBytes, SideFile side) throws IOException {
+        this.name = name;
+        this.pagesFile = pagesFile;
+        this.side = side;
+        this.bytes = pagesFile.size() + sideBytes;
+        this.volume = new ReadVolume(name, pagesFile, side);
+        KeyColumn keys = new KeyColumn(side.firstKeys());
+        keys.opening(true);
+        this.table = SortedTableMap.open(volume, keys, new EntryColumn());
+        keys.opening(false);
+        volume.opened();
+    }
+
+    @Override
+    public String name() {
+        return name;
+    }
+
+    @Override
+    public long entries() {
+        return side.entries();
+    }
+
+    @Override
+    public long bytes() {
+        return bytes;
+    }
+
+    @Override
+    public RunRemovals removals() {
+        return side.removals();
+    }
+
+    @Override
+    public IndexLookup get(byte[] key) {
+        Invariants.check(!closed, "run %s is closed", name);
+        if (!side.filter().mayContain(key)) {
+            return IndexLookup.Missing.MISSING;
+        }
+        wanted.pointTo(key);
+        try {
+            IndexEntry entry = table.get(wanted);
+            ReadVolume.requireGiven();
+            return entry == null ? IndexLookup.Missing.MISSING : IndexLookup.of(entry);
+        } catch (PageDamaged found) {
+            return new IndexLookup.Damaged(found.damage());
+        } catch (InternalError notGiven) {
+            return new IndexLookup.Damaged(volume.onNotGiven());
+        } catch (RuntimeException strange) {
+            return new IndexLookup.Damaged(volume.damageBehind(strange));
+        }
+    }
+
+    @Override
+    public IndexCursor scan(byte[] from, byte @Nullable [] to) {
+        Invariants.check(!closed, "run %s is closed", name);
+        return new Cursor(from, to);
+    }
+
+    @Override
+    public int pages() {
+        return side.pages();
+    }
+
+    @Override
+    public @Nullable IndexDamage verify(int page) {
+        return volume.verify(page);
+    }
+
+    @Override
+    public void close() {
+        if (!closed) {
+            closed = true;
+            volume.close();
+            MapDbRuns.closeQuietly(pagesFile);
+        }
+    }
+
+    private final class Cursor implements IndexCursor {
+        private final RunKey from;
+        private final @Nullable RunKey to;
+        private @Nullable Iterator<Map.Entry<RunKey, IndexEntry>> entries;
+        private Map.@Nullable Entry<RunKey, IndexEntry> current;
+        private @Nullable IndexDamage damage;
+
+        Cursor(byte[] from, byte @Nullable [] to) {
+            this.from = new RunKey(from);
+            this.to = to == null ? null : new RunKey(to);
+        }
+
+        @Override
+        public Step next() {
+            Invariants.check(!closed, "run %s is closed", name);
+            if (damage != null) {
+                return Step.DAMAGED;
+            }
+            try {
+                if (entries == null) {
+                    entries = table.entryIterator(from, true, to, false);
+                }
+                boolean more = entries.hasNext();
+                current = more ? entries.next() : null;
+                ReadVolume.requireGiven();
+                return more ? Step.ENTRY : Step.END;
+            } catch (PageDamaged found) {
+                damage = found.damage();
+            } catch (InternalError notGiven) {
+                damage = volume.onNotGiven();
+            } catch (RuntimeException strange) {
+                damage = volume.damageBehind(strange);
+            }
+            return Step.DAMAGED;
+        }
+
+        @Override
+        public byte[] key() {
+            return Invariants.present(current, "the cursor is not at an entry")
+                    .getKey()
+                    .array();
+        }
+
+        @Override
+        public IndexEntry entry() {
+            return Invariants.present(current, "the cursor is not at an entry").getValue();
+        }
+
+        @Override
+        public IndexDamage damage() {
+            return Invariants.present(damage, "the cursor found no damage");
+        }
+
+        @Override
+        public void close() {
+            entries = null;
+        }
+    }
+}

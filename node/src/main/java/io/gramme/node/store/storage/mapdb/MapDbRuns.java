@@ -1,0 +1,105 @@
+package io.gramme.node.store.storage.mapdb;
+
+import io.gramme.node.base.runtime.Files;
+import io.gramme.node.store.storage.IndexRun;
+import io.gramme.node.store.storage.RunStore;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The sorted runs in one directory. Keeps no files open and is thread-safe. */
+public final class MapDbRuns implements RunStore {
+    private final Files files;
+    private final String directory;
+
+    /** @param directory an existing directory, relative to the node's data directory */
+    public MapDbRuns(Files files, String directory) {
+        this.files = files;
+        this.directory = directory;
+    }
+
+    @Override
+    public List<String> list() throws IOException {
+        TreeSet<String> names = new TreeSet<>();
+        for (String file : files.list(directory)) {
+            int dot = file.indexOf('.');
+            if (dot > 0) {
+                names.add(file.substring(0, dot));
+            }
+        }
+        return List.copyOf(names);
+    }
+
+    @Override
+    public IndexRun open(String name) {
+        Files.ReadFile pages = null;
+        try {
+            ByteBuffer side = read(path(name, RunFormat.SIDE_SUFFIX));
+            SideFile content = SideFile.decode(side);
+            pages = files.open(path(name, RunFormat.RUN_SUFFIX));
+            String trouble =
+                    content == null ? "the side file does not match its checksum" : troubleWith(pages, content);
+            if (content != null && trouble == null) {
+                return new MapDbRun(name, pages, side.capacity(), content);
+            }
+            closeQuietly(pages);
+            return new UnreadableRun(name, String.valueOf(trouble));
+        } catch (IOException failed) {
+            closeQuietly(pages);
+            return new UnreadableRun(name, String.valueOf(failed.getMessage()));
+        }
+    }
+
+    /** Reads a whole file instead of mapping it, because checksumming a mapped bad sector crashes the process. */
+    private ByteBuffer read(String path) throws IOException {
+        try (Files.ReadFile file = files.open(path)) {
+            ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
+            file.read(0, bytes);
+            return bytes.flip();
+        }
+    }
+
+    @Override
+    public Writer create(String name, long mostEntries) throws IOException {
+        return new MapDbRunWriter(files, directory + "/", name, mostEntries);
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        for (String suffix : List.of(RunFormat.RUN_SUFFIX, RunFormat.SIDE_SUFFIX)) {
+            for (String path : List.of(path(name, suffix), path(name, suffix + RunFormat.UNFINISHED_SUFFIX))) {
+                if (files.exists(path)) {
+                    files.delete(path);
+                }
+            }
+        }
+    }
+
+    @Override
+    public long freeBytes() throws IOException {
+        return files.space().freeBytes();
+    }
+
+    private String path(String name, String suffix) {
+        return directory + "/" + name + suffix;
+    }
+
+    private static @Nullable String troubleWith(Files.ReadFile pages, SideFile side) throws IOException {
+        long expected = (long) side.pages() << RunFormat.PAGE_SHIFT;
+        return pages.size() == expected ? null : pages.size() + " bytes instead of " + expected;
+    }
+
+    /** Ignores errors, because nothing is lost if closing a read-only or abandoned file fails. */
+    static void closeQuietly(@Nullable AutoCloseable file) {
+        if (file == null) {
+            return;
+        }
+        try {
+            file.close();
+        } catch (Exception ignored) {
+            // see above
+        }
+    }
+}

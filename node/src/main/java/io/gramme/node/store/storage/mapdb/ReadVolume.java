@@ -1,0 +1,161 @@
+package io.gramme.node.store.storage.mapdb;
+
+import io.gramme.node.base.runtime.Files;
+import io.gramme.node.store.storage.IndexDamage;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+import org.mapdb.DataInput2;
+
+/**
+ * The memory-mapped pages of a sorted run. Each page's checksum is verified on first access, before any of its content
+ * is used. One input object per mapping is reused, because MapDB finishes with one before it requests the next.
+ *
+ * <p>A mapped page can become unreadable through a bad sector or a truncated file. If a JVM intrinsic such as the
+ * checksum reads it, the JVM crashes, so checksums are computed on bytes read from the file. A plain read of the
+ * mapping returns arbitrary data, and the JVM throws an {@link InternalError} when the thread next returns from native
+ * code. Callers must therefore call {@link #requireGiven()} before they trust a result.
+ */
+final class ReadVolume extends RunVolume {
+    private static final int SLICE_SHIFT = 30;
+    private static final long SLICE_MASK = (1L << SLICE_SHIFT) - 1;
+
+    private final String name;
+    private final Files.ReadFile file;
+    private final SideFile side;
+    private final ByteBuffer[] slices;
+    private final DataInput2.ByteBuffer[] inputs;
+    private final boolean[] sound;
+    private boolean opening = true;
+    private int touched;
+
+    /** @param file contains exactly the pages that the side file lists */
+    ReadVolume(String name, Files.ReadFile file, SideFile side) throws IOException {
+        this.name = name;
+        this.file = file;
+        this.side = side;
+        long length = (long) side.pages() << RunFormat.PAGE_SHIFT;
+        int count = (int) ((length + SLICE_MASK) >>> SLICE_SHIFT);
+        slices = new ByteBuffer[count];
+        inputs = new DataInput2.ByteBuffer[count];
+        for (int i = 0; i < count; i++) {
+            long from = (long) i << SLICE_SHIFT;
+            slices[i] = file.map(from, Math.min(1L << SLICE_SHIFT, length - from))
+                    .slice()
+                    .order(ByteOrder.BIG_ENDIAN);
+            inputs[i] = new DataInput2.ByteBuffer(slices[i], 0);
+        }
+        sound = new boolean[side.pages()];
+    }
+
+    /** Enables page reads. Until this call, MapDB's reads are served from the side file. */
+    void opened() {
+        opening = false;
+    }
+
+    /** Verifies a page by reading it from the file, not the mapping. Returns {@code null} if it is intact. */
+    @Nullable
+    IndexDamage verify(int page) {
+        ByteBuffer bytes = ByteBuffer.allocate(RunFormat.PAGE_BYTES);
+        try {
+            int read = file.read((long) page << RunFormat.PAGE_SHIFT, bytes);
+            if (read == RunFormat.PAGE_BYTES && RunFormat.crc(bytes.flip()) == side.pageChecksums()[page]) {
+                return null;
+            }
+            return damageOf(page, "checksum");
+        } catch (IOException failed) {
+            return damageOf(page, String.valueOf(failed.getMessage()));
+        }
+    }
+
+    @Override
+    public long getLong(long offset) {
+        if (offset == RunFormat.ENTRIES_AT) {
+            return side.entries();
+        }
+        if (offset == RunFormat.LAST_PAGE_AT) {
+            return side.pages() - 1L;
+        }
+        if (offset == RunFormat.PAGE_BYTES_AT) {
+            return RunFormat.PAGE_BYTES;
+        }
+        throw new UnsupportedOperationException("no counter at " + offset);
+    }
+
+    @Override
+    public int getInt(long offset) {
+        if (opening) {
+            return 0;
+        }
+        touch(offset);
+        return slices[(int) (offset >>> SLICE_SHIFT)].getInt((int) (offset & SLICE_MASK));
+    }
+
+    @Override
+    public DataInput2 getDataInput(long offset, int size) {
+        if (opening) {
+            return nothing();
+        }
+        touch(offset);
+        DataInput2.ByteBuffer input = inputs[(int) (offset >>> SLICE_SHIFT)];
+        input.pos = (int) (offset & SLICE_MASK);
+        return input;
+    }
+
+    @Override
+    public long length() {
+        return (long) side.pages() << RunFormat.PAGE_SHIFT;
+    }
+
+    @Override
+    public boolean isReadOnly() {
+        return true;
+    }
+
+    private void touch(long offset) {
+        int page = (int) (offset >>> RunFormat.PAGE_SHIFT);
+        // An offset read from an unreadable page may be out of range, so check it before recording the page.
+        boolean known = sound[page];
+        touched = page;
+        if (!known) {
+            IndexDamage damage = verify(page);
+            if (damage != null) {
+                throw new PageDamaged(damage);
+            }
+            sound[page] = true;
+        }
+    }
+
+    /**
+     * Checks that all of this thread's reads of mapped pages so far have succeeded.
+     *
+     * @throws InternalError if one failed, in which case all results derived from those reads are invalid
+     */
+    static void requireGiven() {
+        // Any native method that is not an intrinsic would work; this one costs a few nanoseconds.
+        Thread.holdsLock(ReadVolume.class);
+    }
+
+    /** Handles a failed read of a verified page. Every page is verified again before its next use. */
+    IndexDamage onNotGiven() {
+        Arrays.fill(sound, false);
+        IndexDamage damage = verify(touched);
+        return damage == null ? damageOf(touched, "the disk could not read it") : damage;
+    }
+
+    /** Returns the damage if an unreadable page caused the exception, and otherwise rethrows the exception. */
+    IndexDamage damageBehind(RuntimeException thrown) {
+        try {
+            requireGiven();
+        } catch (InternalError notGiven) {
+            return onNotGiven();
+        }
+        throw thrown;
+    }
+
+    private IndexDamage damageOf(int page, String reason) {
+        return new IndexDamage(name, page, "index run " + name + ", page " + page + ": " + reason);
+    }
+}

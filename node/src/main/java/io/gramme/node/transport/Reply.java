@@ -1,4 +1,0 @@
-package io.gramme.node.transport;
-
-/** A handler's response to a request. */
-public non-sealed interface Reply extends Message, Outcome {}

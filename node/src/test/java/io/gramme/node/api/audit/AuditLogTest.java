@@ -1,0 +1,96 @@
+package io.gramme.node.api.audit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.base.runtime.SeededRandomness;
+import io.gramme.node.base.runtime.SerialExecutor;
+import io.gramme.node.base.runtime.sim.Crash;
+import io.gramme.node.base.runtime.sim.SimFiles;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Lines that stay. */
+class AuditLogTest {
+    private static final SerialExecutor AT_ONCE = Runnable::run;
+
+    private static List<String> all(AuditLog log) {
+        return newest(log, Integer.MAX_VALUE);
+    }
+
+    private static List<String> newest(AuditLog log, int most) {
+        List<String> read = new ArrayList<>();
+        log.read(line -> true, most, read::addAll);
+        return read;
+    }
+
+    @Test
+    void whatWasWrittenIsThereAfterACrashAndInTheNextProcess() {
+        for (long seed = 1; seed <= 200; seed++) {
+            SimFiles disk = SimFiles.empty();
+            SeededRandomness random = new SeededRandomness(seed);
+            List<String> written = new ArrayList<>();
+            for (int process = 0; process < 4; process++) {
+                AuditLog log = new AuditLog(disk, AT_ONCE, 64);
+                for (int i = random.nextInt(5); i > 0; i--) {
+                    String line = "line " + written.size() + " of process " + process;
+                    written.add(line);
+                    log.append(line);
+                }
+                assertThat(all(log)).as("seed %d", seed).isEqualTo(written);
+                disk = disk.crash(Crash.arbitrary(random));
+            }
+        }
+    }
+
+    @Test
+    void aLineThatWasCutOffIsNone() throws Exception {
+        SimFiles disk = SimFiles.empty();
+        new AuditLog(disk, AT_ONCE).append("whole");
+        disk.truncate("audit/0000000001.jsonl", 6);
+        disk.truncate("audit/0000000001.jsonl", 3);
+        AuditLog next = new AuditLog(disk, AT_ONCE);
+        next.append("after");
+        assertThat(all(next)).containsExactly("after");
+    }
+
+    @Test
+    void theNewestAreReadBackToTheFirstThatIsNotWanted() {
+        AuditLog log = new AuditLog(SimFiles.empty(), AT_ONCE, 8);
+        for (int i = 0; i < 10; i++) {
+            log.append("line " + i);
+        }
+        assertThat(newest(log, 3)).containsExactly("line 7", "line 8", "line 9");
+        List<String> read = new ArrayList<>();
+        log.read(line -> line.compareTo("line 6") >= 0, 100, read::addAll);
+        assertThat(read).containsExactly("line 6", "line 7", "line 8", "line 9");
+    }
+
+    @Test
+    void theOldestMakeRoom() {
+        SimFiles disk = SimFiles.empty();
+        AuditLog log = new AuditLog(disk, AT_ONCE, 100);
+        for (int i = 0; i < 1_000; i++) {
+            log.append("line " + i);
+        }
+        List<String> kept = all(log);
+        assertThat(kept).endsWith("line 998", "line 999").doesNotContain("line 0");
+        assertThat(kept.stream().mapToInt(line -> line.length() + 1).sum()).isBetween(1_400, 1_800);
+        for (int process = 0; process < 2 * AuditLog.MOST_FILES; process++) {
+            new AuditLog(disk, AT_ONCE).append("x");
+        }
+        assertThat(disk.list(AuditLog.DIRECTORY)).hasSize(AuditLog.MOST_FILES);
+    }
+
+    @Test
+    void afterAFullDiskItGoesOn() {
+        SimFiles disk = SimFiles.empty();
+        AuditLog log = new AuditLog(disk, AT_ONCE);
+        log.append("before");
+        disk.capacity(8);
+        log.append("lost");
+        disk.capacity(Long.MAX_VALUE);
+        log.append("after");
+        assertThat(all(log)).contains("before", "after");
+    }
+}

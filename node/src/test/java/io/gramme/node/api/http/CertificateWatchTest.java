@@ -1,0 +1,150 @@
+package io.gramme.node.api.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gramme.node.base.config.GrammeConfig.Tls;
+import io.gramme.node.base.config.GrammeConfig.TlsMode;
+import io.gramme.node.base.runtime.nio.SystemClock;
+import io.gramme.node.base.tls.TestAuthority;
+import io.gramme.node.base.tls.TestAuthority.Issued;
+import io.gramme.node.cluster.membership.ClusterEvents;
+import io.gramme.node.cluster.membership.Condition;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Files of certificates that change, or break, under a node that serves. */
+class CertificateWatchTest {
+    private static final long DAY_SECONDS = 86_400;
+    private static final TestAuthority CA = new TestAuthority("ca");
+
+    private final Map<String, String> files = new HashMap<>();
+    private final ClusterEvents events = new ClusterEvents(new SystemClock());
+    private final CertificateWatch watch = new CertificateWatch(
+            new Tls(TlsMode.ON, Optional.of("cert"), Optional.of("key"), Optional.empty()),
+            new HttpTls(TlsMode.ON),
+            new CertificateWatch.Ports(this::read, new SystemClock(), Runnable::run, events, this::onCondition));
+    private final Set<Condition> state = EnumSet.noneOf(Condition.class);
+
+    private void onCondition(Condition condition, boolean holds) {
+        if (holds) {
+            state.add(condition);
+        } else {
+            state.remove(condition);
+        }
+    }
+
+    private String read(String path) throws IOException {
+        String text = files.get(path);
+        if (text == null) {
+            throw new NoSuchFileException(path);
+        }
+        return text;
+    }
+
+    private void write(Issued issued) {
+        files.put("cert", issued.chain());
+        files.put("key", issued.key());
+    }
+
+    private long daysLeft() {
+        return Math.round((double) watch.secondsLeft() / DAY_SECONDS);
+    }
+
+    private List<String> news(boolean alarms) {
+        return events.since(0).stream()
+                .filter(event -> event.alarm() == alarms)
+                .map(ClusterEvents.Event::text)
+                .toList();
+    }
+
+    @Test
+    void takesUpARenewedCertificate() throws Exception {
+        write(CA.server(30, "a"));
+        watch.begin();
+        watch.look();
+        assertThat(daysLeft()).isEqualTo(30);
+        assertThat(events.since(0)).isEmpty();
+        write(CA.server(90, "a"));
+        watch.look();
+        assertThat(daysLeft()).isEqualTo(90);
+        assertThat(news(false)).singleElement().asString().startsWith("the certificate was renewed");
+        watch.look();
+        assertThat(events.since(0)).hasSize(1);
+        assertThat(state).isEmpty();
+    }
+
+    /** Whoever renews writes one file after the other: that is no news for anybody. */
+    @Test
+    void saysNothingWhileFilesAreBeingWritten() throws Exception {
+        write(CA.server(30, "a"));
+        watch.begin();
+        Issued next = CA.server(90, "a");
+        files.put("cert", next.chain().substring(0, 200));
+        watch.look();
+        files.put("cert", next.chain());
+        watch.look();
+        assertThat(daysLeft()).isEqualTo(30);
+        files.put("key", next.key());
+        watch.look();
+        assertThat(daysLeft()).isEqualTo(90);
+        assertThat(news(true)).isEmpty();
+        assertThat(state).isEmpty();
+    }
+
+    @Test
+    void keepsTheOldOneAndSaysSoUntilTheFilesAreMended() throws Exception {
+        Issued first = CA.server(30, "a");
+        write(first);
+        watch.begin();
+        files.remove("key");
+        watch.look();
+        watch.look();
+        watch.look();
+        assertThat(state).containsExactly(Condition.CERTIFICATE_FILES);
+        assertThat(daysLeft()).isEqualTo(30);
+        assertThat(news(true)).singleElement().asString().contains("tls.key").contains("key does not exist");
+        files.put("key", first.key());
+        watch.look();
+        assertThat(state).isEmpty();
+        assertThat(news(false)).singleElement().asString().startsWith("resolved: ");
+    }
+
+    @Test
+    void anEndedCertificateDoesNotReplaceAGoodOne() throws Exception {
+        write(CA.server(30, "a"));
+        watch.begin();
+        write(CA.server(-2, "a"));
+        watch.look();
+        watch.look();
+        assertThat(daysLeft()).isEqualTo(30);
+        assertThat(news(true)).singleElement().asString().contains("tls.cert expired at");
+    }
+
+    @Test
+    void saysTwoWeeksBeforeThatItEnds() throws Exception {
+        write(CA.server(13, "a"));
+        watch.begin();
+        watch.look();
+        watch.look();
+        assertThat(state).containsExactly(Condition.CERTIFICATE_ENDS);
+        assertThat(news(true)).singleElement().asString().contains("expires at");
+        write(CA.server(15, "a"));
+        watch.look();
+        assertThat(state).isEmpty();
+    }
+
+    @Test
+    void doesNotBeginWithoutACertificate() {
+        write(CA.server(30, "a"));
+        files.put("key", CA.server(30, "a").key());
+        assertThatThrownBy(watch::begin).isInstanceOf(IOException.class).hasMessageContaining("does not belong");
+    }
+}

@@ -1,0 +1,177 @@
+package io.gramme.node.api.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** One connection to a node that sends what it is told, byte by byte, and reads answers. */
+public final class RawHttp implements AutoCloseable {
+    private static final ObjectMapper MAPPER = new ObjectMapper();
+    private static final int PATIENCE_MILLIS = 10_000;
+
+    private final Socket socket;
+    private final InputStream in;
+
+    RawHttp(int port) throws IOException {
+        socket = new Socket();
+        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), PATIENCE_MILLIS);
+        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.setTcpNoDelay(true);
+        in = new BufferedInputStream(socket.getInputStream());
+    }
+
+    /** An answer; header names are lower case. */
+    public record Answer(int status, Map<String, String> headers, byte[] body) {
+        public String text() {
+            return new String(body, StandardCharsets.UTF_8);
+        }
+
+        public JsonNode json() {
+            try {
+                return MAPPER.readTree(body);
+            } catch (IOException notJson) {
+                throw new AssertionError(status + " " + text(), notJson);
+            }
+        }
+
+        @Nullable
+        public String header(String name) {
+            return headers.get(name.toLowerCase(Locale.ROOT));
+        }
+
+        /** The name of the problem, without its base. */
+        public String problem() {
+            String type = json().path("type").asText();
+            return type.substring(type.lastIndexOf('/') + 1);
+        }
+    }
+
+    /** One request on a connection of its own. */
+    public static Answer once(int port, String method, String target, Map<String, String> headers, byte[] body)
+            throws IOException {
+        try (RawHttp http = new RawHttp(port)) {
+            return http.request(method, target, headers, body);
+        }
+    }
+
+    public static Answer get(int port, String target) throws IOException {
+        return once(port, "GET", target, Map.of(), new byte[0]);
+    }
+
+    public static Answer send(int port, String method, String target, String body) throws IOException {
+        return once(port, method, target, Map.of(), body.getBytes(StandardCharsets.UTF_8));
+    }
+
+    Answer request(String method, String target, Map<String, String> headers, byte[] body) throws IOException {
+        StringBuilder head = new StringBuilder(method + " " + target + " HTTP/1.1\r\nHost: localhost\r\n");
+        headers.forEach(
+                (name, value) -> head.append(name).append(": ").append(value).append("\r\n"));
+        if (body.length > 0 || method.equals("PUT") || method.equals("POST")) {
+            head.append("Content-Length: ").append(body.length).append("\r\n");
+        }
+        write(head.append("\r\n").toString().getBytes(StandardCharsets.ISO_8859_1));
+        write(body);
+        return read(method.equals("HEAD"));
+    }
+
+    void write(byte[] bytes) throws IOException {
+        socket.getOutputStream().write(bytes);
+        socket.getOutputStream().flush();
+    }
+
+    /** Says that nothing more will be sent. */
+    void endOfRequests() throws IOException {
+        socket.shutdownOutput();
+    }
+
+    Answer read(boolean head) throws IOException {
+        String status = line();
+        if (status.startsWith("HTTP/1.1 100")) {
+            line();
+            status = line();
+        }
+        if (!status.matches("HTTP/1\\.[01] \\d{3}.*")) {
+            throw new IOException("no status line: " + status);
+        }
+        int code = Integer.parseInt(status.substring(9, 12));
+        Map<String, String> headers = new LinkedHashMap<>();
+        for (String line = line(); !line.isEmpty(); line = line()) {
+            int colon = line.indexOf(':');
+            headers.put(
+                    line.substring(0, colon).toLowerCase(Locale.ROOT),
+                    line.substring(colon + 1).strip());
+        }
+        byte[] body = head || code == 204 || code == 304 ? new byte[0] : body(headers);
+        return new Answer(code, headers, body);
+    }
+
+    private byte[] body(Map<String, String> headers) throws IOException {
+        if (headers.containsKey("content-length")) {
+            return exactly(Integer.parseInt(headers.get("content-length")));
+        }
+        if (!"chunked".equals(headers.get("transfer-encoding"))) {
+            return in.readAllBytes();
+        }
+        ByteArrayOutputStream whole = new ByteArrayOutputStream();
+        for (int size = Integer.parseInt(line(), 16); size > 0; size = Integer.parseInt(line(), 16)) {
+            whole.write(exactly(size));
+            line();
+        }
+        for (String trailer = line(); !trailer.isEmpty(); trailer = line()) {
+            headers.put(
+                    trailer.substring(0, trailer.indexOf(':')).toLowerCase(Locale.ROOT),
+                    trailer.substring(trailer.indexOf(':') + 1).strip());
+        }
+        return whole.toByteArray();
+    }
+
+    private byte[] exactly(int length) throws IOException {
+        byte[] bytes = in.readNBytes(length);
+        if (bytes.length < length) {
+            throw new EOFException("the body ended after " + bytes.length + " of " + length + " bytes");
+        }
+        return bytes;
+    }
+
+    private String line() throws IOException {
+        ByteArrayOutputStream line = new ByteArrayOutputStream();
+        for (int c = in.read(); c != '\n'; c = in.read()) {
+            if (c < 0) {
+                throw new EOFException("the connection ended without an answer, after: " + line);
+            }
+            if (c != '\r') {
+                line.write(c);
+            }
+        }
+        return line.toString(StandardCharsets.ISO_8859_1);
+    }
+
+    /** Whether the other side says that the body may come. */
+    boolean isWaitedFor() throws IOException {
+        boolean go = line().startsWith("HTTP/1.1 100");
+        line();
+        return go;
+    }
+
+    /** Whether the other side has closed. */
+    boolean isClosed() throws IOException {
+        return in.read() < 0;
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+}

@@ -1,0 +1,115 @@
+package io.gramme.node.api.http.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.ClusterView.PeerView;
+import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.node.cluster.membership.Condition;
+import io.gramme.node.cluster.membership.Liveness;
+import io.gramme.node.cluster.membership.PeerProblem;
+import io.gramme.ring.Addresses;
+import io.gramme.ring.ClusterId;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.NodeId;
+import io.gramme.ring.Ring;
+import io.gramme.ring.RingShape;
+import io.gramme.ring.change.Change;
+import io.gramme.ring.change.InitialRing;
+import io.gramme.ring.plan.JoiningNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class HealthWatchTest {
+    private static final PeerView DEAD = new PeerView(Liveness.DEAD, false);
+    private static final PeerView ALIVE = new PeerView(Liveness.ALIVE, true);
+
+    private final List<ClusterViews.Listener> listeners = new ArrayList<>();
+    private long now = 1_000;
+
+    private final Clock clock = new Clock() {
+        @Override
+        public long monotonicNanos() {
+            return now * 1_000_000;
+        }
+
+        @Override
+        public long wallMillis() {
+            return now;
+        }
+    };
+
+    private final ClusterViews views = new ClusterViews() {
+        @Override
+        public ClusterView current() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void onChange(Listener listener) {
+            listeners.add(listener);
+        }
+
+        @Override
+        public void wantRing(Epoch epoch, NodeId from) {}
+
+        @Override
+        public void peerOutcome(NodeId peer, boolean arrived) {}
+    };
+
+    private final Ring ring = founded();
+
+    private static Ring founded() {
+        List<JoiningNode> initialMembers = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            String at = "127.0.0.1:" + (7070 + i);
+            initialMembers.add(new JoiningNode(new NodeId(0, i), "n" + (i + 1), "z", 1, new Addresses(at, at, at)));
+        }
+        return ((Change.Changed) InitialRing.found(RingShape.of(new ClusterId(1, 1), 16, 3), initialMembers)).next();
+    }
+
+    private ClusterView view(PeerView second, PeerView third) {
+        return new ClusterView(ring, new NodeId(0, 0), Map.of(1, second, 2, third), true);
+    }
+
+    @Test
+    void tellsSinceWhenHoweverLateSomebodyAsks() {
+        HealthWatch watch = new HealthWatch(views, List::of, clock);
+        listeners.get(0).onView(view(ALIVE, ALIVE), view(DEAD, ALIVE));
+        now = 5_000;
+        ClusterView later = view(DEAD, DEAD);
+        List<HealthReason> reasons = watch.look(later, ring).reasons();
+
+        assertThat(reasons).extracting(HealthReason::reason).containsExactly("dead", "dead");
+        assertThat(reasons).extracting(watch::since).containsExactly(1_000L, 5_000L);
+
+        listeners.get(0).onView(later, view(ALIVE, DEAD));
+        now = 9_000;
+        assertThat(watch.look(later, ring).reasons())
+                .extracting(watch::since)
+                .as("dead once more, and not since the first time")
+                .containsExactly(9_000L, 5_000L);
+    }
+
+    @Test
+    void everyDegradedStateNamesItsCauseAndWhatHelps() {
+        for (Liveness liveness : List.of(Liveness.DEAD, Liveness.LEFT, Liveness.UNKNOWN)) {
+            ClusterHealth health = ClusterHealth.of(view(new PeerView(liveness, false), ALIVE), ring, List.of());
+            assertThat(health.degraded()).isPositive();
+            assertThat(health.reasons()).as("%s", liveness).hasSize(1);
+        }
+        PeerView all = new PeerView(Liveness.ALIVE, true, Set.of(Condition.values()), Set.of(PeerProblem.values()));
+        List<HealthReason> reasons =
+                ClusterHealth.of(view(all, DEAD), ring, List.of("n9")).reasons();
+        // Not what somebody ordered, and a node without a seat is no member.
+        assertThat(reasons).hasSize(Condition.values().length - 3 + PeerProblem.values().length + 2);
+        assertThat(reasons).allSatisfy(reason -> {
+            assertThat(reason.text()).startsWith(reason.member() + " ");
+            assertThat(reason.next()).isNotBlank();
+        });
+    }
+}

@@ -1,0 +1,71 @@
+package io.gramme.node.api.http.audit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.constructor.SafeConstructor;
+
+class AuditActionsTest {
+    private static String words(String method, String pattern, String path, String body) {
+        return AuditActions.of(method, pattern, path, null, body.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void areThoseOfTheTool() {
+        assertThat(words("POST", "/v1/admin/plan/join", "/v1/admin/plan/join", "{\"node\": \"n4\"}"))
+                .isEqualTo("plan join n4");
+        assertThat(words("POST", "/v1/admin/recover", "/v1/admin/recover", "{\"lost\": [\"n1\", \"n2\"]}"))
+                .isEqualTo("cluster recover without n1,n2");
+        assertThat(words("DELETE", "/v1/admin/tokens/", "/v1/admin/tokens/shop", ""))
+                .isEqualTo("token revoke shop");
+        assertThat(words("PATCH", "/v1/buckets/", "/v1/buckets/caf%C3%A9", "{\"r\":1,\"siblings\":\"lww\"}"))
+                .isEqualTo("bucket set café r=1 siblings=lww");
+        assertThat(words("POST", "/v1/admin/drain", "/v1/admin/drain", "no json"))
+                .isEqualTo("node drain");
+    }
+
+    /** What nobody has words for may have secrets in its body. */
+    @Test
+    void anUnknownRouteIsToldWithoutItsBody() {
+        assertThat(words("POST", "/v1/new", "/v1/new", "{\"secret\":\"x\"}")).isEqualTo("POST /v1/new");
+    }
+
+    /** Somebody may think that a token can be chosen. */
+    @Test
+    void aTokenIsToldByItsOwnFieldsAlone() {
+        String body = "{\"name\":\"shop\",\"allow\":[\"read\",\"write\"],\"token\":\"x\",\"requests\":\"5/s\"}";
+        assertThat(words("POST", "/v1/admin/tokens", "/v1/admin/tokens", body))
+                .isEqualTo("token create shop allow=read,write requests=5/s");
+    }
+
+    /** Every route that may change something other than values, as openapi.yaml has them. */
+    @Test
+    void noChangingRouteIsWithoutWords() throws IOException {
+        Path file = Path.of("src/main/resources/io/gramme/node/api/http/openapi.yaml");
+        Map<String, Object> document = new Yaml(new SafeConstructor(new LoaderOptions())).load(Files.readString(file));
+        List<String> silent = new ArrayList<>();
+        ((Map<?, ?>) Objects.requireNonNull(document.get("paths"))).forEach((path, methods) -> {
+            String pattern = path.toString().replaceFirst("\\{.*", "");
+            for (Object method : ((Map<?, ?>) methods).keySet()) {
+                String name = method.toString().toUpperCase(java.util.Locale.ROOT);
+                boolean values = pattern.startsWith("/v1/kv/") || pattern.equals("/v1/batch");
+                if (List.of("PUT", "POST", "PATCH", "DELETE").contains(name)
+                        && !values
+                        && !AuditActions.knows(name, pattern)) {
+                    silent.add(name + " " + pattern);
+                }
+            }
+        });
+        assertThat(silent).isEmpty();
+    }
+}

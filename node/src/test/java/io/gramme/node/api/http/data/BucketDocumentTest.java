@@ -1,0 +1,62 @@
+package io.gramme.node.api.http.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.cluster.buckets.BucketSettings.Siblings;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class BucketDocumentTest {
+    private static final BucketSettings WANTED =
+            new BucketSettings(2, null, null, null, true, Siblings.LWW, 5_400_000L, false, 65_536);
+
+    private static BucketDocument applied(String json) throws IOException {
+        return BucketDocument.apply(BucketSettings.NONE, new ObjectMapper().readTree(json), 3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'r':2,'sloppy':true,'siblings':'lww','ttl':'90m','requireContext':false,'maxValueBytes':65536}",
+                "{'r':'2','sloppy':'Yes','siblings':'LWW','ttl':'1.5 h','requireContext':'no','maxValueBytes':'64KB'}"
+            })
+    void settingsAreTakenAsPeopleWriteThem(String json) throws IOException {
+        assertThat(applied(json.replace('\'', '"'))).isEqualTo(new BucketDocument(WANTED, null));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{'availability':'99.95%','latency':'50ms'}", "{'availability':99.95,'latency':'0.05 s'}"})
+    void objectivesAreShownAsTheyAreTaken(String json) throws IOException {
+        BucketSettings taken = applied(json.replace('\'', '"')).settings();
+        ObjectNode shown = new ObjectMapper().createObjectNode();
+        BucketDocument.write(shown, taken);
+        assertThat(shown.path("availability").asText()).isEqualTo("99.95%");
+        assertThat(shown.path("latency").asText()).isEqualTo("50ms");
+        assertThat(BucketDocument.apply(BucketSettings.NONE, shown, 3).settings())
+                .isEqualTo(taken);
+        assertThat(taken.hasObjective()).isTrue();
+    }
+
+    @Test
+    void anObjectiveThatNoneCanKeepOrMissIsNone() throws IOException {
+        assertThat(applied("{\"availability\":\"100%\"}").problem())
+                .isEqualTo("availability is \"100%\", expected a percentage from 95% to 99.999%");
+        assertThat(applied("{\"availability\":0.999}").problem()).contains("from 95%");
+        assertThat(applied("{\"latency\":\"50\"}").problem()).contains("a duration from 1ms to 1m");
+    }
+
+    @Test
+    void whatIsNoneIsNamed() throws IOException {
+        assertThat(applied("{\"r\":4}").problem()).isEqualTo("r is 4, expected a whole number from 1 to 3");
+        assertThat(applied("{\"r\":\"two\"}").problem()).contains("r is \"two\"");
+        assertThat(applied("{\"r\":1.5}").problem()).contains("r is 1.5");
+        assertThat(applied("{\"sloppy\":\"maybe\"}").problem()).contains("expected true or false");
+        assertThat(applied("{\"sloppy\":7}").problem()).contains("expected true or false");
+        assertThat(applied("{\"ttl\":\"5\"}").problem()).contains("a duration with a unit");
+    }
+}

@@ -1,0 +1,63 @@
+package io.gramme.node.api.http.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class NegotiationTest {
+    private static final List<String> OFFERED = List.of("application/json", "application/x-ndjson");
+
+    private static String best(String accept) {
+        return Negotiation.best(accept, OFFERED);
+    }
+
+    @Test
+    void withoutAWishTheFirstIsSent() {
+        assertThat(best(null)).isEqualTo("application/json");
+        assertThat(best("*/*")).isEqualTo("application/json");
+        assertThat(best("application/*")).isEqualTo("application/json");
+    }
+
+    @Test
+    void weightsDecideAndTheMostSpecificRangeCounts() {
+        assertThat(best("application/x-ndjson")).isEqualTo("application/x-ndjson");
+        assertThat(best("application/json;q=0.5, application/x-ndjson")).isEqualTo("application/x-ndjson");
+        assertThat(best("*/*, application/json;q=0")).isEqualTo("application/x-ndjson");
+        assertThat(best("APPLICATION/JSON; q=1.0; a=b")).isEqualTo("application/json");
+    }
+
+    @Test
+    void whatIsNotOfferedOrWeighsNothingIsNotSent() {
+        assertThat(best("text/html")).isNull();
+        assertThat(best("*/*;q=0")).isNull();
+        assertThat(best("application/json;q=many")).isNull();
+        assertThat(best(",;,")).isNull();
+    }
+
+    @Test
+    void aValueComesAsItIsUnlessTheDocumentIsLikedBetter() {
+        String document = "application/vnd.gramme.siblings+json";
+        assertThat(Negotiation.ofValue(null, "text/plain")).isEqualTo(ValueResponses.Accepted.ANY);
+        assertThat(Negotiation.ofValue("Text/Plain", "text/plain;charset=utf-8"))
+                .isEqualTo(ValueResponses.Accepted.ANY);
+        assertThat(Negotiation.ofValue("application/octet-stream", "")).isEqualTo(ValueResponses.Accepted.ANY);
+        assertThat(Negotiation.ofValue(document + ", */*", "text/plain")).isEqualTo(ValueResponses.Accepted.ANY);
+        assertThat(Negotiation.ofValue(document, "text/plain")).isEqualTo(ValueResponses.Accepted.DOCUMENT);
+        assertThat(Negotiation.ofValue(document + ", text/plain;q=0.5", "text/plain"))
+                .isEqualTo(ValueResponses.Accepted.DOCUMENT);
+        assertThat(Negotiation.ofValue("text/plain;q=0.000, */*", "text/plain"))
+                .as("the value's own type is refused, any other taken")
+                .isEqualTo(ValueResponses.Accepted.DOCUMENT);
+        assertThat(Negotiation.ofValue("image/png", "text/plain")).isEqualTo(ValueResponses.Accepted.NONE);
+    }
+
+    @Test
+    void theTypeOfFailuresSaysNothingOfValues() {
+        assertThat(Negotiation.ofValue("application/problem+json", "text/plain"))
+                .isEqualTo(ValueResponses.Accepted.ANY);
+        assertThat(Negotiation.ofValue("application/problem+json, image/png", "text/plain"))
+                .isEqualTo(ValueResponses.Accepted.NONE);
+        assertThat(best("application/problem+json")).isEqualTo("application/json");
+    }
+}

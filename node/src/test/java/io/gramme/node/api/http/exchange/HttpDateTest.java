@@ -1,0 +1,34 @@
+package io.gramme.node.api.http.exchange;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+class HttpDateTest {
+    private static final DateTimeFormatter WHOLE = DateTimeFormatter.ofPattern(
+                    "EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
+            .withZone(ZoneOffset.UTC);
+
+    private final HttpDate dates = new HttpDate();
+
+    @Test
+    void saysTheExampleOfTheRfc() {
+        assertThat(dates.text(784_111_777_999L)).isEqualTo("Sun, 06 Nov 1994 08:49:37 GMT");
+    }
+
+    @Test
+    void saysWhatTheFormatterSays() {
+        SplittableRandom random = new SplittableRandom(1);
+        long near = 1_700_000_000_000L;
+        for (int i = 0; i < 10_000; i++) {
+            // Mostly around one midnight, now and then anywhere, before 1970 too.
+            long millis = i % 10 == 0 ? random.nextLong(-near, 2 * near) : near + random.nextLong(200_000_000);
+            assertThat(dates.text(millis)).isEqualTo(WHOLE.format(Instant.ofEpochMilli(millis)));
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package io.gramme.node.api.http.exchange;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.Phases.ReplicaAction;
+import org.junit.jupiter.api.Test;
+
+class ServerTimingTest {
+    private static final long MILLI = 1_000_000;
+
+    @Test
+    void namesEachPhaseAndReplica() {
+        Phases phases = new Phases(0, MILLI);
+        phases.begun(3 * MILLI);
+        phases.ask(ReplicaAction.WRITE, "n1", 3 * MILLI).answered(5 * MILLI);
+        phases.ask(ReplicaAction.WRITE, "n\"2\"", 3 * MILLI).failed(4 * MILLI, "unreachable");
+        phases.ask(ReplicaAction.WRITE_HINT, "n3", 4 * MILLI);
+        phases.reached(6 * MILLI);
+        assertThat(ServerTiming.of(0, phases, 7 * MILLI + 1_000))
+                .isEqualTo("receive;dur=1.000, queue;dur=2.000, replicas;dur=3.000, write;desc=\"n1\";dur=2.000, "
+                        + "write;desc=\"n\\\"2\\\": unreachable\";dur=1.000, "
+                        + "write-hint;desc=\"n3: no answer yet\";dur=2.000, answer;dur=1.001, total;dur=7.001");
+    }
+
+    @Test
+    void hasTheWholeTimeWhereNoReplicaWasAsked() {
+        assertThat(ServerTiming.of(0, null, MILLI)).isEqualTo("total;dur=1.000");
+    }
+}

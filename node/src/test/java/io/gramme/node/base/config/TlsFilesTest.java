@@ -1,0 +1,193 @@
+package io.gramme.node.base.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.base.config.ConfigResult.Loaded;
+import io.gramme.node.base.config.ConfigResult.Rejected;
+import io.gramme.node.base.tls.Credentials;
+import io.gramme.node.base.tls.TestAuthority;
+import io.gramme.node.base.tls.TestAuthority.Issued;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
+import java.security.KeyPair;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
+import org.bouncycastle.asn1.sec.ECPrivateKey;
+import org.bouncycastle.asn1.sec.SECObjectIdentifiers;
+import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
+import org.bouncycastle.openssl.jcajce.JceOpenSSLPKCS8EncryptorBuilder;
+import org.bouncycastle.util.io.pem.PemObject;
+import org.junit.jupiter.api.Test;
+
+/** What a node says of the certificates and keys that people give it. */
+class TlsFilesTest {
+    private static final TestAuthority CA = new TestAuthority("ca");
+    private static final Issued NODE = CA.server("kv1.example.org", "127.0.0.1", "::1");
+
+    private final Map<String, String> files = new HashMap<>();
+    private final Map<String, String> flags = new HashMap<>(Map.of("tls.cert", "node.pem", "tls.key", "node.key"));
+
+    private ConfigResult load() {
+        return ConfigLoader.load(new ConfigSources(
+                Optional.empty(),
+                Map.of(),
+                flags,
+                path -> {
+                    if (!files.containsKey(path)) {
+                        throw new NoSuchFileException(path);
+                    }
+                    if (files.get(path).startsWith("\0")) {
+                        throw new IOException("line 1 is not valid UTF-8; save the text as UTF-8");
+                    }
+                    return files.get(path);
+                },
+                Optional.of(Instant.now())));
+    }
+
+    private List<String> warnings(String certificate, String key) {
+        files.putAll(Map.of("node.pem", certificate, "node.key", key));
+        ConfigResult result = load();
+        assertThat(result).isInstanceOf(Loaded.class);
+        return ((Loaded) result).warnings();
+    }
+
+    private String fault(String certificate, String key) {
+        files.putAll(Map.of("node.pem", certificate, "node.key", key));
+        return fault();
+    }
+
+    private String fault() {
+        ConfigResult result = load();
+        assertThat(result).isInstanceOf(Rejected.class);
+        return Fault.message(((Rejected) result).faults());
+    }
+
+    @Test
+    void takesKeysAsToolsWriteThem() throws Exception {
+        assertThat(warnings(NODE.chain(), NODE.key())).isEmpty();
+        for (String algorithm : List.of("EC", "RSA")) {
+            KeyPair keys = TestAuthority.keys(algorithm);
+            Issued issued = CA.server(keys, "127.0.0.1");
+            String older = algorithm.equals("RSA") ? TestAuthority.pem(keys.getPrivate()) : sec1(keys);
+            assertThat(older).contains(algorithm + " PRIVATE KEY");
+            assertThat(issued.key()).contains("BEGIN PRIVATE KEY");
+            assertThat(warnings("Bag Attributes\n" + issued.chain().replace("\n", "\r\n"), older))
+                    .isEmpty();
+            assertThat(warnings(issued.chain(), issued.key())).isEmpty();
+        }
+    }
+
+    /** As {@code openssl ecparam -genkey} writes it, after the parameters. */
+    private static String sec1(KeyPair keys) throws IOException {
+        ECPrivateKey key = new ECPrivateKey(
+                256,
+                ((java.security.interfaces.ECPrivateKey) keys.getPrivate()).getS(),
+                SECObjectIdentifiers.secp256r1);
+        return TestAuthority.pem(
+                new PemObject("EC PARAMETERS", SECObjectIdentifiers.secp256r1.getEncoded()),
+                new PemObject("EC PRIVATE KEY", key.getEncoded()));
+    }
+
+    @Test
+    void takesCertificateAndKeyInOneFile() {
+        flags.remove("tls.key");
+        files.put("node.pem", NODE.key() + NODE.chain());
+        assertThat(load()).isInstanceOf(Loaded.class);
+        files.put("node.pem", NODE.chain());
+        assertThat(fault()).contains("tls.cert").contains("contains no private key; specify the key file in tls.key");
+    }
+
+    @Test
+    void namesWhatIsWrong() throws Exception {
+        assertThat(fault())
+                .contains("tls.cert = \"node.pem\" (flag --tls.cert): cannot be read: node.pem does not exist")
+                .contains("tls.key = \"node.key\" (flag --tls.key): cannot be read: node.key does not exist");
+        assertThat(fault(NODE.chain(), CA.server("127.0.0.1").key())).contains("does not belong to the private key");
+        assertThat(fault("\0DER", NODE.key())).contains("tls.cert").contains("openssl x509 -inform der");
+        assertThat(fault(NODE.chain(), "hello")).contains("tls.key").contains("openssl pkey -inform der");
+        assertThat(fault(NODE.chain(), NODE.chain())).contains("contains no private key, only CERTIFICATE");
+        assertThat(fault(NODE.key(), NODE.key())).contains("contains no certificate, only PRIVATE KEY");
+        String half = NODE.chain().substring(0, 300);
+        assertThat(fault(half, NODE.key())).contains("tls.cert").contains("truncated or still being written");
+        String encrypted = TestAuthority.pem(new JcaPKCS8Generator(
+                NODE.keys().getPrivate(),
+                new JceOpenSSLPKCS8EncryptorBuilder(PKCSObjectIdentifiers.pbeWithSHAAnd3_KeyTripleDES_CBC)
+                        .setPassword("secret".toCharArray())
+                        .build()));
+        assertThat(fault(NODE.chain(), encrypted)).contains("is encrypted").contains("openssl pkey");
+        Issued client = CA.client("app", 30);
+        assertThat(fault(client.chain(), client.key())).contains("is a client certificate (CN=app)");
+        files.putAll(Map.of("node.pem", NODE.chain(), "node.key", NODE.key(), "ca.pem", ""));
+        flags.put("tls.clientCa", "ca.pem");
+        assertThat(fault()).contains("tls.clientCa").contains("is empty");
+    }
+
+    @Test
+    void namesAChainInTheWrongOrder() {
+        Issued deep = CA.below("second").below("third").server("127.0.0.1");
+        assertThat(warnings(deep.chain(), deep.key())).isEmpty();
+        String own = TestAuthority.pem(deep.certificate());
+        String third = TestAuthority.pem(deep.issuers().get(0));
+        String second = TestAuthority.pem(deep.issuers().get(1));
+        assertThat(fault(third + own, deep.key())).contains("wrong order").contains("number 2");
+        assertThat(fault(own + second + third, deep.key()))
+                .contains("wrong order")
+                .contains("CN=third");
+    }
+
+    @Test
+    void warnsOfWhatClientsRefuse() {
+        flags.put("listen.advertise", "kv1.example.org");
+        assertThat(warnings(NODE.chain(), NODE.key())).isEmpty();
+        flags.put("listen.advertise", "KV2.example.org");
+        assertThat(warnings(NODE.chain(), NODE.key()))
+                .singleElement()
+                .asString()
+                .contains("not valid for KV2.example.org")
+                .contains("kv1.example.org, 127.0.0.1");
+        Issued all = CA.server("*.example.org");
+        assertThat(warnings(all.chain(), all.key())).isEmpty();
+        flags.remove("listen.advertise");
+        Issued ended = CA.server(-1, "127.0.0.1");
+        assertThat(warnings(ended.chain(), ended.key()))
+                .singleElement()
+                .asString()
+                .contains("tls.cert expired at");
+        Issued ending = CA.server(3, "127.0.0.1");
+        assertThat(warnings(ending.chain(), ending.key()))
+                .singleElement()
+                .asString()
+                .contains("tls.cert expires at");
+    }
+
+    /** Authorities that issue for days or hours renew when a third of the time is left. */
+    @Test
+    void aShortCertificateEndsSoonWhenAQuarterOfItsTimeIsLeft() {
+        Issued ofTwoDays = CA.server(-38, "127.0.0.1");
+        Credentials credentials = new Credentials(
+                List.of(ofTwoDays.certificate()), ofTwoDays.keys().getPrivate());
+        Instant ending = new TlsFiles(credentials, List.of()).ending();
+        assertThat(credentials.end().getEpochSecond() - ending.getEpochSecond()).isBetween(43_000L, 43_400L);
+    }
+
+    /** They may not be there: another node's, or not yet made. */
+    @Test
+    void doesNotLookAtFilesThatAreNotUsed() {
+        flags.put("tls", "off");
+        assertThat(load()).isInstanceOf(Loaded.class);
+    }
+
+    @Test
+    void neverShowsAKey() {
+        String key = NODE.key();
+        String broken = key.replace(key.substring(60, 64), "!!!!");
+        String secret = key.substring(70, 90);
+        assertThat(secret.getBytes(StandardCharsets.UTF_8)).hasSize(20);
+        assertThat(fault(NODE.chain(), broken)).doesNotContain(secret);
+    }
+}

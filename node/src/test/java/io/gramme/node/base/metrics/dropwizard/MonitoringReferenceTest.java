@@ -1,0 +1,119 @@
+package io.gramme.node.base.metrics.dropwizard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.GeneratedDocument;
+import io.gramme.node.cluster.membership.Condition;
+import io.gramme.node.cluster.membership.PeerProblem;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.yaml.snakeyaml.Yaml;
+
+/** Alerts and dashboard name what nodes tell, and every alert has its tests and its section in the runbook. */
+class MonitoringReferenceTest {
+    private static final Path ROOT = Path.of("..");
+    private static final List<Map<String, Object>> RULES = new ArrayList<>();
+    private static String sources = "";
+
+    @BeforeAll
+    @SuppressWarnings("unchecked")
+    static void read() throws IOException {
+        Map<String, Object> file = new Yaml().load(Files.readString(ROOT.resolve("docker/helm/gramme/alerts.yaml")));
+        for (Map<String, Object> group : (List<Map<String, Object>>) file.get("groups")) {
+            RULES.addAll((List<Map<String, Object>>) group.get("rules"));
+        }
+        try (Stream<Path> all = Files.walk(Path.of("src/main/java/io/gramme/node"))) {
+            sources = all.filter(path -> path.toString().matches(".*(metrics|http.admin|membership).*\\.java"))
+                    .map(MonitoringReferenceTest::text)
+                    .collect(Collectors.joining());
+        }
+    }
+
+    private static String text(Path file) {
+        try {
+            return Files.readString(file);
+        } catch (IOException fault) {
+            throw new UncheckedIOException(fault);
+        }
+    }
+
+    private static Set<String> unknown(String expression) {
+        return PromQl.unknown(expression, value -> sources.contains('"' + value + '"'));
+    }
+
+    private static List<Map<String, Object>> alerts() {
+        return RULES.stream().filter(rule -> rule.containsKey("alert")).toList();
+    }
+
+    @Test
+    void theDashboardIsWhatTheCodeSays() throws IOException {
+        GeneratedDocument.check("docker/monitoring/dashboard.json", Dashboard.json());
+    }
+
+    @Test
+    void theDashboardNamesWhatThereIs() throws IOException {
+        String[] expressions = Dashboard.json().replace("\\\"", "'").split("\"expr\" : ", -1);
+        assertThat(expressions)
+                .hasSizeGreaterThan(20)
+                .allSatisfy(part ->
+                        assertThat(unknown(part.lines().findFirst().orElse(""))).isEmpty());
+    }
+
+    @Test
+    void alertsNameWhatThereIs() {
+        assertThat(alerts()).hasSizeGreaterThan(10);
+        assertThat(RULES)
+                .allSatisfy(rule -> assertThat(unknown(String.valueOf(rule.get("expr"))))
+                        .as(rule.toString())
+                        .isEmpty());
+    }
+
+    @Test
+    void whatThereIsNotIsFound() {
+        assertThat(unknown("sum by (colour) (gramme_hints{job=\"x\"})")).containsExactly("by (colour)", "gramme_hints");
+        assertThat(
+                        unknown(
+                                "gramme_inflight{reason=\"x\"} + gramme_inflight{kind=~\"client|klient\"} + gramme_inflight_sum"))
+                .containsExactly("gramme_inflight_sum", "gramme_inflight{kind=klient}", "gramme_inflight{reason}");
+    }
+
+    @Test
+    void theRunbookExplainsEveryReason() {
+        Set<String> ordered = Set.of("read-only", "draining");
+        // These two have alerts of their own.
+        Set<String> alone = Set.of("disk-full", "certificate-ends");
+        assertThat(Stream.concat(
+                        Stream.of(Condition.values()).map(Condition::text),
+                        Stream.of(PeerProblem.values()).map(PeerProblem::text)))
+                .filteredOn(reason -> !ordered.contains(reason) && !alone.contains(reason))
+                .hasSizeGreaterThan(10)
+                .allSatisfy(reason ->
+                        assertThat(text(ROOT.resolve("docs/how-to/runbook.md"))).contains("`" + reason + "`"));
+    }
+
+    @Test
+    void everyAlertSaysWhatToDoAndIsTested() {
+        String runbook = text(ROOT.resolve("docs/how-to/runbook.md"));
+        String tests = text(ROOT.resolve("docker/monitoring/alerts.test.yaml"));
+        assertThat(alerts()).allSatisfy(rule -> {
+            String name = String.valueOf(rule.get("alert"));
+            assertThat(runbook).contains("\n## " + name + "\n");
+            assertThat(tests).containsPattern("alertname(=\"|: )" + name + "\\b");
+            assertThat(String.valueOf(rule.get("labels"))).matches("\\{severity=(critical|warning)}");
+            assertThat(String.valueOf(rule.get("annotations")))
+                    .contains("summary=")
+                    .contains("runbook=docs/how-to/runbook.md#" + name.toLowerCase(Locale.ROOT));
+        });
+    }
+}

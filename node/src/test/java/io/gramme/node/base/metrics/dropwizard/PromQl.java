@@ -1,0 +1,74 @@
+package io.gramme.node.base.metrics.dropwizard;
+
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Finds what an expression for Prometheus names and nodes do not have: metrics, their labels, the labels' values. */
+final class PromQl {
+    private static final Pattern METRIC = Pattern.compile("\\b((?:gramme|jvm)_[a-z_]+)(?:\\{([^}]*)})?");
+    private static final Pattern MATCHER = Pattern.compile("([a-z_]+) *(?:=~|!~|!=|=) *[\"']([^\"']*)[\"']");
+    private static final Pattern GROUPING = Pattern.compile("\\b(?:by|on) *\\(([^)]*)\\)");
+
+    /** What Prometheus adds, and the rules for objectives. */
+    private static final Set<String> ADDED = Set.of("job", "instance", "objective");
+
+    private static final Map<String, Family> FAMILIES =
+            Families.ALL.stream().collect(Collectors.toMap(Family::name, family -> family));
+
+    private PromQl() {}
+
+    /** @param isValue whether nodes ever write a label with this value */
+    static Set<String> unknown(String expression, Predicate<String> isValue) {
+        Set<String> unknown = new TreeSet<>();
+        Set<String> labels = new HashSet<>(ADDED);
+        Matcher metric = METRIC.matcher(expression);
+        while (metric.find()) {
+            Family family = family(metric.group(1));
+            if (family == null) {
+                unknown.add(metric.group(1));
+                continue;
+            }
+            Set<String> own = new HashSet<>(family.labels());
+            own.addAll(ADDED);
+            if (metric.group(1).endsWith("_bucket")) {
+                own.add("le");
+            }
+            labels.addAll(own);
+            Matcher matcher = MATCHER.matcher(metric.group(2) == null ? "" : metric.group(2));
+            while (matcher.find()) {
+                if (!own.contains(matcher.group(1))) {
+                    unknown.add(family.name() + "{" + matcher.group(1) + "}");
+                }
+                for (String value : matcher.group(2).split("\\|", -1)) {
+                    if (family.labels().contains(matcher.group(1)) && !value.endsWith("*") && !isValue.test(value)) {
+                        unknown.add(family.name() + "{" + matcher.group(1) + "=" + value + "}");
+                    }
+                }
+            }
+        }
+        Matcher grouping = GROUPING.matcher(expression);
+        while (grouping.find()) {
+            for (String label : grouping.group(1).split("[, ]+", -1)) {
+                if (!labels.contains(label)) {
+                    unknown.add("by (" + label + ")");
+                }
+            }
+        }
+        return unknown;
+    }
+
+    /** The family of a series, which for histograms has one of three ends. */
+    private static Family family(String series) {
+        Family family = FAMILIES.get(series);
+        Family histogram = FAMILIES.get(series.replaceFirst("_(bucket|count|sum)$", ""));
+        return family != null
+                ? family
+                : histogram == null || histogram.kind().bounds().isEmpty() ? null : histogram;
+    }
+}

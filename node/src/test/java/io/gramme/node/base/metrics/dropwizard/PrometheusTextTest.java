@@ -1,0 +1,167 @@
+package io.gramme.node.base.metrics.dropwizard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.codahale.metrics.MetricRegistry;
+import io.gramme.node.base.metrics.AdmissionMetrics;
+import io.gramme.node.base.metrics.AntiEntropyMetrics;
+import io.gramme.node.base.metrics.BackgroundMetrics;
+import io.gramme.node.base.metrics.ClusterHealthSample;
+import io.gramme.node.base.metrics.CoordinatorMetrics;
+import io.gramme.node.base.metrics.HandoffMetrics;
+import io.gramme.node.base.metrics.HttpMetrics;
+import io.gramme.node.base.metrics.MembershipMetrics;
+import io.gramme.node.base.metrics.StorageMetrics;
+import io.gramme.node.base.metrics.TransportMetrics;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+
+class PrometheusTextTest {
+    private final MetricRegistry registry = new MetricRegistry();
+    private final DropwizardMetrics metrics = new DropwizardMetrics(registry, "0.1\"\\\n", "abc");
+
+    @Test
+    void everythingRecordedIsExposedAndParsesStrictly() {
+        recordAll();
+        ExpositionParser text = ExpositionParser.parse(metrics.prometheusText());
+        assertThat(text.types().keySet())
+                .containsExactlyElementsOf(
+                        Families.ALL.stream().map(Family::name).toList());
+        assertThat(text.value("gramme_build_info", Map.of("version", "0.1\"\\\n", "commit", "abc")))
+                .isOne();
+        assertThat(text.value("gramme_coordinator_seconds_sum", Map.of("op", "get", "result", "ok")))
+                .isEqualTo(0.004);
+        assertThat(text.value("gramme_coordinator_seconds_bucket", Map.of("op", "get", "result", "ok", "le", "0.001")))
+                .isEqualTo(1);
+        assertThat(text.value("gramme_coordinator_seconds_bucket", Map.of("op", "get", "result", "ok", "le", "0.005")))
+                .isEqualTo(2);
+        assertThat(text.value("gramme_quorum_failures_total", Map.of("op", "put", "reason", "timeout")))
+                .isOne();
+        assertThat(text.value("gramme_hints_pending", Map.of())).isEqualTo(4);
+        assertThat(text.value("gramme_hints_pending_bytes", Map.of())).isEqualTo(400);
+        assertThat(text.value("gramme_inflight", Map.of("kind", "client"))).isOne();
+        assertThat(text.value("gramme_clock_skew_seconds", Map.of())).isEqualTo(0.25);
+        assertThat(text.value("gramme_peer_bytes_total", Map.of("direction", "sent")))
+                .isEqualTo(100);
+        assertThat(text.value("gramme_http_requests_total", Map.of("route", "/v1/kv", "method", "GET", "code", "200")))
+                .isOne();
+        assertThat(text.value("gramme_storage_bytes", Map.of("kind", "log_live")))
+                .isEqualTo(7);
+        assertThat(text.value("jvm_memory_used_bytes", Map.of("area", "heap"))).isPositive();
+        assertThat(text.value("jvm_uptime_seconds", Map.of())).isPositive();
+    }
+
+    @Test
+    void aTroubleIsShownAsLongAsItLasts() {
+        AtomicReference<ClusterHealthSample> now = new AtomicReference<>(
+                new ClusterHealthSample(1, 2, 3, List.of(new ClusterHealthSample.Trouble("n2", "dead")), 60));
+        metrics.standing(now::get);
+        ExpositionParser bad = ExpositionParser.parse(metrics.prometheusText());
+        assertThat(bad.value("gramme_member_trouble", Map.of("member", "n2", "reason", "dead")))
+                .isOne();
+        assertThat(bad.value("gramme_ring_partitions", Map.of("state", "without_quorum")))
+                .isEqualTo(3);
+        assertThat(bad.value("gramme_hints_oldest_seconds", Map.of())).isEqualTo(60);
+        now.set(new ClusterHealthSample(6, 0, 0, List.of(), 0));
+        assertThat(metrics.prometheusText())
+                .doesNotContain("gramme_member_trouble")
+                .contains("gramme_ring_partitions{state=\"whole\"} 6");
+    }
+
+    @Test
+    void loopsAreMergedIntoOneHistogram() {
+        for (int loop = 0; loop < 3; loop++) {
+            metrics.storage().read(loop * 1_000_000L);
+        }
+        ExpositionParser text = ExpositionParser.parse(metrics.prometheusText());
+        assertThat(text.value("gramme_storage_read_seconds_count", Map.of())).isEqualTo(3);
+        assertThat(text.value("gramme_storage_read_seconds_sum", Map.of())).isEqualTo(0.003);
+        assertThat(ExpositionParser.parse(metrics.prometheusText())
+                        .value("gramme_storage_read_seconds_count", Map.of()))
+                .as("a second scrape shows the same total")
+                .isEqualTo(3);
+    }
+
+    @Test
+    void unboundedLabelsOfHttpAreCutOff() {
+        HttpMetrics http = metrics.http();
+        for (int i = 0; i < 2 * HttpRecorder.MOST_SERIES; i++) {
+            http.answered("/route" + i, "GET", 200, 1);
+        }
+        ExpositionParser text = ExpositionParser.parse(metrics.prometheusText());
+        assertThat(text.value("gramme_http_requests_total", Map.of("route", "other", "method", "OTHER", "code", "0")))
+                .isEqualTo(HttpRecorder.MOST_SERIES);
+    }
+
+    @Test
+    void metricsWithoutAFamilyAreNotExposed() {
+        registry.counter("vertx.net.bytes").inc();
+        assertThat(metrics.prometheusText()).doesNotContain("vertx");
+    }
+
+    @Test
+    void namesFollowTheConventions() {
+        for (Family family : Families.ALL) {
+            assertThat(family.name()).matches("(gramme|jvm)_[a-z_]+");
+            assertThat(family.name().endsWith("_total"))
+                    .as(family.name())
+                    .isEqualTo(family.kind() == Family.Kind.COUNTER);
+            if (family.kind() == Family.Kind.SECONDS) {
+                assertThat(family.name()).endsWith("_seconds");
+            }
+            assertThat(family.help()).endsWith(".");
+        }
+        assertThatThrownBy(() -> Families.SHED.with()).hasMessageContaining("labels");
+    }
+
+    @Test
+    void theParserOfThisTestIsStrict() {
+        for (String broken : List.of(
+                "a 1",
+                "# HELP a x\n# TYPE a gauge\na 1",
+                "# HELP a x\n# TYPE a gauge\na{b=\"c} 1\n",
+                "# HELP a x\n# TYPE a gauge\na{b=\"c\",} 1\n",
+                "# HELP a x\n# TYPE a gauge\na 1\na 2\n",
+                "# HELP a x\n# TYPE a gauge\nb 1\n",
+                "# HELP a x\n# TYPE a histogram\na_bucket{le=\"1\"} 2\na_bucket{le=\"+Inf\"} 1\na_sum 1\na_count 1\n",
+                "# HELP a x\n# TYPE a histogram\na_bucket{le=\"1\"} 1\na_sum 1\na_count 1\n")) {
+            assertThatThrownBy(() -> ExpositionParser.parse(broken)).as(broken).isInstanceOf(RuntimeException.class);
+        }
+    }
+
+    private void recordAll() {
+        metrics.standing(
+                () -> new ClusterHealthSample(1, 2, 3, List.of(new ClusterHealthSample.Trouble("n2", "dead")), 60));
+        CoordinatorMetrics coordinator = metrics.coordinator();
+        coordinator.finished(CoordinatorMetrics.Operation.GET, CoordinatorMetrics.Result.OK, 1_000_000);
+        coordinator.finished(CoordinatorMetrics.Operation.GET, CoordinatorMetrics.Result.OK, 3_000_000);
+        coordinator.quorumMissed(CoordinatorMetrics.Operation.PUT, CoordinatorMetrics.Miss.TIMEOUT);
+        coordinator.siblings(2);
+        HandoffMetrics handoff = metrics.handoff();
+        handoff.stored(10, 1_000);
+        handoff.replayed(5, 500);
+        handoff.dropped(HandoffMetrics.Drop.AGE, 1, 100);
+        StorageMetrics storage = metrics.storage();
+        storage.synced(2_000_000, 64, 4_096);
+        storage.stored(StorageMetrics.Kind.LOG_LIVE, 7);
+        AdmissionMetrics admission = metrics.admission();
+        admission.admitted(AdmissionMetrics.Kind.CLIENT);
+        admission.admitted(AdmissionMetrics.Kind.CLIENT);
+        admission.ended(AdmissionMetrics.Kind.CLIENT);
+        metrics.membership().members(MembershipMetrics.State.ALIVE, 3);
+        metrics.membership().clockSkew(250);
+        metrics.antiEntropy().exchanged(AntiEntropyMetrics.Outcome.EQUAL, 1);
+        metrics.purge().purged(3);
+        metrics.background().granted(BackgroundMetrics.Task.HINTS, 10, 5);
+        TransportMetrics transport = metrics.transport();
+        transport.written(100);
+        transport.helloRefused("wrong_secret");
+        metrics.http().answered("/v1/kv", "GET", 200, 1_000);
+        metrics.certificate(() -> 9);
+        metrics.objectives().bucket("cart", false).objectives(0.999, 0.99, 0.1);
+        metrics.traces().sent(1);
+    }
+}

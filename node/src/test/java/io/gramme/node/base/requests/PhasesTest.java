@@ -1,0 +1,74 @@
+package io.gramme.node.base.requests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.base.requests.Phases.Replica;
+import io.gramme.node.base.requests.Phases.ReplicaAction;
+import io.gramme.node.base.runtime.SeededRandomness;
+import io.gramme.node.base.runtime.sim.SimClock;
+import io.gramme.node.base.runtime.sim.SimLoop;
+import io.gramme.node.base.traces.OpenSpan;
+import io.gramme.node.base.traces.Span;
+import io.gramme.node.base.traces.Tracer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class PhasesTest {
+    @Test
+    void tellsOfReplicasInTheOrderInWhichTheyWereAsked() {
+        Phases phases = new Phases(0, 1);
+        phases.begun(2);
+        Phases.PendingReplicaRequest own = phases.ask(ReplicaAction.WRITE, "n1", 3);
+        Phases.PendingReplicaRequest other = phases.ask(ReplicaAction.WRITE, "n2", 4);
+        other.failed(5, "unreachable");
+        own.answered(9);
+        phases.reached(10);
+        assertThat(phases.replicas())
+                .containsExactly(
+                        new Replica(ReplicaAction.WRITE, "n1", 3, 9, null),
+                        new Replica(ReplicaAction.WRITE, "n2", 4, 5, "unreachable"));
+    }
+
+    @Test
+    void whatComesAfterTheResultChangesNothing() {
+        Phases phases = new Phases(0, 1);
+        Phases.PendingReplicaRequest slow = phases.ask(ReplicaAction.READ, "n3", 2);
+        phases.reached(10);
+        slow.answered(50);
+        phases.ask(ReplicaAction.REPAIR, "n3", 51).answered(60);
+        assertThat(phases.replicas()).containsExactly(new Replica(ReplicaAction.READ, "n3", 2, Phases.NOT_YET, null));
+    }
+
+    @Test
+    void aTracedRequestTellsAlsoWhatCameAfterItsResult() {
+        List<Span> spans = new ArrayList<>();
+        Tracer.Ports ports = new Tracer.Ports(spans::add, new SimClock(new SimLoop()), new SeededRandomness(1));
+        OpenSpan request = new Tracer(ports, "n1", 1).begin(null);
+        Phases phases = new Phases(0, 1, request.step());
+        phases.begun(2);
+        Phases.PendingReplicaRequest slow = phases.ask(ReplicaAction.READ, "n3", 3);
+        phases.ask(ReplicaAction.READ, "n1", 3).answered(4);
+        phases.ask(ReplicaAction.READ_HINT, "n2", 5).failed(6, "unreachable");
+        phases.reached(10);
+        SpanNames.coordinated(phases, "get", "carts".getBytes(StandardCharsets.UTF_8), null);
+        slow.answered(50);
+        phases.ask(ReplicaAction.REPAIR, "n3", 51).answered(60);
+        assertThat(spans)
+                .extracting(Span::name)
+                .containsExactly("read n1", "read-hint n2", "get carts", "read n3", "repair n3");
+        Span coordinated = spans.get(2);
+        assertThat(coordinated.parent()).isEqualTo(request.context().span());
+        assertThat(coordinated.endNanos() - coordinated.startNanos()).isEqualTo(8);
+        assertThat(coordinated.attributes())
+                .containsEntry("db.collection.name", "carts")
+                .containsEntry("db.operation.name", "get");
+        assertThat(spans)
+                .filteredOn(span -> span != coordinated)
+                .allSatisfy(span -> assertThat(span.parent())
+                        .isEqualTo(coordinated.context().span()));
+        assertThat(spans.get(1).error()).isEqualTo("unreachable");
+        assertThat(spans.get(3).endNanos() - spans.get(3).startNanos()).isEqualTo(47);
+    }
+}

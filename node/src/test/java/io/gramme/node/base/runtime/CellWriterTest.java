@@ -1,0 +1,84 @@
+package io.gramme.node.base.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.base.runtime.sim.Crash;
+import io.gramme.node.base.runtime.sim.ScriptedFaults;
+import io.gramme.node.base.runtime.sim.SimFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class CellWriterTest {
+    private static final long VOLUME = 64L << 20;
+
+    private final SimFiles files = SimFiles.empty();
+    private final Deque<Runnable> timers = new ArrayDeque<>();
+    private final List<String> told = new ArrayList<>();
+    private final CellWriter writer = new CellWriter(
+                    new DurableCell(files, "", "cell"),
+                    "the cell",
+                    Runnable::run,
+                    Runnable::run,
+                    (message, cause) -> told.add("fatal: " + message))
+            .waitingForRoom(files, (delay, task) -> {
+                timers.add(task);
+                return () -> {};
+            });
+
+    @BeforeEach
+    void capacity() {
+        files.capacity(VOLUME);
+    }
+
+    private void write(String text) {
+        writer.write(text.getBytes(StandardCharsets.UTF_8), () -> told.add(text));
+    }
+
+    private String written() throws IOException {
+        return new DurableCell(files.image(Crash.syncedOnly()), "", "cell")
+                .read()
+                .map(bytes -> new String(bytes, StandardCharsets.UTF_8))
+                .orElse("");
+    }
+
+    @Test
+    void whatADiskHasNoRoomForIsWrittenLaterInItsOrder() throws IOException {
+        write("a");
+        files.takenByOthers(VOLUME);
+        write("b");
+        writer.afterWrites(() -> told.add("after b"));
+        write("c");
+        assertThat(told).containsExactly("a");
+        writer.ifWaiting(() -> told.clear());
+        assertThat(told).isEmpty();
+        assertThat(written()).isEqualTo("a");
+        assertThat(timers).as("one waits for all").hasSize(1);
+
+        timers.remove().run();
+        assertThat(told).isEmpty();
+        files.takenByOthers(0);
+        timers.remove().run();
+        writer.ifWaiting(() -> told.add("waits"));
+        assertThat(told).containsExactly("b", "after b", "c");
+        assertThat(written()).isEqualTo("c");
+        assertThat(timers).isEmpty();
+    }
+
+    @Test
+    void anyOtherFailureIsFatalAndNothingBehindItHappens() throws IOException {
+        write("a");
+        ScriptedFaults faults = new ScriptedFaults();
+        faults.failForceAfter(0);
+        files.inject(faults);
+        write("b");
+        write("c");
+        assertThat(told).containsExactly("a", "fatal: the cell could not be made durable");
+        assertThat(written()).isEqualTo("a");
+    }
+}

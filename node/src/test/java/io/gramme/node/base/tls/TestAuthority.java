@@ -1,0 +1,244 @@
+package io.gramme.node.base.tls;
+
+import java.io.IOException;
+import java.io.StringWriter;
+import java.math.BigInteger;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.KeyStore;
+import java.security.Principal;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Date;
+import java.util.List;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedKeyManager;
+import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
+import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.jspecify.annotations.Nullable;
+
+/** An authority that lives as long as a test, and signs what it is asked to. */
+public final class TestAuthority {
+    private static final char[] NO_PASSWORD = new char[0];
+
+    private final Issued own;
+
+    /** A certificate, its key and its issuers'. */
+    public record Issued(X509Certificate certificate, KeyPair keys, List<X509Certificate> issuers) {
+        /** The certificate and its issuers', as {@code tls.cert} takes them. */
+        public String chain() {
+            List<X509Certificate> all = new ArrayList<>(List.of(certificate));
+            all.addAll(issuers);
+            return pem(all.toArray());
+        }
+
+        /** The key as PKCS#8, as {@code tls.key} takes it. */
+        public String key() {
+            try {
+                return pem(new JcaPKCS8Generator(keys.getPrivate(), null));
+            } catch (IOException broken) {
+                throw new IllegalStateException(broken);
+            }
+        }
+    }
+
+    /** An authority of its own. */
+    public TestAuthority(String name) {
+        this.own = new Request(name, null, 365).sign(null);
+    }
+
+    private TestAuthority(Issued own) {
+        this.own = own;
+    }
+
+    /** An authority whose certificate this one signs. */
+    public TestAuthority below(String name) {
+        return new TestAuthority(new Request(name, null, 365).sign(own));
+    }
+
+    /** The authority's certificate, as {@code tls.clientCa} takes it. */
+    public String certificate() {
+        return pem(own.certificate());
+    }
+
+    /** For a server on this machine. */
+    public Issued server(String... hosts) {
+        return server(30, hosts);
+    }
+
+    /** @param days for which it is still good; below zero it has ended */
+    public Issued server(int days, String... hosts) {
+        return new Request("node", KeyPurposeId.id_kp_serverAuth, days, hosts).sign(own);
+    }
+
+    /** For a client of that name. */
+    public Issued client(String name, int days) {
+        return new Request(name, KeyPurposeId.id_kp_clientAuth, days).sign(own);
+    }
+
+    /** How a client sees it that trusts this authority. */
+    public SSLContext trusting(@Nullable Issued client) {
+        try {
+            KeyStore trusted = store();
+            trusted.setCertificateEntry("ca", own.certificate());
+            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            trust.init(trusted);
+            KeyManager[] keys = null;
+            if (client != null) {
+                keys = new KeyManager[] {new Stubborn(client)};
+            }
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(keys, trust.getTrustManagers(), null);
+            return context;
+        } catch (GeneralSecurityException | IOException broken) {
+            throw new IllegalStateException(broken);
+        }
+    }
+
+    /** Shows its certificate even to a server that names other authorities. */
+    private static final class Stubborn extends X509ExtendedKeyManager {
+        private static final String ALIAS = "me";
+
+        private final Issued own;
+
+        Stubborn(Issued own) {
+            this.own = own;
+        }
+
+        @Override
+        public String[] getClientAliases(String type, Principal[] issuers) {
+            return new String[] {ALIAS};
+        }
+
+        @Override
+        public String chooseClientAlias(String[] types, Principal[] issuers, Socket socket) {
+            return ALIAS;
+        }
+
+        @Override
+        public String chooseEngineClientAlias(String[] types, Principal[] issuers, SSLEngine engine) {
+            return ALIAS;
+        }
+
+        @Override
+        public String[] getServerAliases(String type, Principal[] issuers) {
+            return new String[0];
+        }
+
+        @Override
+        public String chooseServerAlias(String type, Principal[] issuers, Socket socket) {
+            return ALIAS;
+        }
+
+        @Override
+        public X509Certificate[] getCertificateChain(String alias) {
+            return new X509Certificate[] {own.certificate()};
+        }
+
+        @Override
+        public PrivateKey getPrivateKey(String alias) {
+            return own.keys().getPrivate();
+        }
+    }
+
+    private static KeyStore store() throws GeneralSecurityException, IOException {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, NO_PASSWORD);
+        return store;
+    }
+
+    /** Keys of that kind: RSA or EC. */
+    public static KeyPair keys(String algorithm) {
+        try {
+            KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
+            generator.initialize(algorithm.equals("EC") ? 256 : 2048);
+            return generator.generateKeyPair();
+        } catch (GeneralSecurityException unknown) {
+            throw new IllegalStateException(unknown);
+        }
+    }
+
+    /** What is asked of an authority; one without a purpose becomes an authority itself. */
+    private record Request(String name, @Nullable KeyPurposeId purpose, int days, String... hosts) {
+        Issued sign(@Nullable Issued issuer) {
+            return sign(issuer, keys("EC"));
+        }
+
+        Issued sign(@Nullable Issued issuer, KeyPair keys) {
+            X500Principal subject = new X500Principal("CN=" + name);
+            Instant end = Instant.now().plus(Duration.ofDays(days));
+            Instant begin = Instant.now().minus(Duration.ofDays(40));
+            JcaX509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
+                    issuer == null ? subject : issuer.certificate().getSubjectX500Principal(),
+                    BigInteger.valueOf(System.nanoTime()),
+                    Date.from(begin),
+                    Date.from(end),
+                    subject,
+                    keys.getPublic());
+            try {
+                builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(purpose == null));
+                if (purpose != null) {
+                    builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purpose));
+                }
+                if (hosts.length > 0) {
+                    builder.addExtension(Extension.subjectAlternativeName, false, names(hosts));
+                }
+                X509Certificate certificate = new JcaX509CertificateConverter()
+                        .getCertificate(builder.build(new JcaContentSignerBuilder("SHA256withECDSA")
+                                .build((issuer == null ? keys : issuer.keys()).getPrivate())));
+                List<X509Certificate> issuers = new ArrayList<>();
+                if (issuer != null) {
+                    issuers.add(issuer.certificate());
+                    issuers.addAll(issuer.issuers());
+                }
+                return new Issued(certificate, keys, issuers);
+            } catch (IOException | GeneralSecurityException | OperatorCreationException broken) {
+                throw new IllegalStateException(broken);
+            }
+        }
+
+        private static GeneralNames names(String... hosts) {
+            return new GeneralNames(java.util.Arrays.stream(hosts)
+                    .map(host -> new GeneralName(
+                            host.matches("[0-9.]+|.*:.*") ? GeneralName.iPAddress : GeneralName.dNSName, host))
+                    .toArray(GeneralName[]::new));
+        }
+    }
+
+    /** For a server, with the keys given. */
+    public Issued server(KeyPair keys, String... hosts) {
+        return new Request("node", KeyPurposeId.id_kp_serverAuth, 30, hosts).sign(own, keys);
+    }
+
+    /** PEM blocks of certificates, keys or what else Bouncy Castle writes. */
+    public static String pem(Object... parts) {
+        StringWriter text = new StringWriter();
+        try (JcaPEMWriter writer = new JcaPEMWriter(text)) {
+            for (Object part : parts) {
+                writer.writeObject(part);
+            }
+        } catch (IOException broken) {
+            throw new IllegalStateException(broken);
+        }
+        return text.toString();
+    }
+}

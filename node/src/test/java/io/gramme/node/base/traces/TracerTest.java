@@ -1,0 +1,97 @@
+package io.gramme.node.base.traces;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.SeededRandomness;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class TracerTest {
+    private static final String SAMPLED = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
+
+    private final List<Span> spans = new ArrayList<>();
+    private final Clock clock = new Clock() {
+        @Override
+        public long wallMillis() {
+            return 1_700_000_000_000L;
+        }
+
+        @Override
+        public long monotonicNanos() {
+            return -500;
+        }
+    };
+
+    private Tracer tracer(double ratio) {
+        return new Tracer(new Tracer.Ports(spans::add, clock, new SeededRandomness(5)), "n1", ratio);
+    }
+
+    @Test
+    void doesAsTheFlagOfTheCallerSays() {
+        assertThat(tracer(0).begin(SAMPLED)).isNotNull();
+        assertThat(tracer(1).begin(SAMPLED.replaceFirst("1$", "0"))).isNull();
+        assertThat(Tracer.OFF.begin(SAMPLED)).isNull();
+        assertThat(Tracer.OFF.isOn()).isFalse();
+    }
+
+    @Test
+    void takesAShareOfAllOthers() {
+        Tracer tracer = tracer(0.1);
+        int taken = 0;
+        for (int i = 0; i < 10_000; i++) {
+            taken += tracer.begin(i % 2 == 0 ? null : "nonsense") == null ? 0 : 1;
+        }
+        assertThat(taken).isBetween(900, 1_100);
+        assertThat(tracer(0).begin(null)).isNull();
+        assertThat(tracer(1).begin(null)).isNotNull();
+    }
+
+    @Test
+    void goesOnWithTheCallersTraceAndBeginsAnewWithoutOne() {
+        Tracer tracer = tracer(1);
+        tracer.begin(SAMPLED).end("GET", 0, 1, Map.of(), null);
+        tracer.begin("00-" + "0".repeat(32) + "-00f067aa0ba902b7-01").end("GET", 0, 1, Map.of(), null);
+        assertThat(spans.get(0).context().trace()).isEqualTo("4bf92f3577b34da6a3ce929d0e0e4736");
+        assertThat(spans.get(0).parent()).isEqualTo(0xf067aa0ba902b7L);
+        assertThat(spans.get(1).context().trace())
+                .isNotEqualTo(spans.get(0).context().trace());
+        assertThat(spans.get(1).parent()).isZero();
+    }
+
+    @Test
+    void tellsStepsFromCallsAndKeepsTheirTimes() {
+        OpenSpan request = tracer(1).begin(null);
+        request.ask("n2").end("write n2", 500, 900, Map.of(), "unreachable");
+        request.ask("n1").end("write n1", 500, 400, Map.of(), null);
+        request.end("PUT", -500, 1_500, Map.of(), null);
+        Span remote = spans.get(0);
+        Span own = spans.get(1);
+        Span whole = spans.get(2);
+        assertThat(List.of(remote.kind(), own.kind(), whole.kind()))
+                .containsExactly(Span.Kind.CLIENT, Span.Kind.INTERNAL, Span.Kind.SERVER);
+        assertThat(whole.startNanos()).isEqualTo(1_700_000_000_000_000_000L);
+        assertThat(remote.startNanos() - whole.startNanos()).isEqualTo(1_000);
+        assertThat(remote.endNanos() - remote.startNanos()).isEqualTo(400);
+        assertThat(own.endNanos()).isEqualTo(own.startNanos());
+        assertThat(remote.parent()).isEqualTo(whole.context().span());
+        assertThat(remote.error()).isEqualTo("unreachable");
+    }
+
+    @Test
+    void spansOfATraceHaveDistinctIds() {
+        OpenSpan request = tracer(1).begin(null);
+        Set<Long> ids = new HashSet<>();
+        ids.add(request.context().span());
+        for (int i = 0; i < 1_000; i++) {
+            OpenSpan step = request.step();
+            ids.add(step.context().span());
+            ids.add(step.step().context().span());
+        }
+        assertThat(ids).hasSize(2_001);
+    }
+}

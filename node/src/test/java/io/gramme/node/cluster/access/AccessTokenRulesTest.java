@@ -1,0 +1,109 @@
+package io.gramme.node.cluster.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gramme.node.base.config.GrammeConfig.Permission;
+import io.gramme.node.base.runtime.SeededRandomness;
+import io.gramme.node.base.runtime.sim.SimClock;
+import io.gramme.node.base.runtime.sim.SimLoop;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** How tokens merge, and their frozen bytes. */
+class AccessTokenRulesTest {
+    private static final long NOW = SimClock.START_MILLIS;
+
+    private final AccessTokenRules rules = new AccessTokenRules(new SimClock(new SimLoop()), entries -> {});
+
+    private static AccessTokenSpec terms(String name) {
+        return new AccessTokenSpec(name, Set.of(Permission.READ), List.of(), 0, 0);
+    }
+
+    private static AccessTokenEntry entry(String name, long created, long expires, long revoked) {
+        return new AccessTokenEntry(terms(name), "root", created, expires, revoked);
+    }
+
+    private static SortedMap<AccessTokenHash, AccessTokenEntry> some(SeededRandomness random) {
+        SortedMap<AccessTokenHash, AccessTokenEntry> some = new TreeMap<>();
+        for (int i = random.nextInt(6); i > 0; i--) {
+            int which = random.nextInt(5);
+            long revoked = random.nextInt(2) == 0 ? 0 : 100 + random.nextInt(3);
+            some.put(AccessTokenHash.of("t" + which), entry("t" + which, 1 + which, 0, revoked));
+        }
+        return some;
+    }
+
+    @Test
+    void mergesTheSameWhoeverAsksAndARevocationWins() {
+        for (long seed = 1; seed <= 10_000; seed++) {
+            SeededRandomness random = new SeededRandomness(seed);
+            SortedMap<AccessTokenHash, AccessTokenEntry> a = some(random);
+            SortedMap<AccessTokenHash, AccessTokenEntry> b = some(random);
+            SortedMap<AccessTokenHash, AccessTokenEntry> c = some(random);
+            SortedMap<AccessTokenHash, AccessTokenEntry> both = rules.merge(a, b);
+            assertThat(both).as("seed %d", seed).isEqualTo(rules.merge(b, a));
+            assertThat(rules.merge(both, c)).as("seed %d", seed).isEqualTo(rules.merge(a, rules.merge(b, c)));
+            assertThat(rules.merge(both, a)).as("seed %d", seed).isEqualTo(both);
+            both.forEach((hash, entry) -> assertThat(entry.isRevoked())
+                    .isEqualTo((a.containsKey(hash) && a.get(hash).isRevoked())
+                            || (b.containsKey(hash) && b.get(hash).isRevoked())));
+        }
+    }
+
+    @Test
+    void forgetsFirstWhatWouldHaveExpiredThenTheOldestRevocationsAndNeverATokenThatWorks() {
+        SortedMap<AccessTokenHash, AccessTokenEntry> all = new TreeMap<>();
+        for (int i = 0; i < AccessTokenRules.MOST - 2; i++) {
+            all.put(AccessTokenHash.of("live" + i), entry("live" + i, 1, 0, 0));
+        }
+        all.put(AccessTokenHash.of("expired"), entry("expired", 1, NOW - 1, 900));
+        all.put(AccessTokenHash.of("old"), entry("old", 1, 0, 500));
+        all.put(AccessTokenHash.of("new"), entry("new", 1, 0, 600));
+        assertThat(AccessTokenRules.bounded(all, NOW))
+                .hasSize(AccessTokenRules.MOST)
+                .doesNotContainKey(AccessTokenHash.of("expired"));
+        all.put(AccessTokenHash.of("more"), entry("more", 1, 0, 0));
+        assertThat(AccessTokenRules.bounded(all, NOW))
+                .hasSize(AccessTokenRules.MOST)
+                .doesNotContainKey(AccessTokenHash.of("old"))
+                .containsKeys(AccessTokenHash.of("new"), AccessTokenHash.of("more"));
+    }
+
+    @Test
+    void theLargestMapFitsIntoOneMessage() {
+        String name = "n".repeat(64);
+        List<String> buckets = java.util.Collections.nCopies(AccessTokenSpec.MOST_BUCKETS, "b".repeat(255));
+        AccessTokenSpec large = new AccessTokenSpec(name, Set.of(Permission.READ), buckets, 1, 1);
+        SortedMap<AccessTokenHash, AccessTokenEntry> all = new TreeMap<>();
+        for (int i = 0; i < AccessTokenRules.MOST; i++) {
+            all.put(AccessTokenHash.of("t" + i), new AccessTokenEntry(large, name, 1, 0, 0));
+        }
+        byte[] bytes = AccessTokenCodec.encode(all);
+        new io.gramme.node.cluster.transport.AccessTokenMessage.AccessTokensPush(bytes);
+        assertThat(AccessTokenCodec.decode(bytes)).isEqualTo(all);
+    }
+
+    @Test
+    void itsBytesAreFrozen() {
+        SortedMap<AccessTokenHash, AccessTokenEntry> all = new TreeMap<>();
+        AccessTokenSpec terms = new AccessTokenSpec(
+                "shop", Set.of(Permission.READ, Permission.ADMIN), List.of("cart", "sess"), 100, 4096);
+        all.put(new AccessTokenHash(new byte[32]), new AccessTokenEntry(terms, "root", 0x1234, 0x56, 0x78));
+        byte[] golden = HexFormat.of()
+                .parseHex("0100000001" + "00".repeat(32) + "0473686f70" + "05" + "02" + "0463617274" + "0473657373"
+                        + "0000000000000064" + "0000000000001000" + "04726f6f74" + "0000000000001234"
+                        + "0000000000000056" + "0000000000000078");
+        assertThat(AccessTokenCodec.encode(all)).isEqualTo(golden);
+        assertThat(AccessTokenCodec.decode(golden)).isEqualTo(all);
+        for (int length = 0; length < golden.length; length++) {
+            byte[] cut = Arrays.copyOf(golden, length);
+            assertThatThrownBy(() -> AccessTokenCodec.decode(cut)).isInstanceOf(IllegalArgumentException.class);
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.gramme.node.cluster.clocks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.cluster.clocks.PeerClocks.Bounds;
+import java.util.Random;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** The time agreed on is the median of all clocks, of an even number the earlier one in the middle. */
+class AgreedTimePropertyTest {
+    @Test
+    void itIsWhatSortingAllClocksGives() {
+        for (int seed = 0; seed < 20_000; seed++) {
+            Random random = new Random(seed);
+            long monotonic = random.nextInt(1_000_000);
+            long own = random.nextInt(50);
+            long[] peers = random.longs(random.nextInt(8), 0, 50).toArray();
+            long[] all = LongStream.concat(LongStream.of(own), LongStream.of(peers))
+                    .sorted()
+                    .toArray();
+            long[] distances =
+                    LongStream.of(peers).map(wall -> wall - monotonic).sorted().toArray();
+            assertThat(Bounds.of(distances).median(own, monotonic))
+                    .as("seed %d", seed)
+                    .isEqualTo(all[(all.length - 1) / 2]);
+        }
+    }
+
+    /** So two nodes, and any number that know all clocks, judge a lifetime alike. */
+    @Test
+    void whoeverKnowsAllClocksAgrees() {
+        for (int seed = 0; seed < 10_000; seed++) {
+            long[] walls = new Random(seed).longs(2 + seed % 6, 0, 1_000_000).toArray();
+            long[] agreed = new long[walls.length];
+            for (int node = 0; node < walls.length; node++) {
+                int self = node;
+                long[] others = java.util.stream.IntStream.range(0, walls.length)
+                        .filter(each -> each != self)
+                        .mapToLong(each -> walls[each])
+                        .sorted()
+                        .toArray();
+                agreed[node] = Bounds.of(others).median(walls[node], 0);
+            }
+            assertThat(agreed).as("seed %d", seed).containsOnly(agreed[0]);
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package io.gramme.node.cluster.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.base.runtime.Clock;
+import org.junit.jupiter.api.Test;
+
+class ClusterEventsTest {
+    private static ClusterEvents startedAt(long wallMillis) {
+        return new ClusterEvents(new Clock() {
+            @Override
+            public long monotonicNanos() {
+                return 0;
+            }
+
+            @Override
+            public long wallMillis() {
+                return wallMillis;
+            }
+        });
+    }
+
+    @Test
+    void whoSawAnEventOfTheLastProcessMissesNoneOfTheNext() {
+        ClusterEvents before = startedAt(1_000_000);
+        for (int i = 0; i < 50; i++) {
+            before.tell("before " + i);
+        }
+        long seen = before.since(0).get(49).sequence();
+        ClusterEvents after = startedAt(1_002_000);
+        after.tell("started again");
+        assertThat(after.since(seen)).extracting(ClusterEvents.Event::text).containsExactly("started again");
+    }
+
+    @Test
+    void aNumberOfTheFutureHidesNothing() {
+        ClusterEvents events = startedAt(1_000_000);
+        events.tell("started with the right time");
+        assertThat(events.since(9_000_000)).hasSize(1);
+        assertThat(events.since(events.since(0).get(0).sequence())).isEmpty();
+    }
+}

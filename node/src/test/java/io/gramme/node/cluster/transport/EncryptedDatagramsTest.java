@@ -1,0 +1,153 @@
+package io.gramme.node.cluster.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.SeededRandomness;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class EncryptedDatagramsTest {
+    private static final PeerAddress PEER = new PeerAddress("10.0.0.1", 7072);
+    private static final int LARGEST = WireLimits.MAX_DATAGRAM_BYTES - EncryptedDatagrams.OVERHEAD_BYTES;
+    private static final String SECRET = "the secret of today";
+    private static final String BEFORE = "the secret of yesterday";
+
+    private final Randomness random = new SeededRandomness(5);
+
+    /** One node's sockets: what it sends is kept, and what it is given arrives. */
+    private static final class Wire implements Datagrams {
+        final List<byte[]> sent = new ArrayList<>();
+        Receiver receiver = (from, packet) -> {};
+
+        @Override
+        public void send(PeerAddress to, byte[] packet) {
+            sent.add(packet);
+        }
+
+        @Override
+        public void onDatagram(Receiver newReceiver) {
+            receiver = newReceiver;
+        }
+    }
+
+    private final class Node {
+        final Wire wire = new Wire();
+        final EncryptedDatagrams datagrams;
+        final List<byte[]> received = new ArrayList<>();
+
+        Node(ClusterSecret secret) {
+            datagrams = new EncryptedDatagrams(wire, secret, () -> bytes(16));
+            datagrams.onDatagram((from, packet) -> received.add(packet));
+        }
+
+        byte[] sealed(byte[] packet) {
+            datagrams.seal();
+            datagrams.send(PEER, packet);
+            return wire.sent.get(wire.sent.size() - 1);
+        }
+
+        /** What arrives of a packet, or {@code null}. */
+        byte @Nullable [] hears(byte[] packet) {
+            received.clear();
+            wire.receiver.onDatagram(PEER, packet.clone());
+            return received.isEmpty() ? null : received.get(0);
+        }
+    }
+
+    private Node node(String secret, @Nullable String other) {
+        return new Node(ClusterSecret.of(secret, other));
+    }
+
+    private byte[] bytes(int count) {
+        ByteBuffer bytes = ByteBuffer.allocate(count + 8);
+        while (bytes.position() < count) {
+            bytes.putLong(random.nextLong());
+        }
+        return Arrays.copyOf(bytes.array(), count);
+    }
+
+    private byte[] packet(int length) {
+        byte[] packet = bytes(length);
+        packet[0] = 'g';
+        return packet;
+    }
+
+    @Test
+    void whatIsSealedIsReadByTheClusterAlone() {
+        Node sender = node(SECRET, null);
+        Node peer = node(SECRET, null);
+        Node stranger = node("another cluster's secret", null);
+        for (int length = 1; length <= LARGEST; length += 1 + random.nextInt(40)) {
+            byte[] packet = packet(length);
+            byte[] sealed = sender.sealed(packet);
+            assertThat(sealed).hasSize(length + EncryptedDatagrams.OVERHEAD_BYTES);
+            assertThat(peer.hears(sealed)).isEqualTo(packet);
+            assertThat(stranger.hears(sealed)).isNull();
+        }
+        assertThat(sender.sealed(packet(LARGEST))).hasSize(WireLimits.MAX_DATAGRAM_BYTES);
+    }
+
+    @Test
+    void onePacketLooksDifferentEachTimeAndShowsNothingOfItself() {
+        Node sender = node(SECRET, null);
+        byte[] packet = "gossip: n1 is alive at 10.0.0.1:7072".getBytes(StandardCharsets.US_ASCII);
+        byte[] first = sender.sealed(packet);
+        byte[] second = sender.sealed(packet);
+        assertThat(first).isNotEqualTo(second);
+        assertThat(first[0]).isEqualTo(EncryptedDatagrams.SEALED);
+        assertThat(new String(first, StandardCharsets.ISO_8859_1)).doesNotContain("n1", "alive", "10.0");
+    }
+
+    @Test
+    void damagedPacketsAreDropped() {
+        byte[] sealed = node(SECRET, null).sealed(packet(100));
+        Node peer = node(SECRET, null);
+        for (int i = 0; i < sealed.length; i++) {
+            byte[] damaged = sealed.clone();
+            damaged[i] ^= (byte) (1 + random.nextInt(255));
+            if (i > 0) {
+                assertThat(peer.hears(damaged)).as("byte %s", i).isNull();
+            }
+            assertThat(peer.hears(Arrays.copyOf(sealed, i))).as("%s bytes", i).isNull();
+        }
+    }
+
+    @Test
+    void bothSecretsOpenWhileOneReplacesTheOther() {
+        byte[] packet = packet(300);
+        Node old = node(BEFORE, null);
+        Node prepared = node(BEFORE, SECRET);
+        Node moved = node(SECRET, BEFORE);
+        assertThat(moved.hears(old.sealed(packet))).isEqualTo(packet);
+        assertThat(prepared.hears(moved.sealed(packet))).isEqualTo(packet);
+        assertThat(old.hears(moved.sealed(packet))).isNull();
+    }
+
+    @Test
+    void plainPacketsAreSentUntilTheLevelRisesAndAreTakenAlways() {
+        Node node = node(SECRET, null);
+        byte[] packet = packet(50);
+        node.datagrams.send(PEER, packet);
+        assertThat(node.wire.sent).containsExactly(packet);
+        assertThat(node.hears(packet)).isEqualTo(packet);
+        byte[] sealed = node.sealed(packet);
+        assertThat(node.hears(packet)).isEqualTo(packet);
+        assertThat(node(SECRET, null).hears(sealed))
+                .as("by one that does not seal yet")
+                .isEqualTo(packet);
+    }
+
+    @Test
+    void withoutASecretNothingIsSealed() {
+        Node node = new Node(ClusterSecret.none());
+        byte[] packet = packet(50);
+        assertThat(node.sealed(packet)).isEqualTo(packet);
+        assertThat(node.hears(node(SECRET, null).sealed(packet))).isNull();
+    }
+}

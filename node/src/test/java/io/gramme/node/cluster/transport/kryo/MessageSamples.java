@@ -1,0 +1,180 @@
+package io.gramme.node.cluster.transport.kryo;
+
+import io.gramme.node.base.traces.TraceContext;
+import io.gramme.node.cluster.transport.AccessTokenMessage.AccessTokensPush;
+import io.gramme.node.cluster.transport.AccessTokenMessage.AccessTokensReply;
+import io.gramme.node.cluster.transport.AdminMessage.Explain;
+import io.gramme.node.cluster.transport.AdminMessage.Explained;
+import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminReply;
+import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminRequest;
+import io.gramme.node.cluster.transport.AdminMessage.Scan;
+import io.gramme.node.cluster.transport.AdminMessage.Scanned;
+import io.gramme.node.cluster.transport.AntiEntropyMessage;
+import io.gramme.node.cluster.transport.BucketMessage.SettingsPush;
+import io.gramme.node.cluster.transport.BucketMessage.SettingsReply;
+import io.gramme.node.cluster.transport.ClockMessage.ClockReply;
+import io.gramme.node.cluster.transport.ClockMessage.ClockRequest;
+import io.gramme.node.cluster.transport.ClusterMessage.ClusterNameReply;
+import io.gramme.node.cluster.transport.ClusterMessage.ClusterNameRequest;
+import io.gramme.node.cluster.transport.ClusterMessage.HashKeysReply;
+import io.gramme.node.cluster.transport.ClusterMessage.HashKeysRequest;
+import io.gramme.node.cluster.transport.ForwardMessage.Forward;
+import io.gramme.node.cluster.transport.ForwardMessage.Forwarded;
+import io.gramme.node.cluster.transport.GossipMessage.PushPull;
+import io.gramme.node.cluster.transport.GossipMessage.PushPullReply;
+import io.gramme.node.cluster.transport.GossipMessage.TcpPing;
+import io.gramme.node.cluster.transport.GossipMessage.TcpPong;
+import io.gramme.node.cluster.transport.Hello;
+import io.gramme.node.cluster.transport.Message;
+import io.gramme.node.cluster.transport.PurgeMessage.Holding;
+import io.gramme.node.cluster.transport.PurgeMessage.HoldingsReport;
+import io.gramme.node.cluster.transport.PurgeMessage.HoldingsRequest;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeApply;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckItem;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckReply;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckRequest;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckResult;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeHoldings;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgePrepare;
+import io.gramme.node.cluster.transport.Refusal.NotServed;
+import io.gramme.node.cluster.transport.Refusal.Reason;
+import io.gramme.node.cluster.transport.Refusal.StaleRing;
+import io.gramme.node.cluster.transport.RegisterMessage.RegisterReply;
+import io.gramme.node.cluster.transport.RegisterMessage.RegisterRequest;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadAbsent;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadDigest;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadMode;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadRecord;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadUnreadable;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
+import io.gramme.node.cluster.transport.ReplicaMessage.WriteAck;
+import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
+import io.gramme.node.cluster.transport.ReplicaMessage.WriteStatus;
+import io.gramme.node.cluster.transport.ReplicaSetVersion;
+import io.gramme.node.cluster.transport.RingMessage.RingBody;
+import io.gramme.node.cluster.transport.RingMessage.RingPull;
+import io.gramme.node.cluster.transport.TraceMessage.Traced;
+import io.gramme.node.cluster.transport.TransferMessage.Checked;
+import io.gramme.node.cluster.transport.TransferMessage.Item;
+import io.gramme.node.cluster.transport.TransferMessage.MovesRequest;
+import io.gramme.node.cluster.transport.TransferMessage.MovesState;
+import io.gramme.node.cluster.transport.TransferMessage.Offer;
+import io.gramme.node.cluster.transport.TransferMessage.Owned;
+import io.gramme.node.cluster.transport.TransferMessage.Page;
+import io.gramme.node.cluster.transport.TransferMessage.PageKind;
+import io.gramme.node.cluster.transport.TransferMessage.Proof;
+import io.gramme.node.cluster.transport.TransferMessage.SealRequest;
+import io.gramme.node.cluster.transport.TransferMessage.Sealed;
+import io.gramme.node.cluster.transport.TransferMessage.TransferPageRequest;
+import io.gramme.node.cluster.transport.TransferMessage.TreeSums;
+import io.gramme.node.cluster.transport.TransferMessage.TreeSumsRequest;
+import io.gramme.node.cluster.transport.TransferMessage.Wanted;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.Key;
+import io.gramme.ring.NodeId;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/** One message of each type, with values that show each field's width and order. */
+final class MessageSamples {
+    static final List<Message> ALL = List.of(
+            new ReplicaWrite(
+                    1234,
+                    ReplicaSetVersion.exactly(new Epoch(2, 300)),
+                    WriteKind.HINT_DELIVERY,
+                    new int[] {0, 4095},
+                    2,
+                    true,
+                    Key.of("carts", "anna"),
+                    bytes("record")),
+            new WriteAck(WriteStatus.STORED, true),
+            new ReplicaRead(4095, ReplicaSetVersion.exactly(new Epoch(1, 1)), ReadMode.DIGEST, Key.of("b", "k")),
+            new ReadRecord(new int[] {}, bytes("record")),
+            new ReadDigest(new int[] {3}, 0x0123456789abcdefL, 70_000, -2),
+            new ReadAbsent(false),
+            new ReadUnreadable(true),
+            new Forward(7, bytes("operation")),
+            new Forwarded(bytes("result")),
+            new StaleRing(new Epoch(1, 9), bytes("delta")),
+            new NotServed(Reason.OVERLOADED, 250),
+            new RingPull(Epoch.NONE),
+            new RingBody(new Epoch(1, 9), bytes("ring")),
+            new RegisterRequest(bytes("prepare")),
+            new RegisterReply(bytes("promise")),
+            new PushPull(bytes("state")),
+            new PushPullReply(bytes("")),
+            new TcpPing(5),
+            new TcpPong(5, new Hello.ProcessId(new NodeId(1, 2), 3, 4)),
+            new SettingsPush(bytes("settings")),
+            new SettingsReply(bytes("newer")),
+            new PurgePrepare(
+                    4095, new Epoch(1, 9), List.of(new PurgeItem(Key.of("b", "k"), 0x0123456789abcdefL, false))),
+            new PurgeApply(
+                    7,
+                    new Epoch(1, 9),
+                    List.of(new PurgeItem(Key.of("b", "k"), -2, false), new PurgeItem(Key.of("b", "l"), 3, true))),
+            new PurgeHoldings(List.of(Holding.SAME, Holding.LISTED, Holding.OTHER, Holding.NOT_NOW)),
+            new HoldingsRequest(300, new Epoch(2, 1)),
+            new HoldingsReport(true, false),
+            new PurgeCheckRequest(
+                    9,
+                    new Epoch(1, 2),
+                    List.of(
+                            new PurgeCheckItem(Key.of("b", "k"), -1, 1L << 50, new byte[0]),
+                            new PurgeCheckItem(Key.of("b", "l"), 2, 3, bytes("dots")))),
+            new PurgeCheckReply(List.of(
+                    PurgeCheckResult.KNOWN,
+                    PurgeCheckResult.OTHER,
+                    PurgeCheckResult.PURGED,
+                    PurgeCheckResult.NEW,
+                    PurgeCheckResult.FENCED,
+                    PurgeCheckResult.NOT_NOW)),
+            new MovesRequest(),
+            new MovesState(
+                    new Epoch(1, 7),
+                    true,
+                    1L << 40,
+                    List.of(new Checked(3, 7, List.of(new Proof(1, 2, 0)))),
+                    List.of(new Owned(4, 7, 2, 1, true))),
+            new SealRequest(List.of(new Owned(4, 7, 2, 1, false))),
+            new Sealed(List.of(4)),
+            new TreeSumsRequest(4, new Epoch(1, 7), TreeSumsRequest.BRANCHES),
+            new TreeSums(2, 1, bytes("sums")),
+            new TransferPageRequest(4, new Epoch(1, 7), PageKind.DIGESTS, 9, Key.of("b", "k"), 65_536),
+            new Page(List.of(new Item(Key.of("b", "k"), 5, bytes("record"))), true),
+            new Offer(4, new Epoch(1, 7), List.of(new Item(Key.of("b", "k"), 5, bytes("")))),
+            new Wanted(List.of(0)),
+            new Explain(9, Key.of("b", "k")),
+            new Explained(bytes("account")),
+            new Scan(9, -2, 1_000, bytes("b"), bytes("pre")),
+            new Scanned(bytes("page")),
+            new AntiEntropyMessage.CompareRoot(7, new Epoch(1, 9), bytes("sum-and-cnt.")),
+            new AntiEntropyMessage.LeavesRequest(7, new Epoch(1, 9), new int[] {0, 1, 300, 4095}),
+            new AntiEntropyMessage.TreeNodes(bytes("sum-and-cnt.sum-and-cnt.")),
+            new AntiEntropyMessage.LeafKeysRequest(7, new Epoch(1, 9), new int[] {5}, true, -3),
+            new AntiEntropyMessage.KeyList(new long[] {1, -2}, new long[] {3, 4}, false),
+            new AntiEntropyMessage.RecordsRequest(7, new Epoch(1, 9), new long[] {1, -2}),
+            new AntiEntropyMessage.RecordList(
+                    List.of(new AntiEntropyMessage.Keyed(Key.of("carts", "anna"), bytes("record"))), 2, 1),
+            new ClockRequest(),
+            new ClockReply(0x0123456789L),
+            new ForwardedAdminRequest(bytes("head"), bytes("body")),
+            new ForwardedAdminReply(bytes("head"), bytes("body")),
+            new ClusterNameRequest("shop"),
+            new ClusterNameReply("shop"),
+            new HashKeysRequest(),
+            new HashKeysReply(bytes("0123456789abcdef0123456789abcdef")),
+            new AccessTokensPush(bytes("tokens")),
+            new AccessTokensReply(bytes("more")),
+            new Traced(
+                    new TraceContext(0x4bf92f3577b34da6L, 0xa3ce929d0e0e4736L, 0xf067aa0ba902b7L, true),
+                    new Forward(7, bytes("operation"))));
+
+    private MessageSamples() {}
+
+    static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,212 @@
+package io.gramme.node.cluster.transport.sim;
+
+import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.sim.SimExecutor;
+import io.gramme.node.base.runtime.sim.SimLoop;
+import io.gramme.node.cluster.transport.PeerAddress;
+import io.gramme.node.cluster.transport.wire.NameLookup;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Byte streams and datagrams between machines, which are known by their host names, and what each {@link Link} does to them.
+ *
+ * <p>A cut blocks directions: datagrams into one are lost, and streams stall until it is healed or a side gives up. What
+ * was under way arrives. A machine whose process dies closes its streams; one that loses its power says nothing, and
+ * resets what it does not know any more once it is back.
+ */
+public final class SimNetwork {
+    private final SimLoop loop;
+    private final Randomness randomness;
+    private final Notes notes;
+    private final Map<String, SimSockets> listening = new TreeMap<>();
+    private final TreeSet<String> unpowered = new TreeSet<>();
+    private final Map<Direction, Link> links = new TreeMap<>();
+    private final TreeSet<Direction> blocked = new TreeSet<>();
+    private static final long LOOKUP_NANOS = 3_000_000;
+    /** Before a machine's name, makes its address: names are looked up, addresses are not. */
+    private static final String ADDRESS = "fd00::";
+
+    private Link ordinary = Link.HEALTHY;
+    private int processes;
+    private long packets;
+    private long bytes;
+
+    public SimNetwork(SimLoop loop, Randomness randomness, Notes notes) {
+        this.loop = loop;
+        this.randomness = randomness;
+        this.notes = notes;
+    }
+
+    /** Told of what the network does to packets, for traces. */
+    @FunctionalInterface
+    public interface Notes {
+        Notes NONE = (what, whom, number) -> {};
+
+        void note(String what, String whom, long number);
+    }
+
+    /** From one machine to another. */
+    record Direction(String from, String to) implements Comparable<Direction> {
+        Direction back() {
+            return new Direction(to, from);
+        }
+
+        @Override
+        public int compareTo(Direction other) {
+            int byFrom = from.compareTo(other.from);
+            return byFrom != 0 ? byFrom : to.compareTo(other.to);
+        }
+
+        @Override
+        public String toString() {
+            return from + ">" + to;
+        }
+    }
+
+    /**
+     * The sockets of a process that starts at an address.
+     *
+     * @param loops take its streams in turn; the first one takes its datagrams
+     */
+    public SimSockets open(PeerAddress at, List<SimExecutor> loops) {
+        unpowered.remove(machine(at));
+        return new SimSockets(this, at, loops, processes++);
+    }
+
+    /** The name service, which knows every machine's address; answers on one loop. */
+    public NameLookup names(SimExecutor asking) {
+        return (name, onFound) ->
+                loop.schedule(LOOKUP_NANOS, name, () -> asking.execute(() -> onFound.accept(List.of(ADDRESS + name))));
+    }
+
+    // For sockets and pipes
+
+    /** The machine that a host name or an address stands for. */
+    static String machine(PeerAddress at) {
+        return at.host().startsWith(ADDRESS) ? at.host().substring(ADDRESS.length()) : at.host();
+    }
+
+    SimLoop loop() {
+        return loop;
+    }
+
+    Randomness randomness() {
+        return randomness;
+    }
+
+    void note(String what, Direction direction, long number) {
+        notes.note(what, direction.toString(), number);
+    }
+
+    @Nullable
+    SimSockets listening(PeerAddress at) {
+        SimSockets sockets = listening.get(machine(at));
+        return sockets != null && sockets.address().port() == at.port() ? sockets : null;
+    }
+
+    void listen(SimSockets sockets) {
+        listening.put(sockets.machine(), sockets);
+    }
+
+    void close(SimSockets sockets) {
+        listening.remove(sockets.machine(), sockets);
+    }
+
+    void cutPower(String machine) {
+        unpowered.add(machine);
+    }
+
+    boolean hasPower(String machine) {
+        return !unpowered.contains(machine);
+    }
+
+    Link link(Direction direction) {
+        return links.isEmpty() ? ordinary : links.getOrDefault(direction, ordinary);
+    }
+
+    /** Counts a packet, and draws whether it is lost. */
+    boolean loses(Direction direction, int length) {
+        packets++;
+        bytes += length;
+        boolean lost =
+                blocked.contains(direction) || draws(link(direction).loss().drop());
+        if (lost) {
+            note("drop", direction, length);
+        }
+        return lost;
+    }
+
+    boolean draws(double probability) {
+        return probability > 0 && randomness.nextDouble() < probability;
+    }
+
+    long travelNanos(Direction direction) {
+        Link.Delay delay = link(direction).delay();
+        long least = delay.least().toNanos();
+        long most = (draws(delay.outliers()) ? delay.mostOutlier() : delay.most()).toNanos();
+        return least + (long) (randomness.nextDouble() * Math.max(0, most - least));
+    }
+
+    // Faults
+
+    /** How every direction behaves that {@link #link} does not name. */
+    public void ordinary(Link link) {
+        ordinary = link;
+    }
+
+    /** How one direction behaves from now on; {@code null} for the ordinary way. */
+    public void link(String from, String to, @Nullable Link link) {
+        if (link == null) {
+            links.remove(new Direction(from, to));
+        } else {
+            links.put(new Direction(from, to), link);
+        }
+    }
+
+    /** Nothing passes between two groups, either way. */
+    public void partition(Collection<String> one, Collection<String> other) {
+        oneWay(one, other);
+        oneWay(other, one);
+    }
+
+    /** What the first group sends does not reach the second; the other way is open. */
+    public void oneWay(Collection<String> from, Collection<String> to) {
+        for (String source : from) {
+            for (String target : to) {
+                Invariants.check(!source.equals(target), "%s cannot be cut off from itself", source);
+                Direction direction = new Direction(source, target);
+                note("cut", direction, 0);
+                blocked.add(direction);
+            }
+        }
+    }
+
+    /** Ends all partitions; links stay as they are. */
+    public void healPartitions() {
+        notes.note("heal", "all", blocked.size());
+        blocked.clear();
+    }
+
+    /** Ends all partitions and makes every link healthy. */
+    public void heal() {
+        healPartitions();
+        links.clear();
+        ordinary = Link.HEALTHY;
+    }
+
+    /** Datagrams and writes to streams so far, with those that were sent again. */
+    public long packets() {
+        return packets;
+    }
+
+    /** Their bytes. */
+    public long bytes() {
+        return bytes;
+    }
+}

@@ -1,0 +1,268 @@
+package io.gramme.node.cluster.transport.sim;
+
+import io.gramme.node.base.runtime.sim.SimExecutor;
+import io.gramme.node.cluster.transport.PeerAddress;
+import io.gramme.node.cluster.transport.sim.SimNetwork.Direction;
+import io.gramme.node.cluster.transport.wire.Pipe;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One end of a connection, with what it sends to the other one. Every write travels by itself and arrives in order; one
+ * that is lost is sent again later, with all that waits behind it. TLS is a pretence: an encrypted stream has a binding, and
+ * takes no more packets than a plain one.
+ */
+final class SimPipe implements Pipe {
+    /** Bytes that may be unread by the peer before the pipe says it is full. */
+    private static final int WINDOW_BYTES = 512 * 1024;
+
+    private static final long FIRST_RETRY_NANOS = 200_000_000;
+    private static final int MOST_RETRIES = 10;
+    /** One read in so many ends somewhere within what was written at once. */
+    private static final int CUT_READS = 16;
+
+    private final SimNetwork network;
+    private final SimSockets sockets;
+    private final SimExecutor loop;
+    private final PeerAddress remote;
+    private final Direction direction;
+    private final byte[] binding;
+    private final Deque<Sent> unsent = new ArrayDeque<>();
+    private final Deque<byte[]> unread = new ArrayDeque<>();
+    private @Nullable SimPipe other;
+    private @Nullable Events events;
+    private long lastArrivalNanos;
+    private int underWay;
+    private boolean heard;
+    private boolean full;
+    private boolean paused;
+    /** Nothing more is written; the end is on its way. */
+    private boolean ending;
+
+    private boolean closed;
+
+    /** @param arrival what it does to the other end */
+    private record Sent(int length, Runnable arrival) {}
+
+    /** @param binding empty for a plain stream */
+    SimPipe(SimNetwork network, SimSockets sockets, SimExecutor loop, PeerAddress remote, byte[] binding) {
+        this.network = network;
+        this.sockets = sockets;
+        this.loop = loop;
+        this.remote = remote;
+        this.binding = binding;
+        this.direction = new Direction(sockets.machine(), SimNetwork.machine(remote));
+    }
+
+    /** Makes a connection of the dialer's end and one that the other side still has to accept, on one of its loops. */
+    void connect(SimPipe acceptors, int theirLoop) {
+        other = acceptors;
+        acceptors.other = this;
+        sockets.add(this);
+        send(0, () -> acceptors.sockets.accept(theirLoop, acceptors));
+    }
+
+    private SimPipe other() {
+        return Objects.requireNonNull(other);
+    }
+
+    @Override
+    public void open(Events newEvents) {
+        events = newEvents;
+    }
+
+    @Override
+    public String remote() {
+        return remote.toString();
+    }
+
+    boolean isEncrypted() {
+        return binding.length > 0;
+    }
+
+    /** As with TLS, whether the peer agrees is known when something comes from it. */
+    @Override
+    public byte[] binding() {
+        return heard ? binding : new byte[0];
+    }
+
+    // Sending
+
+    @Override
+    public void write(byte[] bytes, int length) {
+        if (ending || closed) {
+            return;
+        }
+        if (network.draws(network.link(direction).loss().breaks())) {
+            breakOff(bytes, length);
+            return;
+        }
+        underWay += length;
+        sendBytes(Arrays.copyOf(bytes, length));
+    }
+
+    private void sendBytes(byte[] bytes) {
+        send(bytes.length, () -> other().receive(bytes));
+    }
+
+    private void breakOff(byte[] bytes, int length) {
+        int arriving = network.randomness().nextInt(length + 1);
+        network.note("break", direction, arriving);
+        ending = true;
+        sendBytes(Arrays.copyOf(bytes, arriving));
+        send(0, other()::end);
+        network.loop().schedule(network.travelNanos(direction), sockets.machine(), this::end);
+    }
+
+    private void send(int length, Runnable arrival) {
+        unsent.add(new Sent(length, arrival));
+        if (unsent.size() == 1) {
+            attempt(0);
+        }
+    }
+
+    private void attempt(int retries) {
+        if (sockets.hasVanished()) {
+            unsent.clear();
+        } else if (!network.loses(direction, unsent.element().length)) {
+            while (!unsent.isEmpty()) {
+                deliver(unsent.remove().arrival);
+            }
+        } else if (retries < MOST_RETRIES) {
+            network.loop().schedule(FIRST_RETRY_NANOS << retries, sockets.machine(), () -> attempt(retries + 1));
+        } else {
+            unsent.clear();
+            end();
+        }
+    }
+
+    private void deliver(Runnable arrival) {
+        long now = network.loop().nowNanos();
+        lastArrivalNanos = Math.max(lastArrivalNanos, now + network.travelNanos(direction));
+        network.loop().schedule(lastArrivalNanos - now, direction.to(), arrival);
+    }
+
+    @Override
+    public boolean isFull() {
+        full = underWay >= WINDOW_BYTES;
+        return full;
+    }
+
+    private void onRead(int length) {
+        underWay -= length;
+        if (full && underWay <= WINDOW_BYTES / 2) {
+            full = false;
+            loop.execute(() -> {
+                if (!closed && events != null) {
+                    events.onDrained();
+                }
+            });
+        }
+    }
+
+    // Receiving
+
+    private void receive(byte[] bytes) {
+        if (closed) {
+            reset();
+        } else {
+            unread.add(bytes);
+            loop.execute(this::read);
+        }
+    }
+
+    /** Somebody writes to a connection that is over here: tells so, unless there is no power to do it. */
+    private void reset() {
+        if (network.hasPower(sockets.machine()) && !network.loses(direction, 0)) {
+            network.loop().schedule(network.travelNanos(direction), direction.to(), other()::end);
+        }
+    }
+
+    private void read() {
+        while (!paused && !closed && !unread.isEmpty()) {
+            byte[] next = unread.remove();
+            other().onRead(next.length);
+            int cut = network.randomness().nextInt(CUT_READS) == 0
+                    ? network.randomness().nextInt(next.length + 1)
+                    : next.length;
+            tell(next, 0, cut);
+            tell(next, cut, next.length);
+        }
+    }
+
+    private void tell(byte[] bytes, int from, int to) {
+        if (from < to && !closed) {
+            heard = true;
+            Objects.requireNonNull(events).onBytes(new Received(bytes, from, to));
+        }
+    }
+
+    private record Received(byte[] bytes, int start, int end) implements Incoming {
+        @Override
+        public int length() {
+            return end - start;
+        }
+
+        @Override
+        public void copy(int from, int to, byte[] into, int at) {
+            System.arraycopy(bytes, start + from, into, at, to - from);
+        }
+    }
+
+    @Override
+    public void pause() {
+        paused = true;
+    }
+
+    @Override
+    public void resume() {
+        paused = false;
+        loop.execute(this::read);
+    }
+
+    // The end
+
+    @Override
+    public void close() {
+        if (!ending && !closed) {
+            ending = true;
+            send(0, other()::end);
+            end();
+        }
+    }
+
+    /** It ended there, or on the way; told after all that has arrived. */
+    private void end() {
+        loop.execute(() -> {
+            if (!closed) {
+                closed = true;
+                sockets.remove(this);
+                if (events != null) {
+                    events.onClosed();
+                }
+            }
+        });
+    }
+
+    /** No process takes it. */
+    void refuse() {
+        closed = true;
+        reset();
+    }
+
+    /** The process died; its machine closes the connection. */
+    void abandon() {
+        closed = true;
+        sockets.remove(this);
+        send(0, other()::end);
+    }
+
+    /** The machine died. */
+    void vanish() {
+        closed = true;
+        unsent.clear();
+    }
+}

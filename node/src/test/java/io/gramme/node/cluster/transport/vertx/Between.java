@@ -1,0 +1,105 @@
+package io.gramme.node.cluster.transport.vertx;
+
+import io.gramme.node.base.tls.PeerCertificate;
+import io.gramme.node.base.tls.TlsProvider;
+import io.gramme.node.cluster.transport.PeerAddress;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.NetClient;
+import io.vertx.core.net.NetClientOptions;
+import io.vertx.core.net.NetServer;
+import io.vertx.core.net.NetServerOptions;
+import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.PemKeyCertOptions;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.util.Base64;
+import java.util.concurrent.TimeUnit;
+
+/** Somebody on the way to a node, who passes on what comes and keeps a copy. */
+final class Between implements AutoCloseable {
+    private final NetServer server;
+    private final NetClient client;
+    private final ByteArrayOutputStream seen = new ByteArrayOutputStream();
+
+    private Between(Vertx vertx, PeerAddress target, NetServerOptions serving, NetClientOptions dialing)
+            throws Exception {
+        client = vertx.createNetClient(dialing);
+        server = vertx.createNetServer(serving).connectHandler(accepted -> {
+            accepted.pause();
+            client.connect(target.port(), target.host())
+                    .onFailure(away -> accepted.close())
+                    .onSuccess(dialed -> {
+                        join(accepted, dialed);
+                        join(dialed, accepted);
+                        accepted.resume();
+                    });
+        });
+        server.listen(0, TestNode.HOST)
+                .toCompletionStage()
+                .toCompletableFuture()
+                .get(10, TimeUnit.SECONDS);
+    }
+
+    /** Passes bytes on as they are, and sees what anybody on the wire sees. */
+    static Between wire(Vertx vertx, PeerAddress target) throws Exception {
+        return new Between(vertx, target, new NetServerOptions(), new NetClientOptions());
+    }
+
+    /** Ends TLS on both sides, with a certificate of its own, and sees what is inside. */
+    static Between relay(Vertx vertx, PeerAddress target) throws Exception {
+        PeerCertificate own = PeerCertificate.make();
+        PemKeyCertOptions shown = new PemKeyCertOptions()
+                .addKeyValue(pem("PRIVATE KEY", own.key().getEncoded()))
+                .addCertValue(pem("CERTIFICATE", encoded(own)));
+        return new Between(
+                vertx,
+                target,
+                new NetServerOptions()
+                        .setSsl(true)
+                        .setSslEngineOptions(TlsProvider.get().vertx())
+                        .setKeyCertOptions(shown),
+                new NetClientOptions()
+                        .setSsl(true)
+                        .setSslEngineOptions(TlsProvider.get().vertx())
+                        .setTrustAll(true)
+                        .setHostnameVerificationAlgorithm(""));
+    }
+
+    private static byte[] encoded(PeerCertificate own) throws GeneralSecurityException {
+        return own.certificate().getEncoded();
+    }
+
+    private static Buffer pem(String what, byte[] der) {
+        String text = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
+        return Buffer.buffer("-----BEGIN " + what + "-----\n" + text + "\n-----END " + what + "-----\n");
+    }
+
+    private void join(NetSocket from, NetSocket to) {
+        from.handler(bytes -> {
+            synchronized (seen) {
+                seen.writeBytes(bytes.getBytes());
+            }
+            to.write(bytes);
+        });
+        from.closeHandler(ended -> to.close());
+    }
+
+    PeerAddress address() {
+        return new PeerAddress(TestNode.HOST, server.actualPort());
+    }
+
+    /** All that went by so far, both ways, one character a byte. */
+    String seen() {
+        synchronized (seen) {
+            return seen.toString(StandardCharsets.ISO_8859_1);
+        }
+    }
+
+    @Override
+    public void close() throws Exception {
+        server.close().toCompletionStage().toCompletableFuture().get(10, TimeUnit.SECONDS);
+        client.close().toCompletionStage().toCompletableFuture().get(10, TimeUnit.SECONDS);
+    }
+}

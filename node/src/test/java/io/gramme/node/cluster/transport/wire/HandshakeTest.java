@@ -1,0 +1,252 @@
+package io.gramme.node.cluster.transport.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gramme.node.cluster.transport.ClusterSecret;
+import io.gramme.node.cluster.transport.HandshakePolicy.Verdict;
+import io.gramme.node.cluster.transport.Hello;
+import io.gramme.node.cluster.transport.wire.FrameReader.BrokenStream;
+import io.gramme.node.cluster.transport.wire.Handshake.Step;
+import io.gramme.ring.ClusterId;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.NodeId;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class HandshakeTest {
+    private static final ClusterSecret SECRET = ClusterSecret.of("a secret", null);
+    private static final ClusterId CLUSTER = new ClusterId(1, 2);
+    private static final byte[] PLAIN = {};
+    private static final byte[] CERTIFICATE = {1, 2, 3};
+    private static final byte[] RELAYS_CERTIFICATE = {1, 2, 4};
+
+    private static Hello hello(long node, @Nullable ClusterId cluster) {
+        return new Hello(
+                cluster,
+                new Hello.ProcessId(new NodeId(0, node), 3, 4),
+                new Hello.Disk(5, 6, 7),
+                new Hello.RingState(new Epoch(1, 8), 9),
+                10);
+    }
+
+    private static byte[] challenge(int seed) {
+        byte[] challenge = new byte[HelloFrame.CHALLENGE_BYTES];
+        challenge[0] = (byte) seed;
+        return challenge;
+    }
+
+    private static Handshake dialer(int challenge) {
+        return Handshake.dial(side(1, challenge, 1, 2), null);
+    }
+
+    private static Handshake acceptor(int challenge) {
+        return Handshake.accept(side(2, challenge, 1, 2));
+    }
+
+    private static Handshake.Side side(int node, int challenge, int oldest, int newest) {
+        return new Handshake.Side(SECRET, hello(node, CLUSTER), challenge(challenge), oldest, newest);
+    }
+
+    private static byte[] frame(Step step) {
+        assertThat(step).isInstanceOf(Step.Send.class);
+        Step.Send send = (Step.Send) step;
+        byte[] frame = new byte[1 + send.body().length];
+        frame[0] = send.kind();
+        System.arraycopy(send.body(), 0, frame, 1, send.body().length);
+        return frame;
+    }
+
+    private static Step give(Handshake to, byte[] frame) throws BrokenStream {
+        return give(to, CERTIFICATE, frame);
+    }
+
+    private static Step give(Handshake to, byte[] binding, byte[] frame) throws BrokenStream {
+        return to.onFrame(binding, frame, 0, frame.length);
+    }
+
+    /** Says hello over a stream that each side sees in its own way; how it ended, and on which side. */
+    private static String hello(Handshake dialer, byte[] seenByDialer, Handshake acceptor, byte[] seenByAcceptor)
+            throws BrokenStream {
+        Step toDialer = give(acceptor, seenByAcceptor, frame(dialer.opening()));
+        if (toDialer instanceof Step.Fail failure) {
+            return "acceptor " + failure.verdict().text();
+        }
+        Step judged = give(dialer, seenByDialer, frame(toDialer));
+        if (judged instanceof Step.Fail failure) {
+            return "dialer " + failure.verdict().text();
+        }
+        Step proved = give(acceptor, seenByAcceptor, frame(dialer.onVerdict(Verdict.ACCEPTED)));
+        if (proved instanceof Step.Fail failure) {
+            return "acceptor " + failure.verdict().text();
+        }
+        assertThat(give(dialer, seenByDialer, frame(acceptor.onVerdict(Verdict.ACCEPTED))))
+                .isEqualTo(new Step.Open());
+        assertThat(dialer.version()).isEqualTo(acceptor.version());
+        return "open " + dialer.version();
+    }
+
+    @Test
+    void opensOnBothSidesAndTellsEachWhatTheOtherSays() throws BrokenStream {
+        Handshake dialer = dialer(1);
+        Handshake acceptor = acceptor(2);
+        byte[] challenge = frame(give(acceptor, frame(dialer.opening())));
+        assertThat(give(dialer, challenge)).isEqualTo(new Step.Judge(hello(2, CLUSTER)));
+        byte[] proof = frame(dialer.onVerdict(Verdict.ACCEPTED));
+        assertThat(give(acceptor, proof)).isEqualTo(new Step.Judge(hello(1, CLUSTER)));
+        Step welcome = acceptor.onVerdict(Verdict.ACCEPTED);
+        assertThat(((Step.Send) welcome).opens()).isTrue();
+        assertThat(give(dialer, frame(welcome))).isEqualTo(new Step.Open());
+    }
+
+    @Test
+    void refusesAProofOfAnotherConnection() throws BrokenStream {
+        Handshake first = dialer(1);
+        Handshake listener = acceptor(2);
+        give(first, frame(give(listener, frame(first.opening()))));
+        byte[] overheard = frame(first.onVerdict(Verdict.ACCEPTED));
+
+        Handshake again = acceptor(3);
+        give(again, frame(dialer(1).opening()));
+        assertThat(give(again, overheard)).isEqualTo(new Step.Fail(Verdict.WRONG_PROOF, true));
+    }
+
+    @Test
+    void refusesItsOwnProofPlayedBack() throws BrokenStream {
+        Handshake acceptor = acceptor(2);
+        byte[] challenge = frame(give(acceptor, frame(dialer(1).opening())));
+        byte[] proof = new byte[33];
+        proof[0] = FrameKind.PROOF;
+        System.arraycopy(challenge, challenge.length - 32, proof, 1, 32);
+        assertThat(give(acceptor, proof)).isEqualTo(new Step.Fail(Verdict.WRONG_PROOF, true));
+    }
+
+    @Test
+    void refusesAHelloThatWasChangedUnderWay() throws BrokenStream {
+        byte[] opening = frame(dialer(1).opening());
+        Handshake acceptor = acceptor(2);
+        byte[] challenge = frame(give(acceptor, opening));
+        for (int at : new int[] {40, 60, 80, 100, challenge.length - 1}) {
+            byte[] changed = challenge.clone();
+            changed[at] ^= 1;
+            Handshake dialer = dialer(1);
+            assertThat(outcome(dialer, changed)).as("byte %d", at).isNotEqualTo("judged");
+        }
+        assertThat(outcome(dialer(1), challenge)).isEqualTo("judged");
+    }
+
+    private static String outcome(Handshake dialer, byte[] frame) {
+        try {
+            return give(dialer, frame) instanceof Step.Judge ? "judged" : "refused";
+        } catch (BrokenStream broken) {
+            return "broken";
+        }
+    }
+
+    @Test
+    void takesNoFrameOutOfTurn() throws BrokenStream {
+        byte[] proof = new byte[33];
+        proof[0] = FrameKind.PROOF;
+        assertThatThrownBy(() -> give(acceptor(1), proof)).isInstanceOf(BrokenStream.class);
+        Handshake acceptor = acceptor(1);
+        byte[] opening = frame(dialer(1).opening());
+        give(acceptor, opening);
+        assertThatThrownBy(() -> give(acceptor, opening)).isInstanceOf(BrokenStream.class);
+        assertThatThrownBy(() -> give(dialer(1), new byte[] {FrameKind.WELCOME}))
+                .isInstanceOf(BrokenStream.class);
+    }
+
+    @Test
+    void staysUnfoundedWhereOneSideKnowsNoCluster() throws BrokenStream {
+        for (ClusterSecret secret : new ClusterSecret[] {SECRET, ClusterSecret.none()}) {
+            Handshake dialer = Handshake.dial(new Handshake.Side(secret, hello(1, CLUSTER), challenge(1), 1, 2), null);
+            Handshake acceptor = Handshake.accept(new Handshake.Side(secret, hello(2, null), challenge(2), 1, 2));
+            byte[] challenge = frame(give(acceptor, frame(dialer.opening())));
+            assertThat(give(dialer, challenge)).isInstanceOf(Step.Judge.class);
+            assertThat(dialer.lacksClusterId()).isTrue();
+            assertThat(acceptor.lacksClusterId()).isTrue();
+        }
+    }
+
+    @Test
+    void refusesWhoeverEndsTheEncryptionInBetween() throws BrokenStream {
+        assertThat(hello(dialer(1), CERTIFICATE, acceptor(2), CERTIFICATE)).isEqualTo("open 2");
+        assertThat(hello(dialer(1), RELAYS_CERTIFICATE, acceptor(2), CERTIFICATE))
+                .isEqualTo("dialer wrong_proof");
+        // One that encrypts on one side only.
+        assertThat(hello(dialer(1), PLAIN, acceptor(2), CERTIFICATE)).isEqualTo("dialer wrong_secret");
+        assertThat(hello(dialer(1), CERTIFICATE, acceptor(2), PLAIN)).isEqualTo("acceptor not_encrypted");
+    }
+
+    @Test
+    void refusesAProofThatWasMadeForAStreamWithAnotherCertificate() throws BrokenStream {
+        Handshake dialer = dialer(1);
+        Handshake acceptor = acceptor(2);
+        give(dialer, frame(give(acceptor, frame(dialer.opening()))));
+        byte[] proof = frame(dialer.onVerdict(Verdict.ACCEPTED));
+        assertThat(give(acceptor, RELAYS_CERTIFICATE, proof)).isEqualTo(new Step.Fail(Verdict.WRONG_PROOF, true));
+    }
+
+    @Test
+    void goesOnOverAPlainStreamOnlyWithANodeThatKnowsNoOther() throws BrokenStream {
+        assertThat(hello(dialer(1), PLAIN, acceptor(2), PLAIN)).isEqualTo("acceptor not_encrypted");
+        Handshake old = Handshake.accept(side(2, 2, 1, 1));
+        assertThat(hello(dialer(1), PLAIN, old, PLAIN)).isEqualTo("open 1");
+        old = Handshake.dial(side(1, 1, 1, 1), null);
+        assertThat(hello(old, PLAIN, acceptor(2), PLAIN)).isEqualTo("open 1");
+    }
+
+    /** Whoever sits in between could have them take each other for old ones. */
+    @Test
+    void noticesThatTheVersionsInAHelloWereChangedUnderWay() throws BrokenStream {
+        Handshake dialer = dialer(1);
+        byte[] opening = frame(dialer.opening());
+        assertThat(opening[6]).isEqualTo((byte) 2);
+        opening[6] = 1;
+        byte[] challenge = frame(give(acceptor(2), PLAIN, opening));
+        assertThat(give(dialer, PLAIN, challenge)).isEqualTo(new Step.Fail(Verdict.WRONG_SECRET, true));
+        challenge[6] = 1;
+        assertThat(give(dialer(1), PLAIN, challenge)).isEqualTo(new Step.Fail(Verdict.WRONG_SECRET, true));
+    }
+
+    @Test
+    void refusesANodeThatCannotEncryptOnceAllMembersCan() throws BrokenStream {
+        Handshake old = Handshake.dial(side(1, 1, 1, 1), null);
+        assertThat(hello(old, PLAIN, Handshake.accept(side(2, 2, 2, 2)), PLAIN)).isEqualTo("acceptor wrong_version");
+        assertThat(hello(dialer(1), CERTIFICATE, Handshake.accept(side(2, 2, 2, 2)), CERTIFICATE))
+                .isEqualTo("open 2");
+    }
+
+    @Test
+    void needsNoEncryptionWithoutASecret() throws BrokenStream {
+        Handshake.Side one = new Handshake.Side(ClusterSecret.none(), hello(1, CLUSTER), challenge(1), 1, 2);
+        Handshake.Side two = new Handshake.Side(ClusterSecret.none(), hello(2, CLUSTER), challenge(2), 1, 2);
+        assertThat(hello(Handshake.dial(one, null), PLAIN, Handshake.accept(two), PLAIN))
+                .isEqualTo("open 2");
+    }
+
+    @Test
+    void saysToTheFirstReleaseWhatThatSaidItself() throws Exception {
+        List<String> said = new ArrayList<>();
+        Handshake dialer = Handshake.dial(side(1, 1, 1, 1), null);
+        Handshake acceptor = Handshake.accept(side(2, 2, 1, 1));
+        Step.Send hello = dialer.opening();
+        said.add("HELLO " + HexFormat.of().formatHex(hello.body()));
+        Step challenge = give(acceptor, PLAIN, frame(hello));
+        said.add("CHALLENGE " + HexFormat.of().formatHex(((Step.Send) challenge).body()));
+        give(dialer, PLAIN, frame(challenge));
+        Step proof = dialer.onVerdict(Verdict.ACCEPTED);
+        said.add("PROOF " + HexFormat.of().formatHex(((Step.Send) proof).body()));
+        try (InputStream golden = HandshakeTest.class.getResourceAsStream("/transport/golden-hello.txt")) {
+            List<String> lines = new String(golden.readAllBytes(), StandardCharsets.US_ASCII)
+                    .lines()
+                    .toList();
+            assertThat(said).isEqualTo(lines.subList(1, 4));
+        }
+    }
+}

@@ -1,0 +1,181 @@
+package io.gramme.node.cluster.transport.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.cluster.transport.ClockMessage.ClockReply;
+import io.gramme.node.cluster.transport.ClusterSecret;
+import io.gramme.node.cluster.transport.Failure;
+import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.PeerDirectory;
+import io.gramme.node.cluster.transport.sim.Link;
+import io.gramme.node.cluster.transport.sim.SimRelay;
+import io.gramme.node.cluster.transport.sim.SimSockets;
+import io.gramme.node.cluster.transport.wire.SimPeers.Peer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Which streams between nodes are encrypted, while some run the first release, and with somebody in between. */
+class PeerEncryptionSimTest {
+    private final SimPeers peers = new SimPeers();
+
+    private void assertAnswered(Peer asking, int peer) {
+        List<Outcome> outcome = asking.ask(peer);
+        peers.run(100);
+        assertThat(outcome).containsExactly(new ClockReply(peer));
+    }
+
+    private static void assertEncrypted(Peer one, Peer two) {
+        assertThat(one.sockets.open(true)).isEqualTo(two.sockets.open(true)).isPositive();
+        assertThat(one.sockets.open(false) + two.sockets.open(false)).isZero();
+    }
+
+    @Test
+    void encryptsWithASecretAndNotWithout() {
+        Peer one = peers.start(1);
+        Peer two = peers.start(2);
+        assertAnswered(one, 2);
+        assertEncrypted(one, two);
+        assertThat(two.refusals).isEmpty();
+
+        SimPeers others = new SimPeers();
+        Peer open = others.new Peer(1, ClusterSecret.none(), false);
+        others.new Peer(2, ClusterSecret.none(), false);
+        List<Outcome> outcome = open.ask(2);
+        others.run(100);
+        assertThat(outcome).containsExactly(new ClockReply(2));
+        assertThat(open.sockets.open(true)).isZero();
+    }
+
+    @Test
+    void understandsTheFirstReleaseAndEncryptsOnceItIsUpgraded() {
+        Peer one = peers.start(1);
+        Peer two = peers.startFirstRelease(2);
+        assertAnswered(one, 2);
+        assertAnswered(two, 1);
+        assertThat(one.sockets.open(false)).isEqualTo(2);
+
+        two.end();
+        peers.run(1_000);
+        two = peers.start(2);
+        peers.run(5_000);
+        assertAnswered(one, 2);
+        assertAnswered(two, 1);
+        assertEncrypted(one, two);
+
+        // And back, which operators may do until the level has risen.
+        two.end();
+        peers.run(1_000);
+        two = peers.startFirstRelease(2);
+        peers.run(5_000);
+        assertAnswered(one, 2);
+        assertAnswered(two, 1);
+    }
+
+    @Test
+    void dialsAPeerAgainAsItSpokeLast() {
+        Peer one = peers.start(1);
+        for (int start = 0; start < 3; start++) {
+            Peer two = peers.startFirstRelease(2);
+            one.executor.execute(() -> one.transport.shard(0).isBack(SimPeers.id(2)));
+            assertAnswered(one, 2);
+            assertThat(two.sockets.accepted()).as("streams until one was taken").isEqualTo(start == 0 ? 2 : 1);
+            two.end();
+            peers.run(10_000);
+        }
+    }
+
+    @Test
+    void refusesTheFirstReleaseOnceAllMembersCanEncrypt() {
+        Peer one = peers.start(1);
+        Peer two = peers.startFirstRelease(2);
+        assertAnswered(one, 2);
+        assertAnswered(two, 1);
+        one.transport.encryptedOnly("9.9");
+        peers.run(1_000);
+        assertThat(one.sockets.open(false)).isZero();
+        List<Outcome> there = one.ask(2);
+        List<Outcome> back = two.ask(1);
+        peers.run(10_000);
+        assertThat(there).containsExactly(Failure.Unreachable.UNREACHABLE);
+        assertThat(back).containsExactly(Failure.Unreachable.UNREACHABLE);
+        assertThat(one.refusals).containsOnly("wrong_version").isNotEmpty();
+
+        two.end();
+        two = peers.start(2);
+        peers.run(5_000);
+        assertAnswered(one, 2);
+        assertAnswered(two, 1);
+        assertEncrypted(one, two);
+    }
+
+    @Test
+    void sealsDatagramsOnceAllMembersCanOpenThem() {
+        Peer one = peers.start(1);
+        Peer two = peers.start(2);
+        List<byte[]> onTheWire = new ArrayList<>();
+        SimSockets listener = peers.network.open(SimPeers.address(9), List.of(two.executor));
+        listener.datagrams().onDatagram((from, packet) -> onTheWire.add(packet));
+        listener.listen((loop, pipe) -> {});
+        List<byte[]> received = new ArrayList<>();
+        two.transport.datagrams().onDatagram((from, packet) -> received.add(packet));
+        byte[] packet = {'g', 1, 2, 3};
+        for (boolean sealed : new boolean[] {false, true}) {
+            onTheWire.clear();
+            received.clear();
+            one.transport.datagrams().send(SimPeers.address(9), packet.clone());
+            one.transport.datagrams().send(SimPeers.address(2), packet.clone());
+            peers.run(100);
+            assertThat(onTheWire).hasSize(1);
+            assertThat(onTheWire.get(0)[0]).isEqualTo((byte) (sealed ? 'e' : 'g'));
+            assertThat(received).containsExactly(packet);
+            one.transport.encryptedOnly("9.9");
+        }
+    }
+
+    /** Whatever ends the first try, they do not go on in the clear. */
+    @Test
+    void encryptsAlthoughTheFirstTryWasDisturbed() {
+        int turned = 0;
+        for (int round = 0; round < 50; round++) {
+            Peer one = peers.start(1);
+            Peer two = peers.start(2);
+            peers.network.ordinary(Link.HEALTHY.with(new Link.Loss(0, 0, 1)));
+            one.ask(2);
+            peers.run(1 + round % 5);
+            peers.network.heal();
+            peers.run(10_000);
+            assertAnswered(one, 2);
+            assertEncrypted(one, two);
+            turned += two.refusals.size();
+            assertThat(two.refusals).doesNotContain("wrong_secret", "wrong_proof");
+            one.end();
+            two.end();
+            peers.run(1_000);
+        }
+        assertThat(turned).as("plain tries that were refused").isPositive();
+    }
+
+    @Test
+    void refusesARelayWithACertificateOfItsOwnAndGoesOnWithOthers() {
+        for (boolean encrypted : new boolean[] {true, false}) {
+            Peer one = peers.start(1);
+            Peer two = peers.start(2);
+            Peer three = peers.start(3);
+            SimRelay relay = new SimRelay(
+                    peers.network.open(SimPeers.address(9), List.of(three.executor)), SimPeers.address(2), encrypted);
+            one.transport.publish(
+                    PeerDirectory.of(Map.of(SimPeers.id(2), SimPeers.address(9), SimPeers.id(3), SimPeers.address(3))));
+            List<Outcome> relayed = one.ask(2);
+            assertAnswered(one, 3);
+            peers.run(10_000);
+            assertThat(relay.passed()).isPositive();
+            assertThat(relayed).containsExactly(Failure.Unreachable.UNREACHABLE);
+            assertThat(one.refusals).isNotEmpty().contains(encrypted ? "wrong_proof" : "not_encrypted");
+            assertAnswered(one, 3);
+            List.of(one, two, three).forEach(Peer::end);
+            peers.run(1_000);
+        }
+    }
+}

@@ -1,0 +1,117 @@
+package io.gramme.node.cluster.transport.wire;
+
+import io.gramme.node.base.metrics.TransportMetrics;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.SeededRandomness;
+import io.gramme.node.base.runtime.sim.SimClock;
+import io.gramme.node.base.runtime.sim.SimExecutor;
+import io.gramme.node.base.runtime.sim.SimLoop;
+import io.gramme.node.base.runtime.sim.SimTimers;
+import io.gramme.node.cluster.transport.ClockMessage.ClockReply;
+import io.gramme.node.cluster.transport.ClockMessage.ClockRequest;
+import io.gramme.node.cluster.transport.ClusterSecret;
+import io.gramme.node.cluster.transport.HandshakePolicy.Verdict;
+import io.gramme.node.cluster.transport.Hello;
+import io.gramme.node.cluster.transport.NodeTransport;
+import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.PeerAddress;
+import io.gramme.node.cluster.transport.PeerDirectory;
+import io.gramme.node.cluster.transport.kryo.KryoCodec;
+import io.gramme.node.cluster.transport.sim.SimNetwork;
+import io.gramme.node.cluster.transport.sim.SimSockets;
+import io.gramme.node.cluster.transport.sim.SimTransport;
+import io.gramme.ring.ClusterId;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.NodeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Transports without their nodes on one simulated network. Each tells its number as its clock. */
+final class SimPeers {
+    static final int PORT = 7072;
+
+    final Randomness seed = new SeededRandomness(5);
+    final SimLoop loop = new SimLoop();
+    final SimNetwork network = new SimNetwork(loop, seed.fork("network"), SimNetwork.Notes.NONE);
+    PeerDirectory directory = PeerDirectory.of(Map.of(id(1), address(1), id(2), address(2)));
+    private int starts;
+
+    static NodeId id(int number) {
+        return new NodeId(0, number);
+    }
+
+    static PeerAddress address(int number) {
+        return new PeerAddress("n" + number, PORT);
+    }
+
+    void run(long millis) {
+        loop.runFor(Duration.ofMillis(millis));
+    }
+
+    Peer start(int number) {
+        return new Peer(number, ClusterSecret.of("a secret", null), false);
+    }
+
+    /** One that knows neither TLS nor version 2 of the protocol. */
+    Peer startFirstRelease(int number) {
+        return new Peer(number, ClusterSecret.of("a secret", null), true);
+    }
+
+    final class Peer {
+        final SimExecutor executor;
+        final SimSockets sockets;
+        final NodeTransport transport;
+        final List<String> refusals = new ArrayList<>();
+        boolean isDead;
+
+        Peer(int number, ClusterSecret secret, boolean firstRelease) {
+            String name = "n" + number;
+            executor = new SimExecutor(loop, name);
+            sockets = network.open(address(number), List.of(executor));
+            SimClock clock = new SimClock(loop);
+            SimTransport.Loop only = new SimTransport.Loop(
+                    executor, new SimTimers(loop, executor, clock), network.names(executor), KryoCodec::new);
+            TransportMetrics metrics = new TransportMetrics() {
+                @Override
+                public void helloRefused(String verdict) {
+                    refusals.add(verdict);
+                }
+            };
+            SimTransport sim = new SimTransport(sockets, clock, seed.fork(name + starts++), List.of(only), metrics);
+            Hello hello = new Hello(
+                    new ClusterId(1, 2),
+                    new Hello.ProcessId(id(number), 1, starts),
+                    new Hello.Disk(1, 2, 3),
+                    new Hello.RingState(Epoch.FIRST, 5),
+                    0);
+            transport = sim.make(secret, hello, peer -> Verdict.ACCEPTED);
+            transport.shard(0).handle(ClockRequest.class, (ask, responder) -> responder.reply(new ClockReply(number)));
+            if (firstRelease) {
+                sim.playFirstRelease();
+            }
+            sim.listen();
+            transport.publish(directory);
+        }
+
+        void losePower() {
+            isDead = true;
+            executor.end();
+            sockets.vanish();
+        }
+
+        /** Its machine lives on. */
+        void end() {
+            isDead = true;
+            executor.end();
+            sockets.close();
+        }
+
+        List<Outcome> ask(int peer) {
+            List<Outcome> outcomes = new ArrayList<>();
+            executor.execute(() -> transport.shard(0).request(id(peer), new ClockRequest(), 2_000, outcomes::add));
+            return outcomes;
+        }
+    }
+}

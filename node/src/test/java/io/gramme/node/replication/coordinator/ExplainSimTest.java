@@ -1,0 +1,134 @@
+package io.gramme.node.replication.coordinator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gramme.node.replication.coordinator.Explanation.Replica;
+import io.gramme.node.replication.coordinator.Explanation.Role;
+import io.gramme.node.replication.coordinator.TestCluster.TestNode;
+import io.gramme.node.replication.coordinator.replica.KeyReplicaStateCodec;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.storage.Space;
+import io.gramme.ring.Key;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class ExplainSimTest {
+    private static final Key KEY = Key.of("cart", "alice");
+
+    private final TestCluster cluster = new TestCluster(5);
+
+    private Explanation explain(TestNode node) {
+        return cluster.await(callback -> node.coordinator.explain(KEY, 2_000, callback));
+    }
+
+    private static List<KeyReplicaState> owners(Explanation explanation) {
+        return explanation.replicas().stream()
+                .filter(replica -> replica.role() == Role.OWNER)
+                .map(replica -> Objects.requireNonNull(replica.account()))
+                .toList();
+    }
+
+    @Test
+    void ownersThatAgreeShowTheSameVersionsAndFallbacksNothing() {
+        CausalContext first = CoordinationSimTest.written(cluster.node(0).put(KEY, "v1", null))
+                .context();
+        cluster.node(1).put(KEY, "v22", first);
+        cluster.node(2).put(KEY, "blind", null);
+        cluster.runFor(100);
+        for (TestNode asked : cluster.nodes) {
+            Explanation explanation = explain(asked);
+            assertThat(explanation.replicas()).hasSize(5);
+            assertThat(owners(explanation)).hasSize(3).allSatisfy(account -> {
+                KeyReplicaState.Copy live = Objects.requireNonNull(account.in(Space.LIVE));
+                assertThat(live.versions()).hasSize(2).noneMatch(KeyReplicaState.Version::tombstone);
+                assertThat(live.versions().stream()
+                                .mapToInt(KeyReplicaState.Version::bytes)
+                                .sum())
+                        .isEqualTo(8);
+                assertThat(live.durable()).isTrue();
+            });
+            assertThat(owners(explanation).stream()
+                            .map(account -> Objects.requireNonNull(account.in(Space.LIVE))
+                                    .versionHash())
+                            .distinct())
+                    .hasSize(1);
+            assertThat(explanation.replicas().subList(3, 5))
+                    .allSatisfy(replica -> assertThat(
+                                    Objects.requireNonNull(replica.account()).copies())
+                            .isEmpty());
+        }
+    }
+
+    @Test
+    void aDeadOwnerIsSilentAndItsHintShowsAtTheFallback() {
+        TestNode dead = cluster.owner(KEY, 2);
+        TestNode alive = cluster.owner(KEY, 0);
+        cluster.kill(dead);
+        CoordinationSimTest.written(alive.put(KEY, "v", null));
+        cluster.runFor(500);
+        Explanation explanation = explain(alive);
+        Replica silent = explanation.replicas().stream()
+                .filter(replica -> replica.node() == dead.index)
+                .findFirst()
+                .orElseThrow();
+        assertThat(silent.account()).isNull();
+        assertThat(silent.failure()).isEqualTo("unreachable");
+        List<KeyReplicaState.Copy> hints = explanation.replicas().stream()
+                .filter(replica -> replica.role() == Role.FALLBACK && replica.account() != null)
+                .map(replica -> Objects.requireNonNull(replica.account()).in(Space.HINT))
+                .filter(Objects::nonNull)
+                .toList();
+        assertThat(hints)
+                .isNotEmpty()
+                .allSatisfy(hint -> assertThat(hint.keptFor()).containsExactly(dead.index));
+    }
+
+    @Test
+    void aDeletionIsShownAsTombstone() {
+        TestNode node = cluster.owner(KEY, 0);
+        CausalContext context =
+                CoordinationSimTest.written(node.put(KEY, "v", null)).context();
+        WriteRequest delete = new WriteRequest(
+                KEY,
+                io.gramme.node.store.causality.Content.deletion(1),
+                context,
+                null,
+                WriteRequest.Options.DEFAULT,
+                2_000,
+                "d");
+        CoordinationSimTest.written(node.put(delete));
+        KeyReplicaState.Copy copy =
+                Objects.requireNonNull(owners(explain(node)).get(0).in(Space.LIVE));
+        assertThat(copy.versions()).hasSize(1).allMatch(KeyReplicaState.Version::tombstone);
+    }
+
+    @Test
+    void anAccountSurvivesItsEncodingAndDamageIsRefused() throws MalformedRecordException {
+        cluster.node(0).put(KEY, "v1", null);
+        cluster.runFor(50);
+        KeyReplicaState made = owners(explain(cluster.node(0))).get(0);
+        KeyReplicaState account = new KeyReplicaState(
+                made.copies(), List.of("hint: page 3"), true, 1_700_000_000_000L, KeyReplicaState.Vote.NO_ABSENCE);
+        byte[] bytes = KeyReplicaStateCodec.encode(account);
+        assertThat(KeyReplicaStateCodec.decode(bytes)).isEqualTo(account);
+        for (int cut = 0; cut < bytes.length; cut++) {
+            byte[] shorter = Arrays.copyOf(bytes, cut);
+            assertThatThrownBy(() -> KeyReplicaStateCodec.decode(shorter)).isInstanceOf(MalformedRecordException.class);
+        }
+        Random random = new Random(176);
+        for (int round = 0; round < 10_000; round++) {
+            byte[] mutated = bytes.clone();
+            mutated[random.nextInt(mutated.length)] = (byte) random.nextInt();
+            try {
+                KeyReplicaStateCodec.decode(mutated);
+            } catch (MalformedRecordException refused) {
+                assertThat(refused.getMessage()).isNotBlank();
+            }
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package io.gramme.node.replication.coordinator;
+
+import static io.gramme.node.replication.coordinator.CoordinationSimTest.failure;
+import static io.gramme.node.replication.coordinator.CoordinationSimTest.values;
+import static io.gramme.node.replication.coordinator.CoordinationSimTest.written;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.SeededRandomness;
+import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.replication.coordinator.FakeNetwork.Fault;
+import io.gramme.node.replication.coordinator.TestCluster.TestNode;
+import io.gramme.node.store.causality.RequestId;
+import io.gramme.ring.Key;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Where the last writer wins, a node that stood still does not put old writes above newer ones. */
+class PausedNodeSimTest {
+    private static final Key KEY = Key.of("sessions", "alice");
+    private static final BucketSettings LWW =
+            new BucketSettings(null, null, null, null, null, BucketSettings.Siblings.LWW, null, null, null);
+    private static final int PLAYS = 60;
+    private static final int ROUNDS = 10;
+
+    private static WriteRequest request(String value, long id) {
+        return TestCluster.request(KEY, value, null, new RequestId(1, id), WriteRequest.Options.DEFAULT);
+    }
+
+    /** It hears nothing, and none of its timers fires. */
+    private static void pause(TestCluster cluster, TestNode node) {
+        cluster.kill(node);
+        node.executor.pause();
+    }
+
+    private static void resume(TestCluster cluster, TestNode node) {
+        cluster.link(node, Fault.NONE);
+        node.executor.resume();
+    }
+
+    /** The twin is one variable: what the last acknowledged write put there. */
+    @Test
+    void whateverIsTakenUpLateTheLastAcknowledgedWriteWins() {
+        for (int seed = 1; seed <= PLAYS; seed++) {
+            Randomness random = new SeededRandomness(seed);
+            TestCluster cluster = new TestCluster(3 + random.nextInt(3));
+            cluster.bucket = LWW;
+            for (int round = 0; round < ROUNDS; round++) {
+                String last = play(cluster, random, round);
+                TestNode reader = cluster.node(random.nextInt(cluster.nodes.size()));
+                assertThat(values(reader.get(KEY)))
+                        .as("seed %d, round %d", seed, round)
+                        .containsExactly(last);
+            }
+        }
+    }
+
+    /** One node stands still with the first try of a write; returns what the key must hold in the end. */
+    private static String play(TestCluster cluster, Randomness random, int round) {
+        int number = random.nextInt(cluster.nodes.size());
+        TestNode paused = cluster.node(number);
+        TestNode awake = cluster.node((number + 1) % cluster.nodes.size());
+        WriteRequest twice = request("twice" + round, round);
+        pause(cluster, paused);
+        paused.executor.execute(() -> paused.coordinator.write(twice, result -> {}));
+        written(awake.put(twice));
+        String last = "twice" + round;
+        cluster.runFor(1_001 + random.nextInt(5_000));
+        if (random.nextInt(4) > 0) {
+            last = "after" + round;
+            written(awake.put(KEY, last, null));
+        }
+        resume(cluster, paused);
+        cluster.runFor(random.nextInt(2) == 0 ? 0 : random.nextInt(3_000));
+        if (random.nextInt(2) == 0) {
+            last = "fresh" + round;
+            written(paused.put(request(last, 100 + round)));
+        }
+        cluster.runFor(100);
+        return last;
+    }
+
+    @Test
+    void answersThatWaitedForTheNodeDoNotSayWhatIsNewest() {
+        TestCluster cluster = new TestCluster(3);
+        cluster.bucket = LWW;
+        TestNode node = cluster.node(0);
+        WriteRequest.Options absent = new WriteRequest.Options(null, null, List.of(), true, false, false, false);
+        WriteRequest conditional = TestCluster.request(KEY, "v", null, new RequestId(1, 1), absent);
+        RequestFailure refused = failure(cluster.<WriteResult>await(onResult -> {
+            node.coordinator.write(conditional, onResult);
+            node.clock.stepWall(1_500);
+        }));
+        assertThat(refused.reason()).isEqualTo(RequestFailure.Reason.OVERLOADED);
+        assertThat(refused.outcome()).isEqualTo(Outcome.NONE);
+        written(node.put(conditional));
+    }
+
+    @Test
+    void onlyWritesThatOlderOnesCouldBeatAreLookedForFirst() {
+        TestCluster cluster = new TestCluster(3);
+        TestNode node = cluster.node(0);
+        node.clock.stepWall(1_500);
+        written(node.put(request("siblings are kept", 1)));
+        cluster.bucket = LWW;
+        written(node.put(KEY, "nobody sends it again", null));
+        assertThat(reads(cluster)).isZero();
+        written(node.put(request("may be late", 2)));
+        long reads = reads(cluster);
+        assertThat(reads).isPositive();
+        cluster.runFor(2_000);
+        written(node.put(request("is new", 3)));
+        assertThat(reads(cluster)).isEqualTo(reads);
+    }
+
+    private static long reads(TestCluster cluster) {
+        return cluster.network.log.stream()
+                .filter(line -> line.contains("ReplicaRead"))
+                .count();
+    }
+}

@@ -1,0 +1,30 @@
+package io.gramme.node.replication.coordinator.write;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.replication.coordinator.Outcome;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.RequestFailure.Reason;
+import io.gramme.node.store.causality.MalformedRecordException;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Test;
+
+class ForwardedCodecTest {
+    @Test
+    void everyFailureComesBackAsItWas() throws MalformedRecordException {
+        for (Reason reason : Reason.values()) {
+            for (Outcome outcome : Outcome.values()) {
+                RequestFailure failure = RequestFailure.of(reason, outcome, "why");
+                assertThat(ForwardedCodec.decode(ForwardedCodec.encode(failure)))
+                        .isEqualTo(failure);
+            }
+        }
+    }
+
+    /** Nodes of earlier versions read these words. */
+    @Test
+    void reasonAndOutcomeTravelInCapitalsWithUnderscores() {
+        byte[] body = ForwardedCodec.encode(RequestFailure.of(Reason.NOT_ENOUGH_REPLICAS, Outcome.UNKNOWN, ""));
+        assertThat(new String(body, StandardCharsets.ISO_8859_1)).contains("\23NOT_ENOUGH_REPLICAS", "\7UNKNOWN");
+    }
+}

@@ -1,0 +1,53 @@
+package io.gramme.node.replication.coordinator.write;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
+import io.gramme.node.replication.coordinator.quorum.PreferenceList;
+import io.gramme.node.replication.coordinator.write.WriteEffect.Answer;
+import io.gramme.node.replication.coordinator.write.WriteEffect.SendMarked;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.ReplicaSet;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What a write to a partition that moves may say of its owners, once the partition has switched too. */
+class TargetQuorumTest {
+    private static final Epoch EPOCH = new Epoch(1, 2);
+
+    /** Node 3 will be an owner and is none yet: it coordinates on a hint. Nodes 0, 1, 2 own; 0, 3, 4 will. */
+    private static WriteCore writeByFutureOwner(ConsistencyLevel level) {
+        int[] fallbacks = {3};
+        return new WriteCore(
+                level, new PreferenceList(ReplicaSet.of(0, 1, 2), ReplicaSet.of(0, 3, 4), 3, fallbacks, node -> true));
+    }
+
+    private static boolean isAnswered(List<WriteEffect> effects) {
+        return effects.stream().anyMatch(Answer.class::isInstance);
+    }
+
+    @Test
+    void anOwnerWhoseFollowerHasOnlyAHintIsNotCounted() {
+        WriteCore core = writeByFutureOwner(new ConsistencyLevel(2, 0, true));
+        core.start();
+        core.onAck(3, true);
+        assertThat(isAnswered(core.onAck(1, true))).isFalse();
+        assertThat(isAnswered(core.onAck(0, true))).isTrue();
+        assertThat(core.achieved(EPOCH).replies()).isEqualTo(3);
+        assertThat(core.achieved(EPOCH).owners()).isEqualTo(1);
+    }
+
+    @Test
+    void aWriteThatAsksForOwnersWaitsForThoseThatFollowThemOrForTheMarks() {
+        WriteCore core = writeByFutureOwner(new ConsistencyLevel(2, 2, true));
+        core.start();
+        core.onAck(3, true);
+        core.onAck(1, true);
+        assertThat(isAnswered(core.onAck(0, true))).isFalse();
+        List<WriteEffect> effects = core.onFailed(4, "down", false);
+        assertThat(effects).contains(new SendMarked(0), new SendMarked(1));
+        assertThat(isAnswered(core.onMarked(0, true))).isFalse();
+        assertThat(isAnswered(core.onMarked(1, true))).isTrue();
+        assertThat(core.achieved(EPOCH).owners()).isEqualTo(2);
+    }
+}

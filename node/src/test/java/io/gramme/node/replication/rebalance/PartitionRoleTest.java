@@ -1,0 +1,119 @@
+package io.gramme.node.replication.rebalance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.base.runtime.CellWriter;
+import io.gramme.node.base.runtime.DurableCell;
+import io.gramme.node.base.runtime.SerialExecutor;
+import io.gramme.node.base.runtime.sim.SimFiles;
+import io.gramme.node.cluster.membership.DiskIdentity;
+import io.gramme.node.cluster.membership.LocalIdentity;
+import io.gramme.node.replication.rebalance.PartitionRole.Cursor;
+import io.gramme.node.replication.rebalance.PartitionRole.RingPosition;
+import io.gramme.node.replication.rebalance.PartitionRole.State;
+import io.gramme.ring.Key;
+import io.gramme.ring.NodeId;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** What rings make of a node's part in a partition, and what its disk remembers of that. */
+class PartitionRoleTest {
+    private static final Cursor HALFWAY = new Cursor(Key.of("cart", "anna"), false);
+
+    private static RingPosition standing(boolean owner, boolean target, long changedAt, boolean gapless) {
+        return new RingPosition(owner, target, changedAt, gapless);
+    }
+
+    private static final RingPosition OUT = standing(false, false, 9, true);
+    private static final RingPosition OWNER = standing(true, false, 9, true);
+    private static final RingPosition TARGET = standing(false, true, 9, true);
+    private static final RingPosition TARGET_AFTER_A_GAP = standing(false, true, 9, false);
+
+    @Test
+    void aNewcomerCopiesAndOwnsWhenItsTargetBecomesCurrent() {
+        PartitionRole copying = PartitionRole.NONE.under(TARGET);
+        assertThat(copying).isEqualTo(PartitionRole.incoming(9));
+        assertThat(copying.under(OWNER)).isEqualTo(PartitionRole.OWNER);
+    }
+
+    @Test
+    void anOwnerThatLostThePartitionTakesNothingUntilItsDataIsOutOfTheWayAndPushed() {
+        PartitionRole leaving = PartitionRole.OWNER.under(TARGET);
+        assertThat(leaving.state()).as("though it shall own it again").isEqualTo(State.RETIRING);
+        assertThat(leaving.takesRecords()).isFalse();
+        PartitionRole pending = leaving.done(TARGET, 5);
+        assertThat(pending.state()).isEqualTo(State.HANDOFF_PENDING);
+        assertThat(pending.isUnsettled()).isTrue();
+        PartitionRole handedOff = pending.done(TARGET, 5);
+        assertThat(handedOff).isEqualTo(PartitionRole.handedOff(5));
+        assertThat(handedOff.takesRecords()).as("what it kept is still there").isFalse();
+        assertThat(handedOff.done(TARGET, 6)).as("only now it begins anew").isEqualTo(PartitionRole.incoming(9));
+        assertThat(handedOff.done(OUT, 6)).isEqualTo(PartitionRole.NONE);
+    }
+
+    @Test
+    void aCopyGoesOnUnderAnotherTargetOnlyWhenNoRingCameBetween() {
+        PartitionRole copying = PartitionRole.incoming(7).with(1, HALFWAY);
+        assertThat(copying.under(TARGET)).isEqualTo(PartitionRole.incoming(9).with(1, HALFWAY));
+        assertThat(copying.under(TARGET_AFTER_A_GAP).state()).isEqualTo(State.DROPPING);
+        assertThat(copying.under(standing(false, true, 7, false)))
+                .as("the same rows")
+                .isEqualTo(copying);
+        assertThat(copying.under(OUT).state()).isEqualTo(State.DROPPING);
+    }
+
+    @Test
+    void aHigherTermThatMakesAFormerOwnerOneAgainBringsItsDataBack() {
+        PartitionRole returning = PartitionRole.of(State.HANDOFF_PENDING).under(OWNER);
+        assertThat(returning.state()).isEqualTo(State.REINSTATING);
+        assertThat(returning.done(OWNER, 5)).isEqualTo(PartitionRole.OWNER);
+    }
+
+    private static final class Now implements SerialExecutor {
+        @Override
+        public void execute(Runnable task) {
+            task.run();
+        }
+    }
+
+    private final SimFiles files = SimFiles.empty();
+    private final Now now = new Now();
+
+    private PartitionRoleStore store(int generation) throws IOException {
+        DurableCell cell = new DurableCell(files, "", "tenures");
+        CellWriter writer = new CellWriter(cell, "tenures", now, now, (message, cause) -> {
+            throw new AssertionError(message, cause);
+        });
+        DiskIdentity disk = new DiskIdentity(new NodeId(1, 2), 1, generation, 0, 0, 0);
+        return new PartitionRoleStore(writer, new LocalIdentity(disk, 3, writer), now, PartitionRoleStore.read(cell));
+    }
+
+    @Test
+    void cursorsOutliveARestart() throws IOException {
+        boolean[] durable = {false};
+        Map<Integer, PartitionRole> all = Map.of(
+                3, PartitionRole.incoming(9).with(1, HALFWAY).with(2, new Cursor(null, true)),
+                4, PartitionRole.OWNER.sealed(7),
+                5, PartitionRole.handedOff(77));
+        store(0).change(all, 12, now, () -> durable[0] = true);
+        assertThat(durable[0]).isTrue();
+        PartitionRoleStore again = store(0);
+        assertThat(again.roles()).isEqualTo(all);
+        assertThat(again.epoch()).isEqualTo(12);
+    }
+
+    @Test
+    void aCursorOfADiskThatLostSomethingIsVoid() throws IOException {
+        store(0).change(Map.of(3, PartitionRole.incoming(9).with(1, HALFWAY)), 12, now, () -> {});
+        assertThat(store(1).roles()).isEqualTo(Map.of(3, PartitionRole.incoming(9)));
+    }
+
+    @Test
+    void anEmptyDiskHasNoRoles() throws IOException {
+        assertThat(PartitionRoleStore.read(new DurableCell(files, "", "tenures")))
+                .isEqualTo(Optional.empty());
+        assertThat(store(0).roles()).isEmpty();
+    }
+}

@@ -1,0 +1,64 @@
+package io.gramme.node.replication.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.base.runtime.CellWriter;
+import io.gramme.node.base.runtime.DurableCell;
+import io.gramme.node.base.runtime.sim.SimFiles;
+import io.gramme.node.replication.restore.PartitionTrust.Level;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+class UntrustedPartitionStoreTest {
+    private static final int TERM = 3;
+
+    private final DurableCell cell = new DurableCell(SimFiles.empty(), "", "doubts");
+    private final CellWriter writer =
+            new CellWriter(cell, "the doubts", Runnable::run, Runnable::run, (message, cause) -> {
+                throw new AssertionError(message, cause);
+            });
+
+    private static byte[] doubtOf(int partition) {
+        PartitionTrust trust = new PartitionTrust();
+        trust.doubt(new int[] {partition}, Level.NOTHING);
+        return trust.encode();
+    }
+
+    private byte[] kept() throws IOException {
+        return cell.read().orElseThrow();
+    }
+
+    private PartitionTrust read() throws IOException {
+        PartitionTrust trust = new PartitionTrust();
+        trust.decode(kept(), new int[] {0, 1});
+        return trust;
+    }
+
+    /** A crash while a node starts forgets no doubt: the cell is all that knows those of the other shards. */
+    @Test
+    void doubtsThatAShardHasNotTakenUpYetStayOnTheDisk() throws IOException {
+        UntrustedPartitionStore before = new UntrustedPartitionStore(writer, 2, 0);
+        before.keep(0, doubtOf(0));
+        before.keep(1, doubtOf(1));
+        assertThat(read().doubtful()).containsExactly(0, 1);
+
+        UntrustedPartitionStore restarted = new UntrustedPartitionStore(writer, 2, 0);
+        restarted.keep(0, doubtOf(0));
+        restarted.keepTerm(TERM);
+        assertThat(read().doubtful()).containsExactly(0, 1);
+        restarted.keep(1, doubtOf(1));
+        assertThat(read().doubtful()).containsExactly(0, 1);
+        assertThat(RestoredTerm.in(kept())).isEqualTo(TERM);
+    }
+
+    @Test
+    void theTermIsKeptAsLongAsThereAreDoubts() throws IOException {
+        UntrustedPartitionStore store = new UntrustedPartitionStore(writer, 2, TERM);
+        store.keep(0, doubtOf(0));
+        store.keep(1, new byte[0]);
+        store.keepTerm(TERM + 1);
+        assertThat(RestoredTerm.in(kept())).isEqualTo(TERM);
+        store.keep(0, new byte[0]);
+        assertThat(kept()).isEmpty();
+    }
+}

@@ -1,0 +1,191 @@
+package io.gramme.node.store.causality;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A bucket's {@code lww} reaches its nodes one after the other, so some records are made as if siblings were kept, and that
+ * flag wins every merge. All the same each later write leaves one version, and a reader sees one.
+ */
+class LwwAfterKeepTest {
+    private static final long NOW = 1_700_000_000_000L;
+
+    private static List<String> shown(KeyRecord record) {
+        return record.liveAt(NOW, SiblingsMode.LWW).siblings().stream()
+                .map(sibling -> sibling.content().value().toString())
+                .toList();
+    }
+
+    private static Write write(String value, CausalContext context, SiblingsMode mode) {
+        return new Write(Content.value(ValueBytes.of(value), "text/plain", NOW), context, null, mode);
+    }
+
+    @Test
+    void theNextWriteLeavesOneOfAHundredSiblings() {
+        ScenarioNode node = new ScenarioNode(1);
+        for (int i = 0; i < Coordination.MAX_SIBLINGS; i++) {
+            node.put("v" + i, CausalContext.EMPTY);
+        }
+        WriteOutcome outcome = node.apply(write("last", CausalContext.EMPTY, SiblingsMode.LWW));
+        assertThat(outcome).isInstanceOf(WriteOutcome.Accepted.class);
+        assertThat(((WriteOutcome.Accepted) outcome).discarded()).isEqualTo(Coordination.MAX_SIBLINGS);
+        assertThat(node.values()).containsExactly("last");
+        assertThat(((WriteOutcome.Accepted) outcome).context().size())
+                .as("its writer was shown nothing else")
+                .isEqualTo(1);
+    }
+
+    @Test
+    void whatOwnersHoldBesideEachOtherReadsAsTheNewestAndIsGoneWithTheNextWrite() {
+        ScenarioNode a = new ScenarioNode(1).at(NOW);
+        ScenarioNode b = new ScenarioNode(2).at(NOW + 1);
+        a.put("of a", CausalContext.EMPTY);
+        b.put("of b", CausalContext.EMPTY);
+        a.apply(write("again of a", CausalContext.EMPTY, SiblingsMode.LWW));
+        a.receive(b);
+        assertThat(a.values()).containsExactly("again of a", "of b");
+        assertThat(shown(a.record())).containsExactly("of b");
+        b.receive(a).apply(write("last", CausalContext.EMPTY, SiblingsMode.LWW));
+        a.receive(b);
+        assertThat(a.values()).containsExactly("last");
+    }
+
+    @Test
+    void aNewerDeletionHidesWhatStandsBesideIt() {
+        ScenarioNode a = new ScenarioNode(1).at(NOW);
+        ScenarioNode b = new ScenarioNode(2).at(NOW + 1);
+        a.put("old", CausalContext.EMPTY);
+        b.delete(CausalContext.EMPTY);
+        a.receive(b);
+        assertThat(a.record().liveAt(NOW).isNotFound()).isFalse();
+        assertThat(a.record().liveAt(NOW, SiblingsMode.LWW).isNotFound()).isTrue();
+    }
+
+    /** 6 000 histories: three replicas learn of the setting one after the other, amid writes with and without contexts. */
+    @Test
+    void onceAllKnowTheSettingNoWriteIsRefusedAndAllConvergeToTheNewestWrite() {
+        for (int seed = 0; seed < 6_000; seed++) {
+            History history = new History(seed);
+            for (int step = 0; step < 60; step++) {
+                history.step(step);
+            }
+            history.settle();
+        }
+    }
+
+    /** The same with retries through other replicas, which may bring back no value and leave no second one. */
+    @Test
+    void retriesLeaveOneValueToo() {
+        for (int seed = 0; seed < 6_000; seed++) {
+            History history = new History(seed);
+            for (int step = 0; step < 60; step++) {
+                if (history.random.nextInt(3) == 0) {
+                    history.retry(step);
+                } else {
+                    history.step(step);
+                }
+            }
+            assertThat(shown(history.meet())).as("seed %d", seed).hasSize(1);
+        }
+    }
+
+    /** Three replicas, each with what it knows of the setting. */
+    private static final class History {
+        private static final Coordination.Limits FEW = new Coordination.Limits(4, Long.MAX_VALUE);
+
+        private final Random random;
+        private final int seed;
+        private final List<ScenarioNode> nodes = new ArrayList<>();
+        private final int[] knowsFrom = new int[3];
+        private final List<CausalContext> contexts = new ArrayList<>(List.of(CausalContext.EMPTY));
+        private String newest = "";
+        private long newestStamp;
+        private Dot newestDot = new Dot(1, 1);
+
+        History(int seed) {
+            this.seed = seed;
+            this.random = new Random(seed);
+            for (int i = 0; i < 3; i++) {
+                nodes.add(new ScenarioNode(i + 1));
+                knowsFrom[i] = random.nextInt(40);
+            }
+        }
+
+        void step(int step) {
+            int at = random.nextInt(3);
+            ScenarioNode node = nodes.get(at);
+            int dice = random.nextInt(10);
+            if (dice < 6) {
+                CausalContext context = contexts.get(random.nextInt(contexts.size()));
+                coordinate(at, step, write("v" + step, context, mode(at, step)));
+            } else if (dice < 7) {
+                contexts.add(node.get());
+            } else {
+                node.receive(nodes.get(random.nextInt(3)));
+            }
+        }
+
+        /** One of six writes that have a name, first made or made again. */
+        void retry(int step) {
+            int at = random.nextInt(3);
+            int number = random.nextInt(6);
+            Write plain = write("t" + number, CausalContext.EMPTY, mode(at, step));
+            RequestTag tag = RequestTag.of(new RequestId(0, number), plain.content());
+            coordinate(at, step, new Write(plain.content(), plain.context(), tag, plain.mode()));
+        }
+
+        private SiblingsMode mode(int at, int step) {
+            return step < knowsFrom[at] ? SiblingsMode.KEEP : SiblingsMode.LWW;
+        }
+
+        private void coordinate(int at, int step, Write write) {
+            ModelReplica replica = nodes.get(at).replica;
+            KeyRecord before = replica.applied.record();
+            long stamp = replica.clock
+                    .stamp(NOW + random.nextInt(50), Coordination.stampFloor(before, write))
+                    .hlc();
+            WriteOutcome outcome = replica.coordination.write(replica.applied, write, stamp, FEW);
+            if (write.mode() == SiblingsMode.LWW) {
+                assertThat(outcome)
+                        .as("seed %d, step %d", seed, step)
+                        .isNotInstanceOf(WriteOutcome.TooManySiblings.class);
+            }
+            if (outcome instanceof WriteOutcome.Accepted accepted) {
+                if (write.mode() == SiblingsMode.LWW) {
+                    assertThat(accepted.stored().record().siblings()).hasSize(1);
+                }
+                replica.applied = accepted.stored();
+                contexts.add(accepted.context());
+                if (stamp > newestStamp
+                        || (stamp == newestStamp && accepted.dot().compareTo(newestDot) > 0)) {
+                    newestStamp = stamp;
+                    newestDot = accepted.dot();
+                    newest = write.content().value().toString();
+                }
+            }
+        }
+
+        /** Writes stop and replicas exchange, in any order. */
+        KeyRecord meet() {
+            for (int round = 0; round < 2; round++) {
+                int first = random.nextInt(3);
+                for (int i = 0; i < 9; i++) {
+                    nodes.get((first + i) % 3).receive(nodes.get(i / 3));
+                }
+            }
+            KeyRecord one = nodes.get(0).record();
+            for (ScenarioNode other : nodes) {
+                assertThat(other.record().sameVersions(one)).as("seed %d", seed).isTrue();
+            }
+            return one;
+        }
+
+        void settle() {
+            assertThat(shown(meet())).as("seed %d", seed).containsExactly(newest);
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package io.gramme.node.store.storage.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.base.runtime.SeededRandomness;
+import io.gramme.node.base.runtime.SerialExecutor;
+import io.gramme.node.base.runtime.sim.DiskLatency;
+import io.gramme.node.base.runtime.sim.SimFiles;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.mapdb.MapDbRuns;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** How many writes share an fsync: the loop goes on while the writer waits for the disk. */
+class FsyncGroupsTest {
+    private final SimFiles files = SimFiles.empty();
+    private final VirtualLoops shard = new VirtualLoops(new SeededRandomness(1));
+    private final VirtualLoops writer = new VirtualLoops(new SeededRandomness(1));
+    private final List<String> told = new ArrayList<>();
+
+    private Storage open() throws IOException {
+        SerialExecutor log = writer.executor();
+        EnginePorts ports = new EnginePorts(
+                files,
+                List.of(shard.executor()),
+                log,
+                writer.timers(log),
+                shard.executor(),
+                directory -> new MapDbRuns(files, directory),
+                BackgroundThrottle.UNLIMITED,
+                EngineEvents.NONE,
+                (message, cause) -> told.add(message),
+                EngineMeter.NONE);
+        return Engine.open(EngineOnDisk.settings(1), ports).storage(0);
+    }
+
+    private void put(Storage storage, String name) {
+        storage.write(
+                EngineOnDisk.reserve(storage, 1),
+                Space.LIVE,
+                EngineOnDisk.key(name),
+                EngineOnDisk.entry(new byte[1]),
+                durability -> told.add(name));
+        shard.settle();
+    }
+
+    /** The writer does all it can before the loop hears of any of it. */
+    private void settle() {
+        boolean busy = true;
+        while (busy) {
+            busy = writer.turn();
+            writer.settle();
+            busy |= shard.turn();
+            shard.settle();
+        }
+    }
+
+    @Test
+    void allThatArriveDuringAnFsyncShareTheNext() throws IOException {
+        Storage storage = open();
+        settle();
+        List<String> forces = new ArrayList<>();
+        files.slowDown(new SlowForces(() -> {
+            forces.add("fsync of what was there before " + told);
+            if (forces.size() == 1) {
+                put(storage, "b");
+                put(storage, "c");
+                put(storage, "d");
+            }
+        }));
+        put(storage, "a");
+        settle();
+        assertThat(told).containsExactly("a", "b", "c", "d");
+        assertThat(forces).containsExactly("fsync of what was there before []", "fsync of what was there before [a]");
+    }
+
+    /** Lets something happen while a segment is forced. */
+    private record SlowForces(Runnable meanwhile) implements DiskLatency {
+        @Override
+        public void onAccess(Access access, String path, long bytes) {
+            if (access == Access.FORCE) {
+                meanwhile.run();
+            }
+        }
+
+        @Override
+        public long nowNanos() {
+            return 0;
+        }
+
+        @Override
+        public long doneNanos() {
+            return 0;
+        }
+
+        @Override
+        public long turn() {
+            return 0;
+        }
+    }
+}
