@@ -48,7 +48,9 @@
     <gramme.failOnWarning>true</gramme.failOnWarning>
     <!-- Most tests are too short to benefit from JIT optimization. Modules with hot test loops leave this empty. -->
     <gramme.test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m</gramme.test.compiler>
-    <!-- Excludes tests that would push the build past 15 minutes on two slow cores. -Pslow runs them, as CI does. -->
+    <!-- The number of JVMs that share the integration tests of a module. -->
+    <gramme.integration.forks>1</gramme.integration.forks>
+    <!-- Long runs, which -Pslow selects. -->
     <excludedGroups>slow</excludedGroups>
     <!-- Set by the launcher's build, so that a plain build does not need Git. -->
     <gramme.commit>unknown</gramme.commit>
@@ -362,8 +364,11 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>-Xmx1g -XX:-OmitStackTraceInFastThrow</argLine>
+            <argLine>-Xmx1g -XX:+UseParallelGC -XX:-OmitStackTraceInFastThrow ${gramme.test.compiler}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <forkCount>${gramme.integration.forks}</forkCount>
+            <!-- The same class path as for unit tests, so that -Dtest can run an integration test too. -->
+            <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           </configuration>
           <executions>
             <execution>
@@ -550,7 +555,7 @@
         <executions>
           <execution>
             <id>format</id>
-            <phase>process-sources</phase>
+            <phase>verify</phase>
             <goals>
               <goal>check</goal>
             </goals>
@@ -621,7 +626,6 @@
             <exclude>io/gramme/testkit/**</exclude>
             <exclude>io/gramme/examples/**</exclude>
             <exclude>io/gramme/bench/**</exclude>
-            <exclude>io/gramme/chaos/processes/**</exclude>
           </excludes>
         </configuration>
         <executions>
@@ -637,6 +641,11 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <!-- Runs the classes named *IT: tests that need a process, a socket or the real clock. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
       </plugin>
     </plugins>
   </build>
@@ -677,6 +686,20 @@
         <groups>slow</groups>
         <excludedGroups/>
       </properties>
+    </profile>
+    <profile>
+      <id>integration-only</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <skipTests>true</skipTests>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- A test selected with -Dtest runs even if it is tagged as slow. -->

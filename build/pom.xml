@@ -36,7 +36,7 @@
         <executions>
           <execution>
             <id>sizes</id>
-            <phase>process-sources</phase>
+            <phase>verify</phase>
             <goals>
               <goal>check</goal>
             </goals>

@@ -12,7 +12,7 @@
 
   <properties>
     <!-- Many tests wait for sockets or processes, so the test classes are split across two JVMs. -->
-    <forkCount>2</forkCount>
+    <gramme.integration.forks>2</gramme.integration.forks>
   </properties>
 
   <dependencies>

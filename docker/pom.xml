@@ -42,7 +42,7 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
+        <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <environmentVariables>
             <!-- The tests write this file, which selects the cluster that Helm queries. -->

@@ -13,8 +13,9 @@
   <properties>
     <!-- Must match the version in build/console/package.json. -->
     <preact.version>10.27.2</preact.version>
-    <!-- Many tests wait for sockets or processes, so the test classes are split across three JVMs. -->
-    <forkCount>3</forkCount>
+    <!-- Unit tests use both cores. Integration tests mostly wait, so they get a third JVM. -->
+    <forkCount>2</forkCount>
+    <gramme.integration.forks>3</gramme.integration.forks>
   </properties>
 
   <dependencies>

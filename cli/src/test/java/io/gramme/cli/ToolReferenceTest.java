@@ -31,8 +31,8 @@ class ToolReferenceTest {
 
     @Test
     void thePageOfItsDocumentsIsWhatTheGoldenScriptsHold() throws IOException {
-        List<Path> scripts = new ArrayList<>(RealToolTest.scripts(Path.of("src/test/resources/golden")));
-        scripts.addAll(RealToolTest.scripts(RealToolTest.SCRIPTS));
+        List<Path> scripts = new ArrayList<>(RealCliIT.scripts(Path.of("src/test/resources/golden")));
+        scripts.addAll(RealCliIT.scripts(RealCliIT.SCRIPTS));
         check("tool-output.md", GoldenDocument.markdown(scripts));
     }
 

@@ -102,7 +102,7 @@ paths:
         "507": {$ref: "#/components/responses/Problem"}
         # Always listed last, because generated clients accept only the first type with json in its name.
         "300": {$ref: "#/components/responses/Siblings"}
-      x-elsewhere: {statuses: ["501"], test: HttpSemanticsTest}
+      x-elsewhere: {statuses: ["501"], test: HttpSemanticsIT}
       x-examples:
         - {path: /v1/kv/cart/alice, headers: {Content-Type: application/json}, body: '{"items":["a"]}', status: 204, save: {first: Gramme-Context, firstTag: ETag}}
         - {path: "/v1/kv/cart/alice?returnbody=true", headers: {Content-Type: text/plain, Gramme-Context: "${first}"}, body: hello, status: 200, type: text/plain, save: {second: Gramme-Context}}
@@ -491,7 +491,7 @@ paths:
         "426": {$ref: "#/components/responses/Problem"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
-      x-elsewhere: {statuses: ["101"], test: StreamRouteTest}
+      x-elsewhere: {statuses: ["101"], test: StreamRouteIT}
       x-examples:
         - {path: /v1/stream, status: 426, problem: upgrade-required}
         - {path: /v1/stream, headers: {Connection: Upgrade, Upgrade: gramme/1}, body: unwanted, status: 400, problem: malformed-request}
@@ -674,7 +674,7 @@ paths:
       operationId: describeSnapshot
       summary: Stores the list of all parts of a cluster snapshot next to this node's part. A part with a `problem` is missing.
       requestBody: {required: true, content: {application/json: {schema: {type: object, required: [id, parts], properties: {id: {type: string}, parts: {type: array, items: {type: object, required: [node], properties: {node: {type: string}, problem: {type: string}}}}}}}}}
-      x-elsewhere: {statuses: ["204"], test: SnapshotCommandTest}
+      x-elsewhere: {statuses: ["204"], test: SnapshotCommandIT}
       responses: {"204": {description: The list was stored.}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
       x-examples:
         - {path: /v1/admin/snapshot/none, body: '{"id":"x","parts":[{"node":"n1"}]}', status: 404, problem: no-such-snapshot}
@@ -716,7 +716,7 @@ paths:
       operationId: createToken
       summary: Creates an access token and responds once all live nodes have it. The first token must allow admin on all buckets.
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/TokenWish"}}}}
-      x-elsewhere: {statuses: ["201"], test: LiveTokensTest}
+      x-elsewhere: {statuses: ["201"], test: LiveTokensIT}
       responses: {"201": {description: The new token. Its secret is returned only once., content: {application/json: {schema: {$ref: "#/components/schemas/MadeToken"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: /v1/admin/tokens, body: '{"name":"app","allow":["read","write"]}', status: 409, problem: no-admin-left}
@@ -729,7 +729,7 @@ paths:
       operationId: revokeToken
       summary: Permanently revokes all tokens with this name, on all nodes.
       parameters: [{name: force, in: query, schema: {type: boolean}, description: Allows revoking the last admin token.}]
-      x-elsewhere: {statuses: ["200", "409"], test: LiveTokensTest}
+      x-elsewhere: {statuses: ["200", "409"], test: LiveTokensIT}
       responses: {"200": {description: The token is revoked on all nodes except those listed., content: {application/json: {schema: {$ref: "#/components/schemas/Reach"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: /v1/admin/tokens/none, status: 404, problem: no-such-token}
@@ -1001,7 +1001,7 @@ paths:
       summary: Starts a task that runs an anti-entropy round with the other owners, for one partition or for all partitions of this node.
       parameters: [{name: partition, in: query, schema: {type: integer}}]
       responses: {"202": {$ref: "#/components/responses/Accepted"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
-      x-elsewhere: {statuses: ["409"], test: StatusTableTest}
+      x-elsewhere: {statuses: ["409"], test: StatusTableIT}
       x-examples:
         - {path: "/v1/admin/repair?partition=1", status: 202}
         - {path: "/v1/admin/repair?partition=many", status: 400, problem: invalid-parameter}

@@ -1,0 +1,195 @@
+package io.gramme.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.client.GrammeClient;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.jar.Attributes;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.yaml.snakeyaml.Yaml;
+import picocli.CommandLine;
+
+/** {@code bin/gramme} itself: it starts wherever it lies, and hands on what was typed under any locale. */
+@EnabledOnOs({OS.LINUX, OS.MAC})
+class LauncherIT {
+    private static final Path SCRIPT = Path.of("../dist/src/bin/gramme");
+
+    /** Says what it was started with. */
+    private static final String JAVA = """
+            #!/bin/sh
+            locale charmap
+            for word in "$@"; do echo "[$word]"; done
+            """;
+
+    @TempDir
+    Path folder;
+
+    /** An installation in that folder, with a Java that only repeats what it was told. */
+    private Path installed(Path home) throws IOException {
+        Path launcher = home.resolve("bin/gramme");
+        Files.createDirectories(launcher.getParent());
+        Files.createDirectories(home.resolve("lib"));
+        Files.copy(SCRIPT, launcher);
+        Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwxr-xr-x"));
+        for (String name : List.of("gramme-cli.jar", "node.jar", "gramme-tool.jsa", "gramme-node.jsa")) {
+            Files.writeString(home.resolve("lib").resolve(name), "");
+        }
+        Path java = folder.resolve("the jdk/bin/java");
+        Files.createDirectories(java.getParent());
+        Files.writeString(java, JAVA);
+        Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
+        return launcher;
+    }
+
+    private String run(Map<String, String> environment, List<String> command) throws Exception {
+        Path out = folder.resolve("out");
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(out.toFile());
+        builder.environment().put("JAVA_HOME", folder.resolve("the jdk").toString());
+        builder.environment().putAll(environment);
+        Process process = builder.start();
+        assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+        return Files.readString(out);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "my apps",
+                "it's",
+                "say \"hi\"",
+                "caf\u00e9",
+                "-dash",
+                "a*b",
+                "a$b`c",
+                "back\\slash",
+                "[x] ;&",
+                "a%20#b"
+            })
+    void startsFromAnyFolder(String name) throws Exception {
+        assumeLettersInFileNames();
+        Path home = folder.toRealPath().resolve(name).resolve("gramme");
+        Path launcher = installed(home);
+        Path link = folder.resolve("-link");
+        Files.createSymbolicLink(link, folder.relativize(folder.resolve(name).resolve("gramme/bin/gramme")));
+        Map<String, String> environment = Map.of("CDPATH", folder.toString());
+        for (List<String> start : List.of(
+                List.of(launcher.toString()),
+                List.of(link.toString()),
+                List.of("sh", "--", "-link"),
+                List.of("sh", "--", name + "/gramme/bin/gramme"))) {
+            List<String> tool = new ArrayList<>(start);
+            tool.addAll(List.of("put", "t/k", "two  words", "*", ""));
+            assertThat(run(environment, tool))
+                    .contains("[-XX:SharedArchiveFile=" + home + "/lib/gramme-tool.jsa]\n")
+                    .contains("[-Dgramme.home=" + home + "]\n")
+                    .endsWith("[-jar]\n[" + home + "/lib/gramme-cli.jar]\n[put]\n[t/k]\n[two  words]\n[*]\n[]\n");
+            List<String> node = new ArrayList<>(start);
+            node.addAll(List.of("server", "-c", "my file.yaml"));
+            assertThat(run(environment, node))
+                    .contains("[-XX:SharedArchiveFile=" + home + "/lib/gramme-node.jsa]\n")
+                    .contains("[-cp]\n[" + home + "/lib/gramme-cli.jar:" + home + "/lib/node.jar]\n")
+                    .endsWith("[server]\n[-c]\n[my file.yaml]\n");
+        }
+    }
+
+    @Test
+    void aFolderThatJavaCannotNameIsToldOf() throws Exception {
+        Path launcher = installed(folder.resolve("a:b"));
+        assertThat(run(Map.of(), List.of(launcher.toString(), "version")))
+                .startsWith("gramme cannot run from ")
+                .contains("colon");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"C", "POSIX", "C.UTF-8", "xx_XX.UTF-8", "de_DE.ISO-8859-1"})
+    void javaGetsALocaleThatKnowsAllLetters(String locale) throws Exception {
+        Path launcher = installed(folder.resolve("g"));
+        for (String variable : List.of("LC_ALL", "LANG", "LC_CTYPE")) {
+            Map<String, String> environment = new HashMap<>(Map.of("LC_ALL", "", "LANG", "", "LC_CTYPE", ""));
+            environment.put(variable, locale);
+            assertThat(run(environment, List.of(launcher.toString(), "version")))
+                    .startsWith("UTF-8\n");
+        }
+    }
+
+    /** The whole way, with the real Java and the real tool. */
+    @Test
+    void theBytesTypedAreTheKeysBytesUnderAnyLocale() throws Exception {
+        assumeLettersInFileNames();
+        Path home = folder.resolve("caf\u00e9 apps");
+        Path launcher = installed(home);
+        toolJar(home.resolve("lib/gramme-cli.jar"));
+        Files.delete(home.resolve("lib/gramme-tool.jsa"));
+        Files.writeString(folder.resolve("caf\u00e9.txt"), "from a file");
+        Map<String, String> cron =
+                Map.of("LC_ALL", "C", "JAVA_HOME", System.getProperty("java.home"), "GRAMME_DIR", folder.toString());
+        try (FakeNode node = new FakeNode()) {
+            node.on("PUT /v1/kv/t/caf%C3%A9", 204, Map.of("Gramme-Durable", "2"), "");
+            node.on("PUT /v1/kv/t/caf%E9", 204, Map.of("Gramme-Durable", "2"), "");
+            String start = "exec '" + launcher + "' put -e " + node.address() + " ";
+            // The shell makes the bytes: Java's own way to start a process would read them by its locale.
+            assertThat(run(cron, List.of("sh", "-c", start + "t/caf\u00e9 \u00fcber")))
+                    .isEqualTo("stored t/caf\u00e9: durable on 2\n");
+            assertThat(run(cron, List.of("sh", "-c", start + "t/caf\u00e9 -f caf\u00e9.txt")))
+                    .isEqualTo("stored t/caf\u00e9: durable on 2\n");
+            assertThat(run(cron, List.of("sh", "-c", start + "\"$(printf 't/caf\\351')\" x")))
+                    .startsWith("stored t/caf");
+            assertThat(node.requests)
+                    .extracting(FakeNode.Request::body)
+                    .containsExactly("\u00fcber", "from a file", "x");
+        }
+    }
+
+    /** Only the tests need them here; the launcher sees to it itself. */
+    private static void assumeLettersInFileNames() {
+        assumeThat(System.getProperty("sun.jnu.encoding")).isEqualTo("UTF-8");
+    }
+
+    private static void toolJar(Path jar) throws IOException {
+        Manifest manifest = new Manifest();
+        manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
+        manifest.getMainAttributes().put(Attributes.Name.MAIN_CLASS, Gramme.class.getName());
+        String classPath = Stream.of(
+                        Gramme.class,
+                        CommandLine.class,
+                        JsonNode.class,
+                        JsonFactory.class,
+                        JsonInclude.class,
+                        Yaml.class,
+                        GrammeClient.class)
+                .map(type ->
+                        type.getProtectionDomain().getCodeSource().getLocation().toString())
+                .distinct()
+                .collect(Collectors.joining(" "));
+        manifest.getMainAttributes().put(Attributes.Name.CLASS_PATH, classPath);
+        try (OutputStream out = Files.newOutputStream(jar);
+                JarOutputStream made = new JarOutputStream(out, manifest)) {
+            made.flush();
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.gramme.cli.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.cli.FakeNode;
+import io.gramme.cli.InProcess;
+import io.gramme.cli.command.ExitCodes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A command that follows a node's work says what is waited for, and ends. */
+class NodeTaskIT {
+    private static final String TASK = "GET /v1/admin/tasks/t1";
+    private static final String RUNNING =
+            "{\"id\":\"t1\",\"kind\":\"drain\",\"state\":\"running\",\"detail\":\"hints are being brought to n3\"}";
+    private static final String DONE =
+            "{\"id\":\"t1\",\"kind\":\"drain\",\"state\":\"done\",\"detail\":\"3 hints stay here: n3 is away\"}";
+
+    @TempDir
+    Path home;
+
+    private FakeNode node;
+
+    @BeforeEach
+    void start() throws IOException {
+        System.setProperty("gramme.dir", home.toString());
+        node = new FakeNode();
+        node.on("GET /version", 200, Map.of(), "{}");
+        node.on("POST /v1/admin/drain", 202, Map.of("Location", "/v1/admin/tasks/t1"), RUNNING);
+    }
+
+    @AfterEach
+    void stop() {
+        System.clearProperty("gramme.dir");
+        node.close();
+    }
+
+    private InProcess.Ran drain(String... more) {
+        List<String> all = new ArrayList<>(List.of("node", "drain", "--admin", node.address()));
+        all.addAll(Arrays.asList(more));
+        return InProcess.run(all);
+    }
+
+    @Test
+    void itSaysWhatIsWaitedForAndThenWhatIsLeft() {
+        node.on(TASK, 200, Map.of(), RUNNING).afterwards(TASK, 200, Map.of(), DONE);
+        InProcess.Ran ran = drain();
+        assertThat(ran.code()).isZero();
+        assertThat(ran.err()).contains("hints are being brought to n3");
+        assertThat(ran.out()).isEqualTo("n1: 3 hints stay here: n3 is away\n");
+    }
+
+    @Test
+    void aTimeoutEndsTheWaitingAndSaysThatTheWorkGoesOn() {
+        node.on(TASK, 200, Map.of(), RUNNING);
+        InProcess.Ran ran = drain("--timeout", "300ms");
+        assertThat(ran.code()).isEqualTo(ExitCodes.TIMEOUT);
+        assertThat(ran.err()).contains("drain t1 has not finished after 300ms and is still running");
+    }
+
+    @Test
+    void oneAnswerThatFailsDoesNotEndTheWaiting() {
+        node.on(TASK, 504, Map.of(), "{\"type\":\"x/node-timeout\"}").afterwards(TASK, 200, Map.of(), DONE);
+        assertThat(drain().code()).isZero();
+    }
+
+    @Test
+    void aNodeThatWasStartedAgainKnowsItNoMore() {
+        node.on(TASK, 404, Map.of(), "{\"type\":\"x/no-such-task\"}");
+        InProcess.Ran ran = drain();
+        assertThat(ran.code()).isEqualTo(ExitCodes.ERROR);
+        assertThat(ran.err()).contains("did not finish because its node restarted");
+    }
+}

@@ -1,0 +1,82 @@
+package io.gramme.cli.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * A node that takes a request and goes away before it answers may have done what was asked. Java's HTTP client sends such a
+ * request once more by itself, unless it is told not to; what changes something must arrive once.
+ */
+class SentOnceIT {
+    private final List<String> arrived = Collections.synchronizedList(new ArrayList<>());
+    private ServerSocket server;
+
+    @BeforeEach
+    void listen() throws IOException {
+        server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        Thread serving = new Thread(this::serve, "goes-away");
+        serving.setDaemon(true);
+        serving.start();
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        server.close();
+    }
+
+    private void serve() {
+        while (!server.isClosed()) {
+            try (Socket socket = server.accept()) {
+                InputStream in = socket.getInputStream();
+                StringBuilder head = new StringBuilder();
+                while (!head.toString().endsWith("\r\n\r\n")) {
+                    head.append((char) in.read());
+                }
+                String[] line = head.toString().split(" ", 3);
+                if (line[1].equals("/x")) { // and no question for a client stream
+                    arrived.add(line[0]);
+                }
+            } catch (IOException closed) {
+                return;
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"DELETE", "POST", "PUT", "PATCH"})
+    void whatChangesSomethingIsNotSentAgainByItself(String method) {
+        URI base = URI.create("http://127.0.0.1:" + server.getLocalPort());
+        for (byte[] body : new byte[][] {null, new byte[0], "{}".getBytes(StandardCharsets.UTF_8)}) {
+            arrived.clear();
+            CommandFailure failure = null;
+            try {
+                new NodeHttp(Duration.ofSeconds(5))
+                        .send(List.of(base, base), new CliRequest(method, "/x", Map.of(), body));
+            } catch (CommandFailure thrown) {
+                failure = thrown;
+            }
+            assertThat(arrived).containsExactly(method);
+            assertThat(failure).isNotNull();
+            assertThat(failure.exitCode()).as("whether it happened is unknown").isEqualTo(ExitCodes.TIMEOUT);
+        }
+    }
+}

@@ -1,0 +1,181 @@
+package io.gramme.cli.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gramme.cli.InProcess;
+import io.gramme.cli.InProcess.Ran;
+import io.gramme.cli.TlsNode;
+import io.gramme.cli.certificates.CertificateAuthority;
+import io.gramme.cli.certificates.IssuedCertificate;
+import io.gramme.cli.certificates.Kind;
+import io.gramme.cli.certificates.Pem;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.client.Bucket;
+import io.gramme.client.Codec;
+import io.gramme.client.GrammeClient;
+import io.gramme.client.GrammeException;
+import io.gramme.client.Outcome;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The tool and the SDK with nodes that speak TLS, and what both say when that fails. */
+class TlsIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private final CertificateAuthority authority = CertificateAuthority.make("Gramme shop", 3650, Instant.now());
+    private IssuedCertificate node;
+    private Path ca;
+
+    @TempDir
+    Path folder;
+
+    @BeforeEach
+    void write() throws IOException {
+        node = authority.issue(Kind.NODE, List.of("127.0.0.1"), 365);
+        ca = Files.writeString(
+                folder.resolve("ca.crt"), Pem.text(authority.own().certificate()));
+    }
+
+    private TlsNode start(IssuedCertificate own, boolean wantsCertificates)
+            throws IOException, GeneralSecurityException {
+        TlsNode started = new TlsNode(folder, own, wantsCertificates ? ca : null);
+        String address = "127.0.0.1:" + started.port();
+        String member = "{\"index\":0,\"name\":\"n1\",\"state\":\"alive\",\"data\":\"%1$s\",\"admin\":\"%1$s\"}"
+                .formatted(address);
+        started.on("/v1/ring", "{\"partitions\":1,\"members\":[" + member + "],\"rows\":[[0]]}");
+        started.on("/v1/kv/b/k", "value");
+        started.on("/version", "{\"version\":\"1\"}");
+        started.on("/v1/admin/members/n1", "{\"name\":\"n1\"}");
+        started.on("/v1/admin/cluster", "{\"node\":\"n1\",\"members\":[" + member + "]}");
+        started.on("/v1/admin/config", "{\"settings\":[]}");
+        return started;
+    }
+
+    private static Ran run(String... words) {
+        return InProcess.run(new ArrayList<>(List.of(words)));
+    }
+
+    @Test
+    void theToolTrustsTheAuthorityItIsGivenAndFindsTheAdminSideByTls() throws Exception {
+        try (TlsNode server = start(node, false)) {
+            assertThat(run("get", "b/k", "-e", server.url(), "--ca", ca.toString())
+                            .out())
+                    .startsWith("value");
+            // Who names an authority need not write https.
+            String bare = "127.0.0.1:" + server.port();
+            assertThat(run("get", "b/k", "-e", bare, "--ca", ca.toString()).out())
+                    .startsWith("value");
+            Ran config = run("node", "config", "-e", server.url(), "--ca", ca.toString());
+            assertThat(config.code()).as(config.err()).isZero();
+        }
+    }
+
+    @Test
+    void theToolSaysWhatIsWrongAndWhatHelps() throws Exception {
+        try (TlsNode server = start(node, false)) {
+            Ran unknown = run("get", "b/k", "-e", server.url());
+            assertThat(unknown.code()).isEqualTo(ExitCodes.UNAVAILABLE);
+            assertThat(unknown.err())
+                    .contains("an untrusted certificate authority")
+                    .contains("--ca FILE");
+            Ran name = run("get", "b/k", "-e", "https://localhost:" + server.port(), "--ca", ca.toString());
+            assertThat(name.err()).contains("does not match this host name");
+        }
+        CertificateAuthority before =
+                new CertificateAuthority(authority.own(), Instant.now().minus(30, ChronoUnit.DAYS));
+        try (TlsNode server = start(before.issue(Kind.NODE, List.of("127.0.0.1"), 10), false)) {
+            assertThat(run("get", "b/k", "-e", server.url(), "--ca", ca.toString())
+                            .err())
+                    .contains("expired");
+        }
+        try (ServerSocket old = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+            CompletableFuture<Void> answered = CompletableFuture.runAsync(() -> refuseOnce(old));
+            assertThat(run("get", "b/k", "-e", "https://127.0.0.1:" + old.getLocalPort())
+                            .err())
+                    .contains("does not use TLS");
+            answered.join();
+        }
+        assertThat(run("get", "b/k", "-e", "https://127.0.0.1:9", "--ca", "/nonexistent/ca.crt")
+                        .err())
+                .contains("/nonexistent/ca.crt does not exist");
+    }
+
+    /** As a node without TLS does with what it cannot read. */
+    private static void refuseOnce(ServerSocket server) {
+        try (Socket socket = server.accept()) {
+            socket.getInputStream().read();
+            socket.getOutputStream().write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+        } catch (IOException gone) {
+            throw new UncheckedIOException(gone);
+        }
+    }
+
+    @Test
+    void aNodeThatAsksForCertificatesIsShownOne() throws Exception {
+        IssuedCertificate alice = authority.issue(Kind.CLIENT, List.of("alice"), 365);
+        Path both =
+                Files.writeString(folder.resolve("alice.pem"), Pem.text(alice.certificate()) + Pem.text(alice.key()));
+        try (TlsNode server = start(node, true)) {
+            assertThat(run("get", "b/k", "-e", server.url(), "--ca", ca.toString(), "--cert", both.toString())
+                            .out())
+                    .startsWith("value");
+            try (GrammeClient client = client(server).certificate(both, both).build()) {
+                assertThat(read(client)).isEqualTo("value");
+            }
+        }
+    }
+
+    private GrammeClient.Builder client(TlsNode server) {
+        return builder(server.url()).trust(ca);
+    }
+
+    /** The first handshake of a process loads a good part of Java, on a machine that may be busy. */
+    private static GrammeClient.Builder builder(String url) {
+        return GrammeClient.builder().endpoint(url).requestTimeout(PATIENCE).attemptTimeout(PATIENCE);
+    }
+
+    private static String read(GrammeClient client) {
+        Bucket<String, String> bucket = client.bucket("b", Codec.utf8(), Codec.utf8());
+        return bucket.get("k").orElseThrow().value();
+    }
+
+    @Test
+    void theSdkReadsOverTlsAndNothingElseThere() throws Exception {
+        try (TlsNode server = start(node, false)) {
+            try (GrammeClient client = client(server).build()) {
+                assertThat(client.ring().members()).hasSize(1);
+                assertThat(read(client)).isEqualTo("value");
+            }
+            try (GrammeClient stranger = builder(server.url()).build()) {
+                assertThatThrownBy(() -> read(stranger))
+                        .isInstanceOfSatisfying(
+                                GrammeException.class,
+                                failed -> assertThat(failed.outcome()).isEqualTo(Outcome.NONE))
+                        .hasMessageContaining("an untrusted certificate authority");
+            }
+            String other = "https://localhost:" + server.port();
+            try (GrammeClient client = builder(other).trust(ca).build()) {
+                assertThatThrownBy(() -> read(client)).hasMessageContaining("does not match this host name");
+            }
+        }
+        assertThatThrownBy(() -> GrammeClient.builder().trust(folder.resolve("none.crt")))
+                .hasMessageContaining("does not exist");
+    }
+}

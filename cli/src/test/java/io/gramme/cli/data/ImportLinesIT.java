@@ -1,0 +1,194 @@
+package io.gramme.cli.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.cli.FakeNode;
+import io.gramme.cli.InProcess;
+import io.gramme.cli.command.ExitCodes;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What an import reads: lines as people write and save them, and what it says of those it cannot understand. */
+class ImportLinesIT {
+    @TempDir
+    Path folder;
+
+    private FakeNode node;
+    private InputStream stdin;
+
+    @BeforeEach
+    void start() throws IOException {
+        stdin = System.in;
+        System.setProperty("gramme.dir", folder.resolve("home").toString());
+        node = new FakeNode();
+        String member = "{\"name\":\"n1\",\"state\":\"alive\",\"data\":\"" + node.address() + "\"}";
+        node.on("GET /v1/ring", 200, Map.of(), "{\"members\":[" + member + "]}");
+        node.on("PUT /v1/kv/b/k", 204, Map.of(), "");
+        node.on("PUT /v1/kv/b/l", 204, Map.of(), "");
+    }
+
+    @AfterEach
+    void stop() {
+        node.close();
+        System.setIn(stdin);
+        System.clearProperty("gramme.dir");
+    }
+
+    private InProcess.Ran imported(byte[] file) throws IOException {
+        Path path = Files.write(folder.resolve("lines.ndjson"), file);
+        return InProcess.run(List.of("import", path.toString(), "-e", node.address()));
+    }
+
+    private List<String> puts() {
+        return node.requests.stream()
+                .filter(request -> request.line().startsWith("PUT"))
+                .map(FakeNode.Request::body)
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "{'bucket':'b','key':'k','data':'v'}                           | data",
+                "{'bucket':'b','key':'k','text':null}                          | text is null",
+                "{'bucket':'b','key':'k','value':null}                         | value is null",
+                "{'bucket':'b','key':null,'text':'v'}                          | key is null",
+                "{'bucket':'b','key':'k'}                                      | value, text or base64",
+                "{'bucket':'b','key':'k','siblings':[]}                        | siblings",
+                "{'bucket':'b','key':'k','siblings':[{'contentType':'a/b'}]}   | value, text or base64",
+                "{'bucket':'b','key':'k','text':'v','base64':'AA=='}           | only one of value",
+                "{'bucket':'b','key':'k','text':7}                             | text is not a string",
+                "{'bucket':'b','key':'k','text':'v','text':'w'}                | twice",
+                "{'bucket':'b','key':'k','base64':'*'}                         | base64",
+                "{'bucket':'b','key':'k','text':'v','contenttype':'a/b'}       | contentType",
+                "{'bucket':'b','key':'k','text':'v','type':'a/b'}              | contentType",
+                "{'bucket':'b','key':'k','text':'v','expire':'x'}              | expires",
+                "{'bucket':'b','key':'k','text':'v','expires':'soon'}          | expires",
+                "{'bucket':'b','key':'k','text':'v','metadata':['a']}          | metadata",
+                "{'bucket':'b','key':'k','text':'v','metadata':{'a b':'c'}}    | metadata",
+                "{'bucket':'b','key':'k','value':1,'valueBase64':'Mg=='}       | valueBase64",
+                "{'bucket':'b','text':'v'}                                     | missing field key",
+                "{'key':'k','text':'v'}                                        | --bucket",
+                "{'bucket':'b','key':'','text':'v'}                            | key is empty",
+                "{'bucket':'b','key':'k','text':'v'}{'bucket':'b','key':'l','text':'w'} | content after the end",
+                "{'bucket':'b','key':'k','text':'v'} nonsense                  | content after the end",
+                "[{'bucket':'b','key':'k','text':'v'}]                         | object",
+                "null                                                          | object",
+                "{'bucket':'b','key':'k','text':'v'                            | JSON",
+                "bucket,key,text                                               | JSON",
+            })
+    void aLineThatIsNotUnderstoodIsAnErrorWithItsNumberAndStoresNothing(String line, String cause) throws IOException {
+        String good = "{\"bucket\":\"b\",\"key\":\"l\",\"text\":\"good\"}\n\n";
+        InProcess.Ran ran = imported((good + line.replace('\'', '"') + "\n").getBytes(StandardCharsets.UTF_8));
+        assertThat(ran.code()).as(ran.err()).isEqualTo(ExitCodes.ERROR);
+        assertThat(ran.err()).contains("line 3").contains(cause);
+        assertThat(puts()).containsExactly("good");
+    }
+
+    @Test
+    void bytesThatAreNoTextAreAnErrorWithTheirLineAndTheRemedy() throws IOException {
+        String lines =
+                "{\"bucket\":\"b\",\"key\":\"l\",\"text\":\"good\"}\n{\"bucket\":\"b\",\"key\":\"k\",\"text\":\"Äpfel\"}\n";
+        InProcess.Ran ran = imported(lines.getBytes(Charset.forName("windows-1252")));
+        assertThat(ran.code()).isEqualTo(ExitCodes.ERROR);
+        assertThat(ran.err()).contains("line 2").contains("UTF-8");
+        assertThat(puts()).containsExactly("good");
+    }
+
+    @Test
+    void aFileIsReadAsPeopleSaveIt() throws IOException {
+        String lines =
+                "{\"bucket\":\"b\",\"key\":\"k\",\"text\":\"Äpfel 🍏\"}\n \n{\"bucket\":\"b\",\"key\":\"l\",\"value\": 1.10 }";
+        String windows = "\ufeff" + lines.replace("\n", "\r\n") + "\r\n\r\n";
+        for (byte[] saved : List.of(
+                lines.getBytes(StandardCharsets.UTF_8),
+                lines.replace('\n', '\r').getBytes(StandardCharsets.UTF_8),
+                windows.getBytes(StandardCharsets.UTF_8),
+                windows.getBytes(StandardCharsets.UTF_16LE),
+                windows.getBytes(StandardCharsets.UTF_16BE),
+                windows.substring(1).getBytes(StandardCharsets.UTF_16LE))) {
+            node.requests.clear();
+            InProcess.Ran ran = imported(saved);
+            assertThat(ran.code()).as(ran.err()).isZero();
+            assertThat(puts()).containsExactlyInAnyOrder("Äpfel 🍏", "1.10");
+            assertThat(ran.out()).contains("2 values written, 0 skipped, from 2 lines");
+        }
+    }
+
+    @Test
+    void fieldsThatMeanNothingToTheImportAreNamedAndLeftOut() throws IOException {
+        InProcess.Ran ran = imported(
+                "{\"bucket\":\"b\",\"key\":\"k\",\"text\":\"v\",\"remark\":\"n\"}\n".getBytes(StandardCharsets.UTF_8));
+        assertThat(ran.code()).isZero();
+        assertThat(ran.err()).contains("remark");
+        assertThat(puts()).containsExactly("v");
+    }
+
+    @Test
+    void aFileThatIsNotThereIsSaidBeforeAnybodyIsAsked() {
+        InProcess.Ran ran =
+                InProcess.run(List.of("import", folder.resolve("none").toString(), "-e", node.address()));
+        assertThat(ran.code()).isEqualTo(ExitCodes.ERROR);
+        assertThat(ran.err()).contains("none does not exist");
+        assertThat(node.requests).isEmpty();
+    }
+
+    @Test
+    void aTextIsStoredAsTextAndNotAgainWhereItWasWithoutAType() throws IOException {
+        byte[] line = "{\"bucket\":\"b\",\"key\":\"k\",\"text\":\"v\"}\n".getBytes(StandardCharsets.UTF_8);
+        assertThat(imported(line).code()).isZero();
+        assertThat(node.requests.get(node.requests.size() - 1).headers())
+                .containsEntry("Content-Type", "text/plain; charset=utf-8");
+        node.on("PUT /v1/kv/b/k", 412, Map.of(), "{\"type\":\"x/precondition-failed\"}");
+        node.on("GET /v1/kv/b/k", 200, Map.of(), "{\"siblings\":[{\"base64\":\"dg==\"}]}");
+        assertThat(imported(line).out()).contains("0 values written, 1 skipped");
+    }
+
+    @Test
+    void aPipeIsRead() {
+        byte[] lines = "{\"bucket\":\"b\",\"key\":\"k\",\"text\":\"piped\"}\n".getBytes(StandardCharsets.UTF_8);
+        System.setIn(new ByteArrayInputStream(lines));
+        InProcess.Ran ran = InProcess.run(List.of("import", "-", "-e", node.address()));
+        assertThat(ran.code()).as(ran.err()).isZero();
+        assertThat(puts()).containsExactly("piped");
+    }
+
+    @Test
+    void aLifetimeIsWhatIsLeftOfItAndWhatIsOverIsNotWritten() throws IOException {
+        String line = "{\"bucket\":\"b\",\"key\":\"%s\",\"text\":\"v\",\"expires\":\"%s\"}\n";
+        String soon = java.time.Instant.now().plusSeconds(3600).toString();
+        InProcess.Ran ran = imported((line.formatted("k", soon) + line.formatted("l", "2020-01-01T00:00:00Z"))
+                .getBytes(StandardCharsets.UTF_8));
+        assertThat(ran.code()).as(ran.err()).isZero();
+        assertThat(ran.out()).contains("1 values written, 1 skipped, from 2 lines");
+        assertThat(ran.err()).contains("expired");
+        String put = node.requests.get(node.requests.size() - 1).line();
+        assertThat(put).matches("PUT /v1/kv/b/k\\?ttl=3[56]\\d{5}ms");
+    }
+
+    @Test
+    void linesOfTheReleasedVersionAreStillRead() throws IOException {
+        String released = "{\"key\":\"k\",\"siblings\":[{\"contentType\":\"application/json\",\"lastModified\":"
+                + "\"2026-01-01T00:00:00Z\",\"size\":4,\"value\":null}],\"bucket\":\"b\"}\n"
+                + "{\"bucket\":\"b\",\"keyBase64\":\"bA==\",\"siblings\":[{\"lastModified\":\"2026-01-01T00:00:00Z\","
+                + "\"size\":2,\"metadata\":{\"by\":\"me\"},\"base64\":\"QUI=\"}]}\n";
+        InProcess.Ran ran = imported(released.getBytes(StandardCharsets.UTF_8));
+        assertThat(ran.code()).as(ran.err()).isZero();
+        assertThat(puts()).containsExactlyInAnyOrder("null", "AB");
+    }
+}

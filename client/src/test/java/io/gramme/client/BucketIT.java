@@ -1,0 +1,196 @@
+package io.gramme.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gramme.client.transport.RawRequest;
+import io.gramme.client.transport.TestNode;
+import io.gramme.common.stream.Fields;
+import io.gramme.common.stream.Frame;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Values, siblings, sessions and failures over real sockets, against a server with the statuses of the HTTP contract. */
+@ParameterizedClass
+@EnumSource(names = {"STREAMS", "HTTP"})
+class BucketIT {
+    private static final String SIBLINGS = "{\"bucket\":\"cart\",\"key\":\"both\",\"context\":\"cs\",\"siblings\":["
+            + "{\"tag\":\"t1\",\"contentType\":\"text/plain\",\"lastModified\":\"2026-01-01T00:00:00Z\",\"size\":1,\"text\":\"b\"},"
+            + "{\"tag\":\"t2\",\"contentType\":\"application/octet-stream\",\"size\":1,\"base64\":\"YQ==\"}]}";
+
+    /** By method, for values. */
+    private final Map<String, Frame.Request> last = new ConcurrentHashMap<>();
+
+    private final TestNode node;
+    private final GrammeClient client;
+
+    /** @param offers the node speaks by client streams, or as one of an older release does */
+    BucketIT(TestNode.Offers offers) throws IOException {
+        node = new TestNode(offers, this::answer);
+        client = GrammeClient.builder()
+                .endpoint(node.address().toString())
+                .requestTimeout(Duration.ofSeconds(20))
+                .attemptTimeout(Duration.ofSeconds(10))
+                .build();
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        client.close();
+        client.close();
+        node.close();
+    }
+
+    private Frame.Response answer(Frame.Request request) {
+        String path = request.target();
+        if (!path.startsWith("/v1/kv/")) {
+            return problem(request, 503, "overloaded", "none");
+        }
+        last.put(request.method(), request);
+        if (path.contains("/both?") && request.method().equals("GET")) {
+            return answer(request, 300, SIBLINGS, "Gramme-Context", "cs", "ETag", "\"e\"");
+        }
+        if (path.contains("/none?")) {
+            return problem(request, 404, "key-not-found", "none");
+        }
+        if (path.contains("/full?")) {
+            return problem(request, 409, "too-many-siblings", "none");
+        }
+        if (path.contains("/secret?")) {
+            return problem(request, 403, "forbidden", "none");
+        }
+        return request.method().equals("GET")
+                ? answer(
+                        request,
+                        200,
+                        "seven",
+                        "Gramme-Context",
+                        "c7",
+                        "Content-Type",
+                        "text/plain",
+                        "Last-Modified",
+                        "Thu, 01 Jan 2026 00:00:00 GMT",
+                        "ETag",
+                        "\"e7\"")
+                : answer(request, 204, "", "Gramme-Context", "c8");
+    }
+
+    private static Frame.Response answer(Frame.Request request, int status, String body, String... headers) {
+        Fields fields = new Fields();
+        for (int i = 0; i < headers.length; i += 2) {
+            fields.add(headers[i], headers[i + 1]);
+        }
+        return new Frame.Response(request.id(), status, fields, body.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static Frame.Response problem(Frame.Request request, int status, String type, String outcome) {
+        String body = "{\"type\":\"https://gramme.io/problems/" + type + "\",\"detail\":\"d\",\"outcome\":\"" + outcome
+                + "\",\"requestId\":\"q\"}";
+        return answer(request, status, body, "Content-Type", "application/problem+json", "Gramme-Context", "ct");
+    }
+
+    private Bucket<String, String> bucket() {
+        return client.bucket("cart", Codec.utf8(), Codec.utf8());
+    }
+
+    @Test
+    void readsAValueWithItsContext() {
+        assertThat(bucket().get("seven"))
+                .contains(new Versioned<>("seven", new Context("c7"), "\"e7\"", Instant.parse("2026-01-01T00:00:00Z")));
+        assertThat(bucket().get("none")).isEmpty();
+        assertThat(bucket().getAll("none").context()).isEqualTo(new Context("ct"));
+    }
+
+    @Test
+    void keysOfAnyBytesTravelPercentEncoded() {
+        bucket().get("../a b/ü");
+        assertThat(last.get("GET").target()).startsWith("/v1/kv/cart/%2E%2E%2Fa%20b%2F%C3%BC?");
+    }
+
+    @Test
+    void siblingsAreShownOrResolvedAndNeverPickedSilently() {
+        Siblings<String> both = bucket().getAll("both");
+        assertThat(both.all()).extracting(Sibling::value).containsExactly("b", "a");
+        assertThat(both.context()).isEqualTo(new Context("cs"));
+        assertThatThrownBy(() -> bucket().get("both"))
+                .isInstanceOfSatisfying(
+                        SiblingsException.class, e -> assertThat(e.siblings()).isEqualTo(both));
+        Bucket<String, String> joined = bucket().withResolver(Resolver.merging(BucketIT::union));
+        assertThat(joined.get("both").orElseThrow().value()).isEqualTo("ab");
+    }
+
+    @Test
+    void anUpdateWritesTheResolvedAndChangedValueWithTheContext() {
+        Bucket<String, String> joined = bucket().withResolver(Resolver.merging(BucketIT::union));
+        assertThat(joined.update("both", () -> "", value -> union(value, "c"))).isEqualTo("abc");
+        assertThat(last.get("PUT").body()).asString(StandardCharsets.UTF_8).isEqualTo("abc");
+        assertThat(last.get("PUT").fields().get("Gramme-Context")).isEqualTo("cs");
+        assertThatThrownBy(() -> joined.update("full", () -> "", value -> value))
+                .isInstanceOf(ConflictException.class);
+    }
+
+    private static String union(String a, String b) {
+        return Stream.concat(a.chars().boxed(), b.chars().boxed())
+                .distinct()
+                .sorted()
+                .collect(StringBuilder::new, (text, c) -> text.append((char) c.intValue()), StringBuilder::append)
+                .toString();
+    }
+
+    @Test
+    void aSessionDemandsWhatItHasSeen() {
+        Bucket<String, String> mine = bucket().in(client.session());
+        mine.get("a");
+        assertThat(last.get("GET").fields().get("Gramme-Read-After")).isNull();
+        mine.get("a");
+        assertThat(last.get("GET").fields().get("Gramme-Read-After")).isEqualTo("c7");
+        mine.put("a", "x", new Context("c7"));
+        mine.get("a");
+        assertThat(last.get("GET").fields().get("Gramme-Read-After")).isEqualTo("c8");
+        mine.get("b");
+        assertThat(last.get("GET").fields().get("Gramme-Read-After")).isNull();
+    }
+
+    @Test
+    void failuresSayWhatTheyAre() {
+        assertThatThrownBy(() -> bucket().get("secret")).isInstanceOfSatisfying(AuthException.class, e -> {
+            assertThat(e.requestId()).isEqualTo("q");
+            assertThat(e.retryable()).isFalse();
+        });
+        assertThatThrownBy(() -> bucket().delete("a", Context.none())).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void aServerThatIsGoneIsATransportFailureWithOutcomeNone() throws Exception {
+        node.close();
+        // The first may have been on its way when the connection broke.
+        assertThatThrownBy(() -> bucket().put("a", "x", Context.none())).isInstanceOf(TransportException.class);
+        assertThatThrownBy(() -> bucket().put("a", "x", Context.none()))
+                .isInstanceOfSatisfying(
+                        TransportException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.NONE));
+        RawRequest raw = RawRequest.of("GET", "/health/live", Map.of());
+        assertThat(client.exchange(node.address(), raw, Duration.ofSeconds(5)))
+                .failsWithin(10, TimeUnit.SECONDS)
+                .withThrowableOfType(java.util.concurrent.ExecutionException.class)
+                .withCauseInstanceOf(TransportException.class);
+    }
+
+    @Test
+    void theLawsAcceptAMergeAndFindALastWriterWins() {
+        ResolverLaws.check(Resolver.merging(BucketIT::union), List.of("a", "b", "bc", ""));
+        assertThatThrownBy(() -> ResolverLaws.check(all -> all.get(all.size() - 1), List.of("a", "b")))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("commutativity");
+    }
+}

@@ -1,0 +1,51 @@
+package io.gramme.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A client that is closed while a node has not answered yet: whoever waits for a request is told. */
+class ClosedClientIT {
+    @Test
+    @Timeout(30)
+    void whatIsUnderWayFails() throws Exception {
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            GrammeClient client = GrammeClient.builder()
+                    .endpoint("http://127.0.0.1:" + silent.getLocalPort())
+                    .requestTimeout(Duration.ofSeconds(20))
+                    .maxInFlightPerNode(2)
+                    .build();
+            AsyncBucket<String, String> bucket =
+                    client.bucket("cart", Codec.utf8(), Codec.utf8()).async();
+            List<CompletableFuture<WriteResult>> puts = new ArrayList<>();
+            for (int i = 0; i < 4; i++) {
+                puts.add(bucket.put("k" + i, "x", Context.none()));
+            }
+            try (Socket arrived = silent.accept()) {
+                assertThat(arrived.getInputStream().read()).isPositive();
+                client.close();
+                for (CompletableFuture<WriteResult> put : puts) {
+                    assertThat(failure(put)).isInstanceOf(GrammeException.class);
+                }
+            }
+        }
+    }
+
+    private static Throwable failure(CompletableFuture<?> future) throws Exception {
+        try {
+            return new AssertionError("answered: " + future.get(3, TimeUnit.SECONDS));
+        } catch (ExecutionException failed) {
+            return failed.getCause();
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.gramme.client.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class LargeHeadIT {
+    /** As much metadata as the head of a request has room for. */
+    @Test
+    void metadataThatANodeAcceptsIsRead() throws Exception {
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", exchange -> {
+            for (int i = 0; i < 3_000; i++) {
+                exchange.getResponseHeaders().add("Gramme-Meta-" + i, "x");
+            }
+            exchange.getResponseHeaders().add("Gramme-Context", "c".repeat(4_096));
+            exchange.sendResponseHeaders(204, -1);
+            exchange.close();
+        });
+        server.start();
+        try (SocketWire wire = new SocketWire(8)) {
+            URI node = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+            RawAnswer answer = wire.send(node, RawRequest.of("GET", "/", Map.of()), Duration.ofSeconds(10))
+                    .join();
+            assertThat(answer.status()).isEqualTo(204);
+            assertThat(answer.header("gramme-meta-2999")).isEqualTo("x");
+        } finally {
+            server.stop(0);
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package io.gramme.client.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+class WakingCallersIT {
+    private final List<Runnable> timers = new ArrayList<>();
+    private final List<String> written = new ArrayList<>();
+    private final WakingCallers callers = new WakingCallers(task -> {
+        timers.add(task);
+        return () -> timers.remove(task);
+    });
+
+    private void wake(int count) {
+        for (int i = 0; i < count; i++) {
+            callers.onWoken();
+        }
+    }
+
+    private void write(String name) {
+        callers.afterThem(() -> written.add(name));
+    }
+
+    @Test
+    void aWriteLeavesAtOnceWhenNobodyIsWaking() {
+        write("a");
+        wake(1);
+        callers.onRunning();
+        write("b");
+        assertThat(written).containsExactly("a", "b");
+        assertThat(timers).isEmpty();
+    }
+
+    @Test
+    void theLastCallerWritesForAll() {
+        wake(2);
+        write("a");
+        callers.onRunning();
+        write("b");
+        assertThat(written).isEmpty();
+        callers.onRunning();
+        assertThat(written).containsExactly("a", "b");
+        assertThat(timers).isEmpty();
+    }
+
+    @Test
+    void aWriteLeavesThoughSomebodyIsAlwaysWaking() {
+        wake(1);
+        write("a");
+        for (int i = 0; i < WakingCallers.MOST_AWAITED; i++) {
+            assertThat(written).isEmpty();
+            wake(1);
+            callers.onRunning();
+        }
+        assertThat(written).containsExactly("a");
+    }
+
+    @Test
+    void callersThatDoNotRunAreWaitedForOnce() {
+        wake(3);
+        write("a");
+        timers.get(0).run();
+        write("b");
+        assertThat(written).containsExactly("a", "b");
+    }
+
+    @Test
+    void inAnyOrderEachWriteRunsOnceByTheTimeThatAllCallersRun() {
+        SplittableRandom random = new SplittableRandom(1);
+        int waking = 0;
+        int writes = 0;
+        for (int step = 0; step < 100_000; step++) {
+            int drawn = random.nextInt(20);
+            if (drawn < 6) {
+                waking++;
+                callers.onWoken();
+            } else if (drawn < 14 && waking > 0) {
+                waking--;
+                callers.onRunning();
+            } else if (drawn == 19 && !timers.isEmpty()) {
+                timers.get(0).run();
+            } else {
+                writes++;
+                write("");
+            }
+            assertThat(timers).as("step %s", step).hasSize(written.size() == writes ? 0 : 1);
+            if (waking == 0) {
+                assertThat(written).as("step %s", step).hasSize(writes);
+            }
+        }
+    }
+
+    @Test
+    void aRequestReachesItsNodeThoughCallersNeverRun() throws IOException {
+        Duration patience = Duration.ofSeconds(10);
+        RawRequest request = RawRequest.of("GET", "/a", Map.of());
+        try (TestNode node = new TestNode(TestNode.Offers.STREAMS, asked -> TestNode.answer(asked, 200, ""));
+                SocketWire wire = new SocketWire(8)) {
+            wire.send(node.address(), request, patience).join();
+            wire.onCallerWoken();
+            assertThat(wire.send(node.address(), request, patience)).succeedsWithin(patience);
+        }
+    }
+}

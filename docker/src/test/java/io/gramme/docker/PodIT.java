@@ -1,0 +1,143 @@
+package io.gramme.docker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.ConfigMapVolumeSourceBuilder;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.HostAliasBuilder;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeBuilder;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The chart's pod run by {@code podman play kube}: its command, user, volumes and read-only root hold a node that serves. For
+ * an image that podman has, by root: {@code -Dgramme.image=localhost/gramme:latest}.
+ */
+@EnabledIfSystemProperty(named = "gramme.image", matches = ".+:.+")
+class PodIT {
+    private static final String NAME = "shop-gramme";
+    private static final String POD = NAME + "-0";
+
+    @TempDir
+    Path folder;
+
+    private String podman(String... words) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of("podman"));
+        command.addAll(List.of(words));
+        Path said = folder.resolve("said");
+        ProcessBuilder podman =
+                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(said.toFile());
+        // As many files as this process may have: podman asks for more than it may give where root is not almighty.
+        Path limits = Files.writeString(
+                folder.resolve("containers.conf"),
+                "[containers]\ndefault_ulimits = [\"nofile=10000:10000\", \"nproc=10000:10000\"]\n");
+        podman.environment().put("CONTAINERS_CONF", limits.toString());
+        Process process = podman.start();
+        assertThat(process.waitFor(5, TimeUnit.MINUTES)).as(command.toString()).isTrue();
+        return process.exitValue() + " " + Files.readString(said);
+    }
+
+    /** What podman does not know of a pod is said in other words: Secrets, names of ports, variables in variables. */
+    private static String pod() {
+        String[] image = System.getProperty("gramme.image").split(":(?=[^:]*$)", 2);
+        Chart chart =
+                Chart.with(Map.of("replicas", 1, "founders", 1, "image.repository", image[0], "image.tag", image[1]));
+        Map<String, String> texts = new HashMap<>();
+        chart.the(Secret.class, NAME)
+                .getData()
+                .forEach((name, value) ->
+                        texts.put(name, new String(Base64.getDecoder().decode(value), StandardCharsets.UTF_8)));
+        ConfigMap keys = new ConfigMapBuilder()
+                .withNewMetadata()
+                .withName("keys")
+                .endMetadata()
+                .withData(texts)
+                .build();
+        PodSpec spec =
+                chart.the(StatefulSet.class, NAME).getSpec().getTemplate().getSpec();
+        for (Volume volume : spec.getVolumes()) {
+            if (volume.getSecret() != null) {
+                volume.setConfigMap(new ConfigMapVolumeSourceBuilder()
+                        .withName("keys")
+                        .withItems(volume.getSecret().getItems())
+                        .build());
+                volume.setSecret(null);
+            }
+        }
+        spec.getVolumes()
+                .add(new VolumeBuilder()
+                        .withName("data")
+                        .withNewPersistentVolumeClaim()
+                        .withClaimName(POD)
+                        .endPersistentVolumeClaim()
+                        .build());
+        spec.setHostAliases(List.of(new HostAliasBuilder()
+                .withIp("127.0.0.1")
+                .withHostnames(POD + "." + NAME + "-nodes.stores.svc")
+                .build()));
+        simplify(spec.getContainers().get(0));
+        return String.join(
+                "\n---\n",
+                Chart.text(chart.the(ConfigMap.class, NAME)),
+                Chart.text(keys),
+                Chart.text(new PodBuilder()
+                        .withNewMetadata()
+                        .withName(POD)
+                        .endMetadata()
+                        .withSpec(spec)
+                        .build()));
+    }
+
+    private static void simplify(Container node) {
+        node.setPorts(List.of());
+        node.setStartupProbe(null);
+        node.setLivenessProbe(null);
+        node.setReadinessProbe(null);
+        node.getEnv().stream()
+                .filter(variable -> variable.getValue() != null)
+                .forEach(variable -> variable.setValue(variable.getValue().replace("$(GRAMME_NODE_NAME)", POD)));
+    }
+
+    @AfterEach
+    void remove() throws IOException, InterruptedException {
+        podman("pod", "rm", "-f", POD);
+        podman("volume", "rm", "-f", POD);
+    }
+
+    @Test
+    void aNodeServesInIt() throws IOException, InterruptedException {
+        Path file = Files.writeString(folder.resolve("pod.yaml"), pod());
+        assertThat(podman("play", "kube", "--network", "none", file.toString())).startsWith("0 ");
+        String node = POD + "-gramme";
+
+        long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(3);
+        String health = podman("exec", node, "gramme", "health");
+        while (!health.startsWith("0 ") && System.nanoTime() < end) {
+            health = podman("exec", node, "gramme", "health");
+        }
+        assertThat(health).startsWith("0 ");
+        assertThat(podman("exec", node, "gramme", "put", "cart/alice", "apples"))
+                .startsWith("0 ");
+        assertThat(podman("exec", node, "gramme", "get", "cart/alice")).isEqualTo("0 apples");
+        assertThat(podman("exec", node, "id", "-u")).startsWith("0 10001");
+    }
+}

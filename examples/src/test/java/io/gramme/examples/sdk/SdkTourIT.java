@@ -1,0 +1,59 @@
+package io.gramme.examples.sdk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.client.Bucket;
+import io.gramme.client.Codec;
+import io.gramme.client.GrammeException;
+import io.gramme.client.Sibling;
+import io.gramme.client.Watch;
+import io.gramme.testkit.Await;
+import io.gramme.testkit.RealCluster;
+import io.gramme.testkit.WithGramme;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+
+/** The snippets do what their page says. */
+@WithGramme
+class SdkTourIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    @Test
+    void everySnippetRuns(RealCluster cluster) {
+        SdkTour tour = new SdkTour(cluster.client());
+        List<String> seen = new CopyOnWriteArrayList<>();
+        try (Watch watch =
+                tour.watch(now -> now.all().stream().map(Sibling::value).forEach(seen::add))) {
+            tour.readAndWrite();
+            Await.until(watch + " saw " + seen, PATIENCE, () -> seen.contains("milk, bread") ? "" : "no bread yet");
+        }
+        tour.update("line-1");
+        assertThat(tour.inSession()).isEqualTo("eggs");
+        assertThat(tour.batch()).isGreaterThanOrEqualTo(2);
+        assertThat(tour.login("eve")).isTrue();
+        assertThat(tour.lengths().join()).isGreaterThanOrEqualTo(2);
+        List<String> keys = new CopyOnWriteArrayList<>();
+        tour.keys(keys::add).join();
+        assertThat(keys).contains("alice");
+        tour.order("17", "tea");
+        tour.order("17", "tea");
+        assertThat(notes(cluster).getAll("17").all()).hasSize(1);
+        String address = cluster.running().get(0).data().getAuthority();
+        Await.until("the whole program", PATIENCE, () -> greeting(address));
+    }
+
+    /** Its client has no more time than any by default, which may be too little on a machine that does much else. */
+    private static String greeting(String address) {
+        try {
+            return SdkTour.whole(address).equals("hello") ? "" : "another greeting";
+        } catch (GrammeException busy) {
+            return String.valueOf(busy.getMessage());
+        }
+    }
+
+    private static Bucket<String, String> notes(RealCluster cluster) {
+        return cluster.client().bucket("notes", Codec.utf8(), Codec.utf8());
+    }
+}

@@ -1,0 +1,387 @@
+package io.gramme.node.api.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gramme.node.api.http.ProtocolGuard.ConnectionTimeouts;
+import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.base.config.GrammeConfig.TlsMode;
+import io.gramme.node.base.config.TlsFiles;
+import io.gramme.node.base.metrics.HttpMetrics;
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.nio.SystemClock;
+import io.gramme.node.base.tls.Credentials;
+import io.gramme.node.base.tls.TestAuthority;
+import io.gramme.node.base.tls.TestAuthority.Issued;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerRequest;
+import java.io.ByteArrayOutputStream;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** One port for TLS and plain HTTP: what clients of either kind meet. */
+class HttpTlsIT {
+    private static final TestAuthority CA = new TestAuthority("ca");
+    private static final int LARGE = 6 << 20;
+
+    private ConnectionTimeouts patience = new ConnectionTimeouts(20_000, 2_000, 20_000);
+    private final Vertx vertx = Vertx.vertx();
+    private final Clock clock = new SystemClock();
+    private int port;
+
+    @AfterEach
+    void close() throws Exception {
+        vertx.close().toCompletionStage().toCompletableFuture().get(10, TimeUnit.SECONDS);
+    }
+
+    private static TlsFiles files(Issued issued, List<java.security.cert.X509Certificate> clientCa) {
+        return new TlsFiles(
+                new Credentials(List.of(issued.certificate()), issued.keys().getPrivate()), clientCa);
+    }
+
+    private HttpTls listen(TlsMode mode) throws Exception {
+        HttpTls tls = new HttpTls(mode);
+        tls.show(files(CA.server("127.0.0.1"), List.of()));
+        listen(tls);
+        return tls;
+    }
+
+    /** Answers with the length of the body, or with one as long as the query says. */
+    private void listen(HttpTls tls) throws Exception {
+        Consumer<HttpServerRequest> answer = request -> {
+            HttpExchange exchange = new HttpExchange(request, "1", HttpMetrics.NONE, clock);
+            if (exchange.query() != null) {
+                exchange.send(200, new byte[Integer.parseInt(exchange.query())]);
+            } else {
+                exchange.body(
+                        LARGE,
+                        body -> exchange.send(
+                                200,
+                                (request.scheme() + " " + body.length + " " + request.isSSL())
+                                        .getBytes(StandardCharsets.UTF_8)));
+            }
+        };
+        Context loop = ((io.vertx.core.internal.VertxInternal) vertx).createEventLoopContext();
+        port = new HttpServers(vertx, List.of(loop), new Parts(answer, clock), 16, tls)
+                .with(patience)
+                .listenData("127.0.0.1", 0)
+                .toCompletableFuture()
+                .get(10, TimeUnit.SECONDS);
+    }
+
+    private record Parts(Consumer<HttpServerRequest> answer, Clock clock) implements HttpServers.HttpParts {
+        @Override
+        public Consumer<HttpServerRequest> data(int shard) {
+            return answer;
+        }
+
+        @Override
+        public Consumer<HttpServerRequest> admin() {
+            return answer;
+        }
+
+        @Override
+        public Supplier<String> requestIds(String listener) {
+            return () -> "0000000000000000";
+        }
+
+        @Override
+        public int connectionsPerLoop() {
+            return 100;
+        }
+
+        @Override
+        public List<String> allowedOrigins() {
+            return List.of();
+        }
+
+        @Override
+        public HttpMetrics connections() {
+            return HttpMetrics.NONE;
+        }
+    }
+
+    private HttpResponse<byte[]> ask(@Nullable SSLContext tls, String query, byte[] body) throws Exception {
+        HttpClient.Builder client = HttpClient.newBuilder();
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create((tls == null ? "http" : "https") + "://127.0.0.1:" + port + "/" + query))
+                .PUT(HttpRequest.BodyPublishers.ofByteArray(body))
+                .expectContinue(body.length > 0)
+                .build();
+        return (tls == null ? client : client.sslContext(tls))
+                .build()
+                .send(request, HttpResponse.BodyHandlers.ofByteArray());
+    }
+
+    private static String text(HttpResponse<byte[]> response) {
+        return new String(response.body(), StandardCharsets.UTF_8);
+    }
+
+    private SSLSocket connect(SSLContext context) throws IOException {
+        SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port);
+        socket.setSoTimeout(10_000);
+        return socket;
+    }
+
+    @Test
+    void servesWhatPlainHttpServes() throws Exception {
+        listen(TlsMode.ON);
+        SSLContext trusting = CA.trusting(null);
+        assertThat(text(ask(trusting, "", new byte[0]))).isEqualTo("https 0 true");
+        assertThat(text(ask(trusting, "", new byte[LARGE]))).isEqualTo("https " + LARGE + " true");
+        assertThat(ask(trusting, "?" + LARGE, new byte[0]).body()).hasSize(LARGE);
+        HttpsURLConnection old = (HttpsURLConnection)
+                URI.create("https://127.0.0.1:" + port + "/").toURL().openConnection();
+        old.setSSLSocketFactory(trusting.getSocketFactory());
+        assertThat(old.getInputStream().readAllBytes()).asString().startsWith("https 0");
+    }
+
+    @Test
+    void speaksTheTwoVersionsThatAreSafeAndHttp11() throws Exception {
+        listen(TlsMode.ON);
+        for (String version : List.of("TLSv1.2", "TLSv1.3")) {
+            try (SSLSocket socket = connect(CA.trusting(null))) {
+                socket.setEnabledProtocols(new String[] {version});
+                var parameters = socket.getSSLParameters();
+                parameters.setApplicationProtocols(new String[] {"h2", "http/1.1"});
+                socket.setSSLParameters(parameters);
+                socket.startHandshake();
+                assertThat(socket.getSession().getProtocol()).isEqualTo(version);
+                assertThat(socket.getApplicationProtocol()).isEqualTo("http/1.1");
+            }
+        }
+    }
+
+    @Test
+    void tellsAPlainClientToUseHttps() throws Exception {
+        listen(TlsMode.ON);
+        HttpResponse<byte[]> refused = ask(null, "", new byte[0]);
+        assertThat(refused.statusCode()).isEqualTo(400);
+        assertThat(text(refused)).contains("https-required").contains("use https://");
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.setSoTimeout(10_000);
+            socket.getOutputStream()
+                    .write(("PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: " + LARGE + "\r\n\r\n").getBytes());
+            socket.getOutputStream().write(new byte[LARGE]);
+            assertThat(new String(socket.getInputStream().readAllBytes()))
+                    .startsWith("HTTP/1.1 400")
+                    .contains("https-required");
+        }
+    }
+
+    @Test
+    void takesBothWhileClientsAreMoved() throws Exception {
+        listen(TlsMode.OPTIONAL);
+        assertThat(text(ask(null, "", new byte[5]))).isEqualTo("http 5 false");
+        assertThat(text(ask(CA.trusting(null), "", new byte[5]))).isEqualTo("https 5 true");
+    }
+
+    @Test
+    void closesOnATlsClientWhereThereIsNoCertificate() throws Exception {
+        listen(new HttpTls(TlsMode.ON));
+        assertThat(text(ask(null, "", new byte[0]))).isEqualTo("http 0 false");
+        try (SSLSocket socket = connect(CA.trusting(null))) {
+            long start = System.nanoTime();
+            assertThatThrownBy(socket::startHandshake)
+                    .isInstanceOf(IOException.class)
+                    .isNotInstanceOf(SocketTimeoutException.class)
+                    .hasMessageContaining("terminated the handshake");
+            assertThat(System.nanoTime() - start).isLessThan(2_000_000_000L);
+        }
+    }
+
+    @Test
+    void newConnectionsSeeTheNewCertificateAndOldOnesGoOn() throws Exception {
+        HttpTls tls = listen(TlsMode.ON);
+        TestAuthority next = new TestAuthority("next");
+        try (SSLSocket socket = connect(CA.trusting(null))) {
+            get(socket);
+            tls.show(files(next.server("127.0.0.1"), List.of()));
+            get(socket);
+        }
+        assertThat(ask(next.trusting(null), "", new byte[0]).statusCode()).isEqualTo(200);
+        assertThatThrownBy(() -> ask(CA.trusting(null), "", new byte[0])).isInstanceOf(SSLException.class);
+    }
+
+    /** What a request costs with TLS: no second handshake, and no record or packet for the head alone. */
+    @Test
+    void answersWithOneRecordEachOnAKeptConnection() throws Exception {
+        listen(TlsMode.ON);
+        try (Recorded below = new Recorded(port);
+                SSLSocket socket =
+                        (SSLSocket) CA.trusting(null).getSocketFactory().createSocket(below, "127.0.0.1", port, true)) {
+            socket.setEnabledProtocols(new String[] {"TLSv1.2"});
+            socket.startHandshake();
+            int before = below.records().size();
+            for (int i = 0; i < 3; i++) {
+                get(socket);
+            }
+            assertThat(below.records().subList(before, below.records().size()))
+                    .as("application data is 23, a handshake 22")
+                    .containsExactly(23, 23, 23);
+        }
+    }
+
+    private static void get(Socket socket) throws IOException {
+        socket.getOutputStream().write("GET /?3 HTTP/1.1\r\nHost: a\r\n\r\n".getBytes());
+        InputStream in = socket.getInputStream();
+        StringBuilder answer = new StringBuilder();
+        while (!answer.toString().endsWith("\r\n\r\n\0\0\0")) {
+            int next = in.read();
+            assertThat(next).as("after %s", answer).isNotNegative();
+            answer.append((char) next);
+        }
+        assertThat(answer).startsWith("HTTP/1.1 200");
+    }
+
+    /** A client that sends on when it is refused reads the refusal, and an end that it knows for one. */
+    @Test
+    void saysGoodByeAfterARefusal() throws Exception {
+        listen(TlsMode.ON);
+        for (String version : List.of("TLSv1.2", "TLSv1.3")) {
+            try (Recorded below = new Recorded(port);
+                    SSLSocket socket = (SSLSocket)
+                            CA.trusting(null).getSocketFactory().createSocket(below, "127.0.0.1", port, true)) {
+                socket.setEnabledProtocols(new String[] {version});
+                socket.getOutputStream()
+                        .write(("PUT / HTTP/1.1\r\nHost: a\r\nHost: b\r\nContent-Length: 400000\r\n\r\n").getBytes());
+                socket.getOutputStream().write(new byte[100_000]);
+                assertThat(new String(socket.getInputStream().readAllBytes()))
+                        .as(version)
+                        .startsWith("HTTP/1.1 400");
+                if (version.equals("TLSv1.2")) {
+                    assertThat(below.lastRecord())
+                            .as("close_notify is an alert")
+                            .isEqualTo(21);
+                }
+            }
+        }
+    }
+
+    /** A connection that remembers what came over it, encrypted as it is. */
+    private static final class Recorded extends Socket {
+        private final ByteArrayOutputStream received = new ByteArrayOutputStream();
+
+        Recorded(int port) throws IOException {
+            super(InetAddress.getLoopbackAddress(), port);
+            setSoTimeout(10_000);
+        }
+
+        @Override
+        public InputStream getInputStream() throws IOException {
+            return new FilterInputStream(super.getInputStream()) {
+                @Override
+                public int read() throws IOException {
+                    byte[] one = new byte[1];
+                    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+                }
+
+                @Override
+                public int read(byte[] into, int at, int most) throws IOException {
+                    int got = super.read(into, at, most);
+                    received.write(into, at, Math.max(0, got));
+                    return got;
+                }
+            };
+        }
+
+        int lastRecord() {
+            List<Integer> all = records();
+            return all.get(all.size() - 1);
+        }
+
+        /** The types of the records (RFC 5246 §6.2.1), which are not encrypted before TLS 1.3. */
+        List<Integer> records() {
+            ByteBuffer bytes = ByteBuffer.wrap(received.toByteArray());
+            List<Integer> types = new ArrayList<>();
+            while (bytes.remaining() >= 5) {
+                types.add((int) bytes.get());
+                bytes.getShort();
+                bytes.position(bytes.getShort() + bytes.position());
+            }
+            return types;
+        }
+    }
+
+    @Test
+    void waitsForAHandshakeOnlySoLong() throws Exception {
+        patience = new ConnectionTimeouts(20_000, 2_000, 1_500);
+        listen(TlsMode.ON);
+        for (byte[] begin : List.of(new byte[0], new byte[] {22, 3, 1})) {
+            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+                socket.setSoTimeout(5_000);
+                socket.getOutputStream().write(begin);
+                assertThat(socket.getInputStream().read()).isEqualTo(-1);
+            }
+        }
+        try (SSLSocket socket = connect(CA.trusting(null))) {
+            socket.startHandshake();
+            TimeUnit.MILLISECONDS.sleep(2_000);
+            get(socket);
+        }
+    }
+
+    @Test
+    void takesCertificatesOfItsAuthoritiesAlone() throws Exception {
+        HttpTls tls = new HttpTls(TlsMode.ON);
+        Issued server = CA.server("127.0.0.1");
+        TestAuthority clients = new TestAuthority("clients");
+        tls.show(files(server, io.gramme.node.base.tls.Pem.certificates(clients.certificate())));
+        listen(tls);
+        HttpResponse<byte[]> refused = ask(CA.trusting(null), "", new byte[0]);
+        assertThat(refused.statusCode()).isEqualTo(401);
+        assertThat(text(refused)).contains("requires a client certificate");
+        assertThat(refused.headers().firstValue("WWW-Authenticate")).isPresent();
+        SSLContext known = CA.trusting(clients.client("app", 3));
+        for (String version : List.of("TLSv1.2", "TLSv1.3")) {
+            // From the second on, the client takes up its session again and shows nothing.
+            for (int i = 0; i < 3; i++) {
+                try (SSLSocket socket = connect(known)) {
+                    socket.setEnabledProtocols(new String[] {version});
+                    get(socket);
+                }
+            }
+        }
+        try (SSLSocket socket = connect(CA.trusting(null))) {
+            // Browsers ask for a page what it may send, and show no certificate for that.
+            socket.getOutputStream().write("OPTIONS * HTTP/1.1\r\nHost: a\r\n\r\n".getBytes());
+            assertThat(new String(socket.getInputStream().readNBytes(12))).isEqualTo("HTTP/1.1 204");
+        }
+        assertThatThrownBy(() -> ask(CA.trusting(clients.client("app", -1)), "", new byte[0]))
+                .isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> ask(CA.trusting(new TestAuthority("others").client("app", 3)), "", new byte[0]))
+                .isInstanceOf(IOException.class);
+    }
+
+    @Test
+    void anHttpsUrlConnectionIsNoPlainOne() throws Exception {
+        listen(TlsMode.ON);
+        HttpURLConnection plain = (HttpURLConnection)
+                URI.create("http://127.0.0.1:" + port + "/").toURL().openConnection();
+        assertThat(plain.getResponseCode()).isEqualTo(400);
+    }
+}

@@ -1,0 +1,97 @@
+package io.gramme.node.api.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.node.api.http.admin.AdminForwarder;
+import io.gramme.node.api.http.admin.AdminServices;
+import io.gramme.node.api.http.admin.ForwardedCall;
+import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.api.http.exchange.HttpSettings;
+import io.gramme.node.api.http.exchange.Json;
+import io.gramme.node.app.Node;
+import io.gramme.node.base.metrics.HttpMetrics;
+import io.gramme.node.base.runtime.SeededRandomness;
+import io.gramme.node.base.runtime.nio.SystemClock;
+import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminReply;
+import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminRequest;
+import io.gramme.node.cluster.transport.Failure;
+import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.Refusal;
+import io.gramme.node.cluster.transport.Refusal.NotServed;
+import io.gramme.node.cluster.transport.Transport;
+import io.vertx.core.MultiMap;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** What a request for another node is answered when that node does not serve it. */
+class SilentPeerIT {
+    @RegisterExtension
+    static final SharedCluster NODES = new SharedCluster();
+
+    /** The way to peers that all end a request in the same way. */
+    private static Transport ending(Outcome outcome) {
+        return (Transport) Proxy.newProxyInstance(
+                SilentPeerIT.class.getClassLoader(), new Class<?>[] {Transport.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("request")) {
+                        ((Transport.OnOutcome) arguments[3]).onOutcome(outcome);
+                    }
+                    return null;
+                });
+    }
+
+    private static JsonNode answer(String method, Outcome outcome) {
+        Node node = NODES.cluster().node(0);
+        AdminServices services = new AdminServices(
+                node.views(0),
+                "n1",
+                List::of,
+                () -> "",
+                List::of,
+                List::of,
+                List::of,
+                new AdminServices.Quorum(3, 2, 2),
+                new HttpSettings("shop", 1_000, 1_000, "9.9", List.of()),
+                new SystemClock(),
+                new SeededRandomness(1));
+        AtomicReference<ForwardedAdminReply> answer = new AtomicReference<>();
+        ForwardedCall call = new ForwardedCall(
+                new ForwardedCall.Head(method, "/v1/admin/drain", MultiMap.caseInsensitiveMultiMap()),
+                new ForwardedAdminRequest(new byte[0], new byte[0]),
+                answer::set);
+        HttpExchange exchange = new HttpExchange(call, "id", HttpMetrics.NONE, services.clock());
+        assertThat(new AdminForwarder(services, ending(outcome)).passedOn(exchange, "n2"))
+                .isTrue();
+        return Objects.requireNonNull(
+                Json.parse(Objects.requireNonNull(answer.get()).body()));
+    }
+
+    private static void expect(JsonNode problem, int status, String type, String outcome) {
+        assertThat(problem.path("status").asInt()).isEqualTo(status);
+        assertThat(problem.path("type").asText()).endsWith("/" + type);
+        assertThat(problem.path("outcome").asText()).isEqualTo(outcome);
+        assertThat(problem.path("detail").asText()).contains("n2");
+    }
+
+    /** An older release cannot read the message at all, and says so. */
+    @Test
+    void anOlderReleaseIsNamed() {
+        JsonNode problem = answer("POST", new Failure.Refused(new NotServed(Refusal.Reason.MALFORMED)));
+        expect(problem, 501, "older-release", "none");
+        assertThat(problem.path("detail").asText()).contains("older release than 9.9");
+    }
+
+    @Test
+    void whatWasNotSentDidNotHappenAndWhatWasSentMayHave() {
+        expect(answer("POST", Failure.Unreachable.UNREACHABLE), 503, "node-unreachable", "none");
+        expect(answer("POST", Failure.TimedOut.TIMED_OUT), 504, "node-timeout", "unknown");
+        expect(answer("POST", Failure.Lost.LOST), 504, "node-timeout", "unknown");
+        expect(answer("GET", Failure.Lost.LOST), 504, "node-timeout", "none");
+        expect(answer("POST", Failure.Overloaded.OVERLOADED), 503, "overloaded", "none");
+        expect(answer("POST", new Failure.Refused(new NotServed(Refusal.Reason.UNSUPPORTED))), 503, "starting", "none");
+    }
+}

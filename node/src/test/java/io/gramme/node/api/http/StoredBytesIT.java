@@ -1,0 +1,182 @@
+package io.gramme.node.api.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.node.api.http.exchange.Headers;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Values are bytes, also where they stand inside JSON; and how long they live can be read. */
+class StoredBytesIT {
+    private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
+    private static final Map<String, String> LINES = Map.of("Content-Type", "application/x-ndjson");
+
+    @RegisterExtension
+    static final SharedCluster NODES = new SharedCluster();
+
+    private static RawHttp.Answer send(String method, String target, Map<String, String> headers, byte[] body)
+            throws IOException {
+        return RawHttp.once(NODES.data(), method, target, headers, body);
+    }
+
+    private static byte[] utf8(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static String value(String key) throws IOException {
+        return RawHttp.get(NODES.data(), "/v1/kv/bytes/" + key).text();
+    }
+
+    /** The siblings document as text, and its only sibling. */
+    private static RawHttp.Answer document(String key) throws IOException {
+        return send("GET", "/v1/kv/bytes/" + key, Map.of("Accept", Headers.SIBLINGS_JSON), new byte[0]);
+    }
+
+    private static JsonNode only(RawHttp.Answer document) {
+        assertThat(document.json().path("siblings")).hasSize(1);
+        return document.json().path("siblings").get(0);
+    }
+
+    private static void put(String key, String value) throws IOException {
+        send("DELETE", "/v1/kv/bytes/" + key + "?force=true", Map.of(), new byte[0]);
+        assertThat(send("PUT", "/v1/kv/bytes/" + key, JSON, utf8(value)).status())
+                .isEqualTo(204);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "12345678901234567.89",
+                "1E400",
+                "-0",
+                "-0.0",
+                "1.10",
+                "{\"b\": 1, \"a\" : 2}",
+                "{\"a\":1,\"a\":2}",
+                "\"\\u00e9\\/\"",
+                "null"
+            })
+    void aValueOfOneLineStandsInTheDocumentToTheLetter(String value) throws IOException {
+        put("line", value);
+        RawHttp.Answer document = document("line");
+        assertThat(document.text()).contains("\"value\":" + value + "}");
+        assertThat(only(document).has("valueBase64")).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\n  \"a\": 1.0\n}\n", " 7", "7 ", "[1,\r\n2]"})
+    void whatCannotStandThereToTheLetterHasItsBytesBesideIt(String value) throws IOException {
+        put("spaced", value);
+        JsonNode sibling = only(document("spaced"));
+        assertThat(sibling.has("value")).as("for readers of JSON").isTrue();
+        assertThat(new String(
+                        Base64.getDecoder().decode(sibling.path("valueBase64").asText()), StandardCharsets.UTF_8))
+                .isEqualTo(value);
+    }
+
+    @Test
+    void howLongAValueLivesCanBeReadEverywhere() throws IOException {
+        Instant before = Instant.now();
+        send("PUT", "/v1/kv/lives/k?ttl=1h", JSON, utf8("1"));
+        Instant after = Instant.now();
+        RawHttp.Answer raw = RawHttp.get(NODES.data(), "/v1/kv/lives/k");
+        Instant expires = Instant.parse(String.valueOf(raw.header("Gramme-Expires")));
+        assertThat(expires).isBetween(before.plus(Duration.ofMinutes(59)), after.plus(Duration.ofMinutes(61)));
+        String listed = RawHttp.get(NODES.data(), "/v1/kv/lives?values=true").text();
+        RawHttp.Answer document = send("GET", "/v1/kv/lives/k", Map.of("Accept", Headers.SIBLINGS_JSON), new byte[0]);
+        assertThat(only(document).path("expires").asText()).isEqualTo(expires.toString());
+        assertThat(listed).contains("\"expires\":\"" + expires + "\"");
+        assertThat(send("HEAD", "/v1/kv/lives/k", Map.of(), new byte[0]).header("Gramme-Expires"))
+                .isEqualTo(expires.toString());
+        put("stays", "1");
+        assertThat(RawHttp.get(NODES.data(), "/v1/kv/bytes/stays").header("Gramme-Expires"))
+                .isNull();
+        assertThat(only(document("stays")).has("expires")).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "12345678901234567.89",
+                "1E400",
+                "-0",
+                "{\"b\": 1, \"a\" : 2}",
+                "{\"a\":1,\"a\":2}",
+                "\"\\u00e9\\/\"",
+                "{\"value\":{\"value\":1e3}}",
+                "null"
+            })
+    void aValueInABatchIsStoredToTheLetter(String value) throws IOException {
+        send("DELETE", "/v1/kv/bytes/batch?force=true", Map.of(), new byte[0]);
+        String operation = "{\"op\":\"put\",\"value\": " + value
+                + " ,\"bucket\":\"bytes\",\"metadata\":{\"value\":\"m\"},\"key\":\"batch\"}";
+        RawHttp.Answer answer = RawHttp.send(NODES.data(), "POST", "/v1/batch", "[" + operation + "]");
+        assertThat(answer.text()).contains("\"status\":204");
+        assertThat(value("batch")).isEqualTo(value);
+        assertThat(RawHttp.get(NODES.data(), "/v1/kv/bytes/batch").header("Gramme-Meta-Value"))
+                .isEqualTo("m");
+        send("DELETE", "/v1/kv/bytes/batch?force=true", Map.of(), new byte[0]);
+        send("POST", "/v1/batch", LINES, utf8(operation + "\n"));
+        assertThat(value("batch")).isEqualTo(value);
+    }
+
+    private static byte[] marked(String mark, String text, Charset charset) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        bytes.writeBytes(mark.getBytes(charset));
+        bytes.writeBytes(text.getBytes(charset));
+        return bytes.toByteArray();
+    }
+
+    @Test
+    void aBatchIsReadAsPeopleSaveIt() throws IOException {
+        String operation = "{\"op\":\"put\",\"bucket\":\"saved\",\"key\":\"K\",\"text\":\"Äpfel 🍏\"}";
+        String document = "{\r\n\"operations\": [" + operation + "]\r\n}\r\n";
+        String lines = "\r\n" + operation + "\r\n\r\n" + operation.replace("K", "K2") + "\r\n";
+        int number = 0;
+        for (Charset charset : new Charset[] {
+            StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE, StandardCharsets.UTF_8
+        }) {
+            String mark = number == 0 ? "" : "\ufeff";
+            String name = "d" + number;
+            RawHttp.Answer answer = send("POST", "/v1/batch", JSON, marked(mark, document.replace("K", name), charset));
+            assertThat(answer.text()).as(charset + mark).contains("\"status\":204");
+            assertThat(RawHttp.get(NODES.data(), "/v1/kv/saved/" + name).text()).isEqualTo("Äpfel 🍏");
+            answer = send("POST", "/v1/batch", LINES, marked(mark, lines.replace("K", "l" + number), charset));
+            assertThat(answer.text()).as(charset + mark).contains("\"status\":204");
+            assertThat(RawHttp.get(NODES.data(), "/v1/kv/saved/l" + number).text())
+                    .isEqualTo("Äpfel 🍏");
+            assertThat(RawHttp.get(NODES.data(), "/v1/kv/saved/l" + number + "2")
+                            .text())
+                    .isEqualTo("Äpfel 🍏");
+            number++;
+        }
+    }
+
+    @Test
+    void aBatchThatIsNoTextOrSaysAThingTwiceIsRefusedWithItsLine() throws IOException {
+        String operation = "{\"op\":\"put\",\"bucket\":\"saved\",\"key\":\"no\",\"text\":\"Äpfel\"}";
+        byte[] windows = ("{\"op\":\"get\",\"bucket\":\"saved\",\"key\":\"no\"}\n" + operation)
+                .getBytes(Charset.forName("windows-1252"));
+        RawHttp.Answer answer = send("POST", "/v1/batch", LINES, windows);
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(answer.json().path("detail").asText()).contains("line 2").contains("UTF-8");
+        answer = send("POST", "/v1/batch", LINES, utf8(operation + "\n" + operation + operation));
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(answer.json().path("detail").asText()).contains("line 2");
+        answer = send("POST", "/v1/batch", JSON, utf8("[" + operation.replace("}", ",\"text\":\"b\"}") + "]"));
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(answer.json().path("detail").asText()).contains("text").contains("twice");
+        assertThat(RawHttp.get(NODES.data(), "/v1/kv/saved/no").status()).isEqualTo(404);
+    }
+}

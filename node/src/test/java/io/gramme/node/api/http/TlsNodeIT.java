@@ -1,0 +1,133 @@
+package io.gramme.node.api.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gramme.common.stream.Frame;
+import io.gramme.node.app.Awaiting;
+import io.gramme.node.app.LiveCluster;
+import io.gramme.node.base.tls.TestAuthority;
+import io.gramme.node.base.tls.TestAuthority.Issued;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node whose clients need certificates. */
+class TlsNodeIT {
+    private static final TestAuthority CA = new TestAuthority("ca");
+
+    @TempDir
+    private static Path folder;
+
+    private static LiveCluster cluster;
+
+    @BeforeAll
+    static void start() throws Exception {
+        write(CA.server("127.0.0.1"));
+        Files.writeString(folder.resolve("ca.pem"), CA.certificate());
+        cluster = LiveCluster.start(
+                1,
+                Map.of(
+                        "tls.cert", folder.resolve("node.pem").toString(),
+                        "tls.key", folder.resolve("node.key").toString(),
+                        "tls.clientCa", folder.resolve("ca.pem").toString()));
+    }
+
+    private static void write(Issued issued) throws IOException {
+        Files.writeString(folder.resolve("node.pem"), issued.chain());
+        Files.writeString(folder.resolve("node.key"), issued.key());
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        cluster.close();
+    }
+
+    private static HttpResponse<String> ask(@Nullable Issued client, int port, String target) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + target))
+                .build();
+        return HttpClient.newBuilder()
+                .sslContext(CA.trusting(client))
+                .build()
+                .send(request, HttpResponse.BodyHandlers.ofString());
+    }
+
+    @Test
+    void aClientWithACertificateMayDoEverything() throws Exception {
+        Issued client = CA.client("app", 3);
+        assertThat(ask(client, cluster.dataPort(0), "/v1/kv/cart/none").statusCode())
+                .isEqualTo(404);
+        assertThat(ask(client, cluster.adminPort(0), "/v1/admin/cluster").statusCode())
+                .isEqualTo(200);
+        assertThat(ask(client, cluster.adminPort(0), "/metrics").body())
+                .contains("gramme_tls_certificate_remaining_seconds 2");
+    }
+
+    @Test
+    void aClientStreamIsEncryptedToo() throws Exception {
+        try (Socket socket = CA.trusting(CA.client("app", 3))
+                        .getSocketFactory()
+                        .createSocket("127.0.0.1", cluster.dataPort(0));
+                RawStream stream = new RawStream(socket, "", RawStream.encoded(new Frame.Ping(4)))) {
+            stream.await(new Frame.Pong(4)::equals);
+            String large = "x".repeat(300_000);
+            assertThat(stream.ask("PUT", "/v1/kv/cart/streamed", large).status())
+                    .isEqualTo(204);
+            assertThat(RawStream.text(stream.ask("GET", "/v1/kv/cart/streamed", "")))
+                    .isEqualTo(large);
+        }
+        try (Socket nobody = CA.trusting(null).getSocketFactory().createSocket("127.0.0.1", cluster.dataPort(0))) {
+            assertThatThrownBy(() -> new RawStream(nobody, "", new byte[0])).hasMessageContaining("401");
+        }
+    }
+
+    @Test
+    void aClientWithoutOneIsToldSo() throws Exception {
+        HttpResponse<String> refused = ask(null, cluster.dataPort(0), "/v1/kv/probe/k0");
+        assertThat(refused.statusCode()).isEqualTo(401);
+        assertThat(refused.body()).contains("unauthorized").contains("certificate");
+        assertThat(ask(null, cluster.adminPort(0), "/v1/admin/cluster").statusCode())
+                .isEqualTo(401);
+        assertThat(ask(null, cluster.adminPort(0), "/metrics").statusCode()).isEqualTo(401);
+    }
+
+    @Test
+    void whatLoadBalancersAskNeedsNone() throws Exception {
+        for (String path :
+                new String[] {"/health/ready", "/health/live", "/health/cluster", "/version", "/openapi.yaml"}) {
+            assertThat(ask(null, cluster.adminPort(0), path).statusCode())
+                    .as(path)
+                    .isEqualTo(200);
+        }
+    }
+
+    /** The files are looked at every five seconds. */
+    @Test
+    void theClusterSaysThatACertificateEndsUntilItIsRenewed() throws Exception {
+        write(CA.server(5, "127.0.0.1"));
+        awaitHealth(health -> health.contains("expires soon"));
+        write(CA.server("127.0.0.1"));
+        awaitHealth(health -> health.contains("\"healthy\""));
+    }
+
+    private static void awaitHealth(Predicate<String> wanted) throws Exception {
+        Awaiting.until(
+                "the cluster's health",
+                Duration.ofSeconds(40),
+                () -> ask(null, cluster.adminPort(0), "/health/cluster").body(),
+                wanted);
+    }
+}

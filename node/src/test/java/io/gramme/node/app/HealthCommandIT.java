@@ -1,0 +1,112 @@
+package io.gramme.node.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import io.gramme.node.base.config.ConfigResult.Loaded;
+import io.gramme.node.base.config.GrammeConfig;
+import io.gramme.node.base.tls.TestAuthority;
+import io.gramme.node.base.tls.TestAuthority.Issued;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What health checks are told of a node, which a server of the JDK stands in for. */
+class HealthCommandIT {
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+    @TempDir
+    Path folder;
+
+    private static InetSocketAddress anyPort() {
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    }
+
+    private int asked(HttpServer server, int status, String... flags) {
+        server.createContext("/health/ready", exchange -> {
+            byte[] body = "{\"status\":\"as it is\"}".getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(status, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
+        server.start();
+        try {
+            return HealthCommand.run(
+                    config("0.0.0.0:" + server.getAddress().getPort(), flags), new PrintStream(out, true));
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    private static GrammeConfig config(String admin, String... flags) {
+        List<String> all = new ArrayList<>(List.of("--insecure", "--listen.admin", admin));
+        all.addAll(List.of(flags));
+        return ((Loaded) Main.load(all)).config();
+    }
+
+    private static SSLContext showing(Issued issued) throws GeneralSecurityException, IOException {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        store.setKeyEntry("node", issued.keys().getPrivate(), new char[0], new Certificate[] {issued.certificate()});
+        KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        keys.init(store, new char[0]);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(keys.getKeyManagers(), null, null);
+        return context;
+    }
+
+    private String said() {
+        return out.toString(StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void aNodeThatServesIsHealthy() throws IOException {
+        assertThat(asked(HttpServer.create(anyPort(), 0), 200)).isZero();
+        assertThat(said()).contains("as it is");
+    }
+
+    @Test
+    void oneThatWaitsIsNotAndSaysForWhat() throws IOException {
+        assertThat(asked(HttpServer.create(anyPort(), 0), 503)).isEqualTo(1);
+        assertThat(said()).contains("as it is");
+    }
+
+    @Test
+    void theCertificateIsNoMatterOfHealth() throws Exception {
+        Issued issued = new TestAuthority("unknown").server(-1, "elsewhere.example.org");
+        Path cert = Files.writeString(folder.resolve("node.crt"), issued.chain());
+        Path key = Files.writeString(folder.resolve("node.key"), issued.key());
+        HttpsServer server = HttpsServer.create(anyPort(), 0);
+        server.setHttpsConfigurator(new HttpsConfigurator(showing(issued)));
+
+        assertThat(asked(server, 200, "--tls.cert", cert.toString(), "--tls.key", key.toString()))
+                .isZero();
+    }
+
+    @Test
+    void silenceIsNoHealth() throws IOException {
+        HttpServer gone = HttpServer.create(anyPort(), 0);
+        int port = gone.getAddress().getPort();
+        gone.stop(0);
+
+        assertThat(HealthCommand.run(config("127.0.0.1:" + port), new PrintStream(out, true)))
+                .isEqualTo(1);
+        assertThat(said()).startsWith("no response from http://127.0.0.1:" + port);
+    }
+}

@@ -1,0 +1,208 @@
+package io.gramme.node.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.gramme.node.base.runtime.nio.SystemClock;
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The folders of a cluster's snapshot, on three nodes with sockets and disks. */
+class SnapshotCommandIT {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+    private static final int KEYS = 40;
+
+    private static LiveCluster cluster;
+    private static final List<String> FOLDERS = new ArrayList<>();
+
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream errors = new ByteArrayOutputStream();
+
+    @BeforeAll
+    static void takeOne() throws Exception {
+        cluster = LiveCluster.start(3, Map.of());
+        for (int i = 0; i < KEYS; i++) {
+            assertThat(data(i % 3, "PUT", "b/k" + i + "?ttl=1h", "value " + i)).isEqualTo(204);
+        }
+        assertThat(data(0, "PUT", "b/k1", "its sibling")).isEqualTo(204);
+        assertThat(data(0, "DELETE", "b/k2?force=true", "")).isLessThan(300);
+        for (int node = 0; node < 3; node++) {
+            send(cluster.adminPort(node), "POST", "/v1/admin/snapshot", "{\"name\":\"whole\"}", Map.of());
+            int port = cluster.adminPort(node);
+            JsonNode part = Awaiting.until(
+                    "a part",
+                    Duration.ofSeconds(30),
+                    () -> parts(port).path(0),
+                    one -> one.path("complete").asBoolean());
+            assertThat(part.path("epoch").asText()).isNotEmpty();
+            FOLDERS.add(part.path("path").asText());
+        }
+        for (int node = 0; node < 3; node++) {
+            String body = "{\"id\":\"x1\",\"parts\":[{\"node\":\"n1\"},{\"node\":\"n2\"},{\"node\":\"n3\"}]}";
+            assertThat(send(cluster.adminPort(node), "PUT", "/v1/admin/snapshot/whole", body, Map.of())
+                            .statusCode())
+                    .isEqualTo(204);
+        }
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        cluster.close();
+    }
+
+    private static JsonNode parts(int port) throws Exception {
+        return JSON.readTree(
+                        send(port, "GET", "/v1/admin/snapshot", "", Map.of()).body())
+                .path("snapshots");
+    }
+
+    private static HttpResponse<String> send(
+            int port, String method, String path, String body, Map<String, String> headers) throws Exception {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+                .method(method, HttpRequest.BodyPublishers.ofString(body));
+        headers.forEach(request::header);
+        return HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    }
+
+    private static int data(int node, String method, String path, String body) throws Exception {
+        Map<String, String> headers =
+                method.equals("PUT") ? Map.of("Content-Type", "text/plain", "Gramme-Meta-Colour", "blue") : Map.of();
+        return send(cluster.dataPort(node), method, "/v1/kv/" + path, body, headers)
+                .statusCode();
+    }
+
+    private int run(String... arguments) {
+        return SnapshotCommand.run(
+                Arrays.asList(arguments), new SystemClock(), new PrintStream(out, true), new PrintStream(errors, true));
+    }
+
+    private int export(List<String> folders) {
+        List<String> arguments = new ArrayList<>(List.of("export"));
+        arguments.addAll(folders);
+        return run(arguments.toArray(new String[0]));
+    }
+
+    @Test
+    void linesThatTheDiskDidNotTakeAreAFault() {
+        OutputStream full = new OutputStream() {
+            @Override
+            public void write(int one) throws IOException {
+                throw new IOException("No space left on device");
+            }
+        };
+        List<String> arguments = new ArrayList<>(List.of("export"));
+        arguments.addAll(FOLDERS);
+        int code =
+                SnapshotCommand.run(arguments, new SystemClock(), new PrintStream(full), new PrintStream(errors, true));
+        assertThat(errors.toString()).contains("could not be written").doesNotContain("keys written");
+        assertThat(code).isEqualTo(1);
+    }
+
+    private Map<String, JsonNode> lines() throws IOException {
+        Map<String, JsonNode> lines = new TreeMap<>();
+        for (String line : out.toString(StandardCharsets.UTF_8).split("\n")) {
+            JsonNode document = JSON.readTree(line);
+            if (document.path("bucket").asText().equals("b")) {
+                assertThat(lines.put(document.path("key").asText(), document.path("siblings")))
+                        .isNull();
+            }
+        }
+        return lines;
+    }
+
+    @Test
+    void allPartsTogetherAreLinesWithSiblingsMetadataAndLifetimes() throws Exception {
+        assertThat(export(FOLDERS)).as(errors.toString()).isZero();
+        Map<String, JsonNode> lines = lines();
+        assertThat(lines).hasSize(KEYS - 1).doesNotContainKey("k2");
+        assertThat(lines.get("k1").findValuesAsText("text")).containsExactlyInAnyOrder("value 1", "its sibling");
+        JsonNode one = lines.get("k3").path(0);
+        assertThat(one.path("text").asText()).isEqualTo("value 3");
+        assertThat(one.path("contentType").asText()).isEqualTo("text/plain");
+        assertThat(one.path("metadata").path("colour").asText()).isEqualTo("blue");
+        assertThat(one.path("expires").asText()).startsWith("20");
+        assertThat(errors.toString()).doesNotContain("!");
+    }
+
+    /** As a process without the tests' settings of logging: what a library logs must not get among the lines. */
+    @Test
+    void standardOutputHoldsLinesForAnImportAndNothingElse(@TempDir Path directory) throws Exception {
+        String classPath = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
+                .filter(entry -> !Files.exists(Path.of(entry, "logback-test.xml"))
+                        && !Files.exists(Path.of(entry, "logback.xml")))
+                .collect(Collectors.joining(File.pathSeparator));
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m", "-cp", classPath));
+        command.addAll(List.of(Main.class.getName(), "snapshot", "export"));
+        command.addAll(FOLDERS);
+        Path lines = directory.resolve("lines");
+        Process export = new ProcessBuilder(command)
+                .redirectOutput(lines.toFile())
+                .redirectError(directory.resolve("errors").toFile())
+                .start();
+        try {
+            assertThat(export.waitFor(60, TimeUnit.SECONDS)).isTrue();
+        } finally {
+            export.destroyForcibly();
+        }
+        String said = Files.readString(directory.resolve("errors"));
+        assertThat(Files.readAllLines(lines))
+                .as(said)
+                .hasSizeGreaterThanOrEqualTo(KEYS - 1)
+                .allMatch(line -> line.startsWith("{"));
+        assertThat(said).doesNotContain("DEBUG");
+    }
+
+    @Test
+    void onePartMayBeMissingAndIsNamed() throws Exception {
+        assertThat(export(FOLDERS.subList(0, 2))).isZero();
+        assertThat(lines()).hasSize(KEYS - 1);
+        assertThat(errors.toString()).contains("the parts of n3 are not among the directories");
+    }
+
+    @Test
+    void theFolderIsNotChangedAndSaysWhatItIsWhenItIsRestored(@TempDir Path directory) throws IOException {
+        Files.createDirectory(directory.resolve("lost+found"));
+        assertThat(export(FOLDERS.subList(1, 2))).isZero();
+        assertThat(run("restore", FOLDERS.get(1), directory.toString()))
+                .as(errors.toString())
+                .isZero();
+        assertThat(out.toString()).contains("is restored");
+        assertThat(errors.toString()).contains("the part of n2 in a snapshot of n1, n2, n3");
+        assertThat(directory.resolve("meta/identity")).exists();
+        assertThat(run("restore", FOLDERS.get(1), directory.toString())).isEqualTo(1);
+        assertThat(errors.toString()).contains("not empty");
+    }
+
+    @Test
+    void whatIsNoSnapshotIsNamed(@TempDir Path directory) {
+        assertThat(export(List.of(directory.toString()))).isEqualTo(1);
+        assertThat(errors.toString()).contains(directory + " is not a snapshot part");
+        assertThat(run("export")).isEqualTo(2);
+        assertThat(errors.toString()).contains("usage: gramme snapshot restore");
+    }
+}

@@ -1,0 +1,68 @@
+package io.gramme.node.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.gramme.node.base.runtime.nio.SystemClock;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** A record may hold more versions than a bucket of the last writer shows: an export has what a read has. */
+class SnapshotOfLastWriterIT {
+    private static String send(int port, String method, String path, String body) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+                .method(method, HttpRequest.BodyPublishers.ofString(body))
+                .build();
+        HttpResponse<String> answer = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+        assertThat(answer.statusCode()).as(answer.body()).isLessThan(300);
+        return answer.body();
+    }
+
+    @Test
+    void anExportHasTheValueThatAReadHas() throws Exception {
+        try (LiveCluster cluster = LiveCluster.start(1, Map.of())) {
+            int data = cluster.dataPort(0);
+            send(data, "PUT", "/v1/kv/flags/k", "the older");
+            send(data, "PUT", "/v1/kv/flags/k", "newer");
+            send(data, "PUT", "/v1/buckets/flags", "{\"siblings\":\"lww\"}");
+            assertThat(send(data, "GET", "/v1/kv/flags/k", "")).isEqualTo("newer");
+
+            send(cluster.adminPort(0), "POST", "/v1/admin/snapshot", "{\"name\":\"one\"}");
+            String folder = Awaiting.until(
+                            "a snapshot",
+                            Duration.ofSeconds(30),
+                            () -> new ObjectMapper()
+                                    .readTree(send(cluster.adminPort(0), "GET", "/v1/admin/snapshot", ""))
+                                    .path("snapshots")
+                                    .path(0),
+                            one -> one.path("complete").asBoolean())
+                    .path("path")
+                    .asText();
+            ByteArrayOutputStream out = new ByteArrayOutputStream();
+            int code = SnapshotCommand.run(
+                    List.of("export", folder),
+                    new SystemClock(),
+                    new PrintStream(out, true),
+                    new PrintStream(out, true));
+            assertThat(code).isZero();
+            assertThat(new ObjectMapper()
+                            .readTree(out.toString(StandardCharsets.UTF_8)
+                                    .lines()
+                                    .filter(line -> line.startsWith("{"))
+                                    .findFirst()
+                                    .orElseThrow())
+                            .path("siblings")
+                            .findValuesAsText("size"))
+                    .containsExactly("5");
+        }
+    }
+}

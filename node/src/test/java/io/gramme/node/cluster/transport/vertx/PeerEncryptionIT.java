@@ -1,0 +1,158 @@
+package io.gramme.node.cluster.transport.vertx;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.gramme.node.cluster.transport.ClusterSecret;
+import io.gramme.node.cluster.transport.Failure;
+import io.gramme.node.cluster.transport.ForwardMessage.Forward;
+import io.gramme.node.cluster.transport.ForwardMessage.Forwarded;
+import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.PeerAddress;
+import io.gramme.node.cluster.transport.PeerDirectory;
+import io.gramme.node.cluster.transport.wire.FirstRelease;
+import io.gramme.node.cluster.transport.wire.TransportConfig;
+import io.vertx.core.Vertx;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+/** What somebody sees and can do who sits on the way between two nodes, on loopback sockets. */
+class PeerEncryptionIT {
+    private static final String SECRET = "the secret of this cluster";
+    private static final String VALUE = "a value that nobody else should read";
+
+    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+    private final List<TestNode> nodes = new ArrayList<>();
+    private Vertx vertx;
+
+    @BeforeEach
+    void start() {
+        vertx = Vertx.vertx();
+        log.start();
+        ((Logger) LoggerFactory.getLogger("io.gramme.transport")).addAppender(log);
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        ((Logger) LoggerFactory.getLogger("io.gramme.transport")).detachAppender(log);
+        for (TestNode node : nodes) {
+            node.close();
+            assertThat(node.broken).isEmpty();
+        }
+        vertx.close().toCompletionStage().toCompletableFuture().get(10, TimeUnit.SECONDS);
+    }
+
+    private TestNode node(long id, ClusterSecret secret, boolean firstRelease) throws Exception {
+        TestNode.Spec spec = new TestNode.Spec(id);
+        spec.secret = secret;
+        // On a busy machine quick times would break connections that have to last.
+        spec.config = TransportConfig.DEFAULTS;
+        TestNode node = new TestNode(vertx, spec).on(Forward.class, (forward, shard) -> new Forwarded(forward.body()));
+        if (firstRelease) {
+            FirstRelease.play(node.transport);
+        }
+        nodes.add(node);
+        return node.start();
+    }
+
+    private TestNode node(long id) throws Exception {
+        return node(id, ClusterSecret.of(SECRET, null), false);
+    }
+
+    private static void knows(TestNode node, TestNode peer, PeerAddress at) {
+        node.transport.publish(PeerDirectory.of(Map.of(peer.spec.id, at)));
+    }
+
+    private static Outcome send(TestNode from, TestNode to) throws Exception {
+        Forward message = new Forward(0, VALUE.getBytes(StandardCharsets.UTF_8));
+        CompletableFuture<Outcome> outcome = from.ask(to, message, 5_000);
+        return outcome.get(10, TimeUnit.SECONDS);
+    }
+
+    private void awaitLogged(String text) {
+        await().untilAsserted(() -> assertThat(List.copyOf(log.list))
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .anyMatch(line -> line.contains(text)));
+    }
+
+    @Test
+    void theWireShowsNothingOfWhatNodesSay() throws Exception {
+        TestNode one = node(1);
+        TestNode two = node(2);
+        try (Between wire = Between.wire(vertx, two.address())) {
+            knows(one, two, wire.address());
+            assertThat(send(one, two)).isInstanceOf(Forwarded.class);
+            assertThat(wire.seen()).hasSizeGreaterThan(VALUE.length()).doesNotContain(VALUE, SECRET, "GRM1");
+        }
+        TestNode three = node(3, ClusterSecret.none(), false);
+        TestNode four = node(4, ClusterSecret.none(), false);
+        try (Between wire = Between.wire(vertx, four.address())) {
+            knows(three, four, wire.address());
+            assertThat(send(three, four)).isInstanceOf(Forwarded.class);
+            assertThat(wire.seen()).as("without a secret").contains(VALUE, "GRM1");
+        }
+    }
+
+    @Test
+    void aWrongSecretIsRefusedAndBothLogsSaySo() throws Exception {
+        TestNode one = node(1);
+        TestNode two = node(2, ClusterSecret.of("another secret", null), false);
+        one.knows(two);
+        assertThat(send(one, two)).isEqualTo(Failure.Unreachable.UNREACHABLE);
+        awaitLogged("refused: wrong_secret, the two nodes have no cluster.secret in common");
+        awaitLogged("refuses us: wrong_secret");
+    }
+
+    @Test
+    void aRelayThatEndsTheEncryptionIsRefusedAndOthersGoOn() throws Exception {
+        TestNode one = node(1);
+        TestNode two = node(2);
+        TestNode three = node(3);
+        try (Between relay = Between.relay(vertx, two.address())) {
+            one.transport.publish(
+                    PeerDirectory.of(Map.of(two.spec.id, relay.address(), three.spec.id, three.address())));
+            await().until(() -> send(one, three) instanceof Forwarded);
+            int opened = one.counts.opened.get();
+            // More than once: on a busy machine the relay's first handshake may take too long.
+            await().atMost(30, TimeUnit.SECONDS).untilAsserted(() -> {
+                assertThat(send(one, two)).isEqualTo(Failure.Unreachable.UNREACHABLE);
+                assertThat(one.counts.refusals).contains("wrong_proof");
+            });
+            awaitLogged("refused: wrong_proof, the proof of the secret is not valid for this connection");
+            assertThat(relay.seen()).contains("GRM1").doesNotContain(VALUE);
+            assertThat(send(one, three)).isInstanceOf(Forwarded.class);
+            assertThat(one.counts.opened.get())
+                    .as("the connection with the third is still the first")
+                    .isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aNodeOfTheFirstReleaseIsUnderstoodUntilAllMembersCanEncrypt() throws Exception {
+        TestNode one = node(1);
+        TestNode old = node(2, ClusterSecret.of(SECRET, null), true);
+        one.knows(old);
+        old.knows(one);
+        assertThat(send(one, old)).isInstanceOf(Forwarded.class);
+        assertThat(send(old, one)).isInstanceOf(Forwarded.class);
+        awaitLogged("not encrypted: the peer's release does not support TLS");
+
+        one.transport.encryptedOnly("9.9");
+        await().until(() -> one.counts.open.get() == 0);
+        await().untilAsserted(() -> assertThat(send(old, one)).isEqualTo(Failure.Unreachable.UNREACHABLE));
+        await().untilAsserted(() -> assertThat(send(one, old)).isEqualTo(Failure.Unreachable.UNREACHABLE));
+        awaitLogged("requires TLS between nodes; upgrade the older node to release 9.9 or later");
+        assertThat(one.counts.refusals).contains("wrong_version");
+    }
+}

@@ -1,0 +1,52 @@
+package io.gramme.node.store.storage.mapdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.store.storage.mapdb.LostPages.Moment;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a disk no longer gives of an index run is damage to that run, not the end of the process. */
+class LostPagesIT {
+    @TempDir
+    Path directory;
+
+    @Test
+    void pagesThatWereNeverLookedAt() throws Exception {
+        assertThat(played(Moment.BEFORE_THE_FIRST_LOOK, RunFormat.RUN_SUFFIX))
+                .isEqualTo("right false, damaged true, wrong 0, scan DAMAGED");
+    }
+
+    @Test
+    void pagesThatWereSoundBefore() throws Exception {
+        assertThat(played(Moment.AFTER_MANY_READS, RunFormat.RUN_SUFFIX))
+                .isEqualTo("right false, damaged true, wrong 0, scan DAMAGED");
+    }
+
+    @Test
+    void theSideFileIsNotNeededAgainOnceTheRunIsOpen() throws Exception {
+        assertThat(played(Moment.BEFORE_THE_FIRST_LOOK, RunFormat.SIDE_SUFFIX))
+                .isEqualTo("right true, damaged false, wrong 0, scan END");
+    }
+
+    /** In a process of its own, since this one wants to live. */
+    private String played(Moment moment, String suffix) throws Exception {
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:-CreateCoredumpOnCrash",
+                        "-XX:ErrorFile=" + directory.resolve("error.log"),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        LostPages.class.getName(),
+                        directory.toString(),
+                        moment.name(),
+                        suffix)
+                .redirectErrorStream(true)
+                .start();
+        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        assertThat(process.waitFor()).as(said).isZero();
+        return said;
+    }
+}

@@ -1,0 +1,109 @@
+package io.gramme.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node whose process may have few files open, and clients that open connections and say nothing. */
+@DisabledOnOs(OS.WINDOWS)
+class FewFilesIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+
+    @TempDir
+    Path directory;
+
+    private int data;
+    private int admin;
+
+    private Process start(int files) throws IOException {
+        FreePorts ports = new FreePorts(System.nanoTime());
+        data = ports.take();
+        admin = ports.take();
+        Map<String, String> settings = new TreeMap<>();
+        settings.put("node.name", "n1");
+        settings.put("node.dataDir", directory.resolve("data").toString());
+        settings.put("listen.data", "127.0.0.1:" + data);
+        settings.put("listen.admin", "127.0.0.1:" + admin);
+        settings.put("listen.peer", "127.0.0.1:" + ports.take());
+        settings.put("replication.n", "1");
+        Path file = directory.resolve("gramme.yaml");
+        Files.writeString(file, NodeYaml.text(settings));
+        List<String> command = new ArrayList<>(List.of("sh", "-c", "ulimit -n " + files + " && exec \"$@\"", "sh"));
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", ClassPath.text()));
+        command.addAll(List.of(WatchedNode.class.getName(), "server", "-c", file.toString()));
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("node.log").toFile());
+        builder.environment().keySet().removeIf(key -> key.startsWith("GRAMME_"));
+        return builder.start();
+    }
+
+    private String log() throws IOException {
+        return Files.readString(directory.resolve("node.log"));
+    }
+
+    private int status(String method, int port, String path) {
+        try {
+            HttpURLConnection connection = (HttpURLConnection)
+                    URI.create("http://127.0.0.1:" + port + path).toURL().openConnection();
+            connection.setRequestMethod(method);
+            connection.setReadTimeout(5_000);
+            if (method.equals("PUT")) {
+                connection.setDoOutput(true);
+                connection.getOutputStream().write('x');
+            }
+            return connection.getResponseCode();
+        } catch (IOException none) {
+            return 0;
+        }
+    }
+
+    @Test
+    void idleClientsTakeNoFileThatTheStoreNeeds() throws Exception {
+        Process node = start(256);
+        List<Socket> idle = new ArrayList<>();
+        try {
+            Await.until("it is not ready", PATIENCE, () -> status("GET", admin, "/health/ready") == 200 ? "" : "no");
+            for (int i = 0; i < 300; i++) {
+                idle.add(new Socket(InetAddress.getLoopbackAddress(), i % 3 == 0 ? admin : data));
+            }
+            for (Socket one : idle) {
+                one.close();
+            }
+            Await.until("it takes no write", PATIENCE, () -> status("PUT", data, "/v1/kv/b/k") == 204 ? "" : "no");
+            assertThat(node.isAlive()).isTrue();
+            assertThat(log()).contains("limits.connections is 10000, but the open file limit is 256:");
+        } finally {
+            node.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void aNodeThatCannotRunWithSoFewSaysWhatToRaise() throws Exception {
+        Process node = start(110);
+        try {
+            assertThat(node.waitFor()).isOne();
+            assertThat(log())
+                    .contains("the open file limit of this process is 110,")
+                    .contains("ulimit -n");
+        } finally {
+            node.destroyForcibly().waitFor();
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.gramme.testkit.real;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.testkit.RealCluster;
+import io.gramme.testkit.RealNode;
+import io.gramme.testkit.WithGramme;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+/** What a node's process listens on, as the kernel lists it; proc_net(5) has the format. */
+@WithGramme
+@EnabledOnOs(OS.LINUX)
+class OpenPortsIT {
+    private static final String TCP_LISTENING = "0A";
+    private static final String UDP_UNCONNECTED = "07";
+    private static final int ADDRESS = 1;
+    private static final int STATE = 3;
+    private static final int INODE = 9;
+
+    @Test
+    void aNodeListensOnThePortsOfItsSettingsAlone(RealCluster cluster) throws IOException {
+        RealNode node = cluster.node(1);
+        int peer = URI.create("//" + node.peer()).getPort();
+        Set<String> files = openFiles(node);
+        assertThat(ports(files, "tcp", TCP_LISTENING))
+                .containsOnly(node.data().getPort(), node.admin().getPort(), peer);
+        assertThat(ports(files, "udp", UDP_UNCONNECTED)).containsOnly(peer);
+    }
+
+    /** Of the process that writes the node's log. */
+    private static Set<String> openFiles(RealNode node) throws IOException {
+        for (ProcessHandle child : ProcessHandle.current().children().toList()) {
+            Path descriptors = Path.of("/proc/" + child.pid() + "/fd");
+            if (target(descriptors.resolve("1")).equals(node.log().toRealPath().toString())) {
+                Set<String> files = new HashSet<>();
+                try (DirectoryStream<Path> all = Files.newDirectoryStream(descriptors)) {
+                    for (Path descriptor : all) {
+                        files.add(target(descriptor));
+                    }
+                }
+                return files;
+            }
+        }
+        throw new AssertionError("no process writes " + node.log());
+    }
+
+    private static String target(Path descriptor) throws IOException {
+        try {
+            return Files.readSymbolicLink(descriptor).toString();
+        } catch (NoSuchFileException closed) {
+            return "";
+        }
+    }
+
+    private static List<Integer> ports(Set<String> files, String protocol, String state) throws IOException {
+        List<Integer> ports = new ArrayList<>();
+        try (DirectoryStream<Path> tables = Files.newDirectoryStream(Path.of("/proc/net"), protocol + "{,6}")) {
+            for (Path table : tables) {
+                for (String line : Files.readAllLines(table)) {
+                    String[] columns = line.strip().split(" +", -1);
+                    if (columns[STATE].equals(state) && files.contains("socket:[" + columns[INODE] + "]")) {
+                        String address = columns[ADDRESS];
+                        ports.add(Integer.parseInt(address.substring(address.indexOf(':') + 1), 16));
+                    }
+                }
+            }
+        }
+        return ports;
+    }
+}

@@ -1,0 +1,136 @@
+package io.gramme.testkit.real;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.client.Bucket;
+import io.gramme.client.Codec;
+import io.gramme.client.Context;
+import io.gramme.client.GrammeClient;
+import io.gramme.client.Sibling;
+import io.gramme.client.WriteOptions;
+import io.gramme.client.transport.RawAnswer;
+import io.gramme.client.transport.RawRequest;
+import io.gramme.testkit.RealCluster;
+import io.gramme.testkit.RealNode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * What a node of each release left on its disk when it was killed is there with the node of today. {@code
+ * -Dgolden.0.2.0=FOLDER}, where that release's distribution lies, makes its directory first.
+ */
+class ReleasedDataIT {
+    private static final Path RELEASED = Path.of("../build/released");
+    private static final int KEYS = 50;
+    private static final String SETTINGS = "{\"siblings\":\"lww\"}";
+
+    @Test
+    void ofTheFirstReleaseOpens() throws IOException {
+        opens("0.1.0");
+    }
+
+    @Test
+    void ofTheSecondReleaseOpens() throws IOException {
+        opens("0.2.0");
+    }
+
+    private static void opens(String version) throws IOException {
+        Path zip = RELEASED.resolve("data-" + version + ".zip");
+        String home = System.getProperty("golden." + version);
+        if (home != null) {
+            make(Path.of(home), zip);
+        }
+        try (RealCluster cluster = cluster()) {
+            RealNode node = cluster.node(1);
+            unpack(zip, node.dataDirectory());
+            node.start();
+            cluster.awaitReady();
+            Bucket<String, String> bucket = bucket(cluster.client());
+            for (int i = 0; i < KEYS; i++) {
+                assertThat(bucket.get("k" + i).orElseThrow().value()).isEqualTo("second " + i);
+            }
+            assertThat(bucket.getAll("conflict").all())
+                    .extracting(Sibling::value)
+                    .containsExactlyInAnyOrder("a", "b");
+            assertThat(bucket.get("deleted")).isEmpty();
+            assertThat(bucket.get("expires").orElseThrow().expires()).isNotNull();
+            RawAnswer settings = cluster.exchange(node, RawRequest.of("GET", "/v1/buckets/last", Map.of()));
+            assertThat(new String(settings.body(), StandardCharsets.UTF_8)).contains("\"lww\"");
+        }
+    }
+
+    private static RealCluster cluster() {
+        return RealCluster.builder()
+                .nodes(1)
+                .set("replication.partitions", "16")
+                .set("storage.segment", "4MiB")
+                .create();
+    }
+
+    private static Bucket<String, String> bucket(GrammeClient client) {
+        return client.bucket("golden", Codec.utf8(), Codec.utf8());
+    }
+
+    private static void make(Path home, Path zip) throws IOException {
+        try (RealCluster cluster = cluster()) {
+            RealNode node = cluster.node(1).release(home).start();
+            cluster.awaitReady();
+            Bucket<String, String> bucket = bucket(cluster.client());
+            for (String round : List.of("first ", "second ")) {
+                for (int i = 0; i < KEYS; i++) {
+                    Context seen = bucket.getAll("k" + i).context();
+                    bucket.put("k" + i, round + i, seen);
+                }
+            }
+            bucket.put("conflict", "a", Context.none());
+            bucket.put("conflict", "b", Context.none());
+            bucket.delete(
+                    "deleted", bucket.put("deleted", "gone", Context.none()).context());
+            bucket.put(
+                    "expires", "late", Context.none(), WriteOptions.defaults().withTtl(Duration.ofDays(7_000)));
+            RawRequest settings = new RawRequest(
+                    "PUT",
+                    "/v1/buckets/last",
+                    Map.of("Content-Type", "application/json"),
+                    SETTINGS.getBytes(StandardCharsets.UTF_8));
+            assertThat(cluster.exchange(node, settings).status()).isBetween(200, 204);
+            node.kill();
+            pack(node.dataDirectory(), zip);
+        }
+    }
+
+    private static void pack(Path directory, Path zip) throws IOException {
+        try (OutputStream file = Files.newOutputStream(zip);
+                ZipOutputStream out = new ZipOutputStream(file);
+                Stream<Path> all = Files.walk(directory)) {
+            for (Path path : all.filter(Files::isRegularFile).sorted().toList()) {
+                out.putNextEntry(new ZipEntry(directory.relativize(path).toString()));
+                Files.copy(path, out);
+                out.closeEntry();
+            }
+        }
+    }
+
+    private static void unpack(Path zip, Path directory) throws IOException {
+        try (InputStream file = Files.newInputStream(zip);
+                ZipInputStream in = new ZipInputStream(file)) {
+            for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
+                Path path = directory.resolve(entry.getName());
+                Files.createDirectories(path.getParent());
+                Files.copy(in, path);
+            }
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.gramme.testkit.real;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.client.Bucket;
+import io.gramme.client.Codec;
+import io.gramme.client.KeyQuery;
+import io.gramme.testkit.RealCluster;
+import io.gramme.testkit.ReleasedSdk;
+import io.gramme.testkit.WithGramme;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Programs that were compiled with the SDK of a release run with that of today, and those with the SDK of the last release use
+ * nodes of today, by streams.
+ */
+@WithGramme
+class ReleasedProgramIT {
+    private static final Path RELEASED = Path.of("../build/released");
+    private static final String FIRST = "program-0.1.0/";
+    private static final String SECOND = "program-0.2.0/";
+
+    @Test
+    void runsUnchanged(RealCluster cluster) throws Exception {
+        for (String program : new String[] {FIRST, SECOND}) {
+            try (URLClassLoader loader = new URLClassLoader(new URL[] {url(program)})) {
+                run(loader, cluster);
+            }
+        }
+    }
+
+    @Test
+    void runsWithTheSdkOfItsTime(RealCluster cluster) throws Exception {
+        for (String program : new String[] {FIRST, SECOND}) {
+            try (ReleasedSdk loader = new ReleasedSdk(Set.of("Program"), url(program), url("sdk.jar"))) {
+                assertThat(loader.usesStreams()).as("before it runs").isFalse();
+                run(loader, cluster);
+                assertThat(loader.usesStreams()).isTrue();
+            }
+        }
+    }
+
+    private static URL url(String file) throws IOException {
+        return RELEASED.resolve(file).toUri().toURL();
+    }
+
+    private static void run(ClassLoader loader, RealCluster cluster) throws Exception {
+        // Each wants to find its buckets empty.
+        for (String name : new String[] {"old-program", "later-program"}) {
+            Bucket<String, String> bucket = cluster.client().bucket(name, Codec.utf8(), Codec.utf8());
+            bucket.allKeys(KeyQuery.all())
+                    .forEach(key -> bucket.delete(key, bucket.getAll(key).context()));
+        }
+        String[] endpoints =
+                cluster.running().stream().map(node -> node.data().toString()).toArray(String[]::new);
+        loader.loadClass("Program").getMethod("main", String[].class).invoke(null, (Object) endpoints);
+    }
+}

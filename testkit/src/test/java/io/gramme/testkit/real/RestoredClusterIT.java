@@ -1,0 +1,94 @@
+package io.gramme.testkit.real;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.client.transport.RawRequest;
+import io.gramme.node.app.Main;
+import io.gramme.testkit.Await;
+import io.gramme.testkit.GrammeExtension;
+import io.gramme.testkit.RealCluster;
+import io.gramme.testkit.RealNode;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * All nodes of a cluster are lost at once, and come back from its snapshot. Part of {@code ./chaos/run real}, since it takes a
+ * minute.
+ */
+@EnabledIfSystemProperty(named = "gramme.strict", matches = "true")
+class RestoredClusterIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final int KEYS = 300;
+
+    @RegisterExtension
+    static final GrammeExtension GRAMME = GrammeExtension.of(RealCluster.builder());
+
+    private static void takePart(RealCluster cluster, RealNode node) {
+        byte[] name = "{\"name\":\"dr\"}".getBytes(StandardCharsets.UTF_8);
+        RawRequest take =
+                new RawRequest("POST", "/v1/admin/snapshot", Map.of("Content-Type", "application/json"), name);
+        assertThat(cluster.client()
+                        .exchange(node.admin(), take, PATIENCE)
+                        .join()
+                        .status())
+                .isEqualTo(202);
+        Path part = node.dataDirectory().resolve("snapshots/dr/SNAPSHOT");
+        Await.until(node.name() + " takes no snapshot", PATIENCE, () -> Files.exists(part) ? "" : "no " + part);
+    }
+
+    /** A partition is refused until its owners have compared what they brought. */
+    private static String missing(Kv kv, RealNode at, Map<String, String> acknowledged) {
+        try {
+            List<String> missing = kv.missing(at, acknowledged, "");
+            return missing.isEmpty() ? "" : missing.size() + ", the first: " + missing.get(0);
+        } catch (AssertionError refused) {
+            return String.valueOf(refused.getMessage());
+        }
+    }
+
+    @Test
+    void everyAcknowledgedKeyIsThereAndTheRingChanges(RealCluster cluster) throws Exception {
+        Kv kv = new Kv(cluster, "dr");
+        Map<String, String> acknowledged = new TreeMap<>();
+        for (int i = 0; i < KEYS; i++) {
+            assertThat(kv.put(cluster.node(i % 3 + 1), "k" + i, "v" + i).status())
+                    .isEqualTo(204);
+            acknowledged.put("k" + i, "v" + i);
+        }
+        cluster.nodes().forEach(node -> takePart(cluster, node));
+        cluster.killAll();
+        for (RealNode node : cluster.nodes()) {
+            Path lost = node.dataDirectory().resolveSibling("lost");
+            Files.move(node.dataDirectory(), lost);
+            Main.main(new String[] {
+                "snapshot",
+                "restore",
+                lost.resolve("snapshots/dr").toString(),
+                node.dataDirectory().toString()
+            });
+        }
+        cluster.startAll();
+        cluster.awaitReady();
+        for (RealNode node : cluster.nodes()) {
+            Await.until("keys are missing", PATIENCE, () -> missing(kv, node, acknowledged));
+        }
+
+        Operator operator = new Operator(cluster);
+        RealNode first = cluster.node(1);
+        Await.until("no new term", PATIENCE, () -> {
+            String epoch = operator.ring(first).path("epoch").asText();
+            return epoch.startsWith("2.") ? "" : "the ring is " + epoch;
+        });
+        operator.commit(first, operator.stage(first, "zone", Map.of("node", "n2", "zone", "b")));
+        assertThat(operator.ring(first).path("members").findValuesAsText("zone"))
+                .contains("b");
+    }
+}
