@@ -48,7 +48,9 @@ public final class Logging {
     public static void level(String logger, LogLevel level) {
         String name =
                 logger.isEmpty() ? OWN : logger.equalsIgnoreCase("root") ? org.slf4j.Logger.ROOT_LOGGER_NAME : logger;
-        ((LoggerContext) LoggerFactory.getILoggerFactory()).getLogger(name).setLevel(logback(level));
+        ((LoggerContext) LoggerFactory.getILoggerFactory())
+                .getLogger(LoggerNames.current(name))
+                .setLevel(logback(level));
     }
 
     /** Libraries use the configured level too, but never below info, because their debug lines expose traffic. */
