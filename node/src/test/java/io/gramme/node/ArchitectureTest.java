@@ -1,276 +1,183 @@
 package io.gramme.node;
 
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.lang.ArchCondition;
-import com.tngtech.archunit.lang.ConditionEvents;
-import com.tngtech.archunit.lang.SimpleConditionEvent;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/**
- * Where a line may live and what it may see. A package that is not in the table, or an arrow that is not, fails the
- * build; a new arrow is a decision record first.
- */
+/** Enforces the layers of ARCHITECTURE.md and the allowed dependencies between the packages within them. */
 class ArchitectureTest {
-    private static final String BASE = "io.gramme.node.";
+    private static final String ROOT = "io.gramme.node.";
+    private static final String APP = ROOT + "app..";
+    private static final String HTTP = ROOT + "api.http..";
+    private static final String RUNTIME = ROOT + "base.runtime..";
 
     private static final JavaClasses NODE = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages("io.gramme.node");
 
-    /** Package of the node, to the packages of the node (and the modules ring, gossip) that it may use. */
-    private static final Map<String, Set<String>> ARROWS = new TreeMap<>();
+    /** From the bottom up. */
+    private static final List<String> LAYERS = List.of("base", "store", "cluster", "replication", "api", "app");
 
-    static {
-        arrow("runtime");
-        arrow("config", "ring", "tls");
-        arrow("logging", "config");
-        arrow("causality", "ring");
-        arrow("tree");
-        arrow("register");
-        arrow("metrics");
-        arrow("tls");
-        arrow("traces", "metrics", "runtime");
-        arrow("requests", "metrics", "ring", "runtime", "traces");
-        arrow("storage", "causality", "tree", "ring", "runtime", "metrics");
-        arrow("transport", "causality", "ring", "gossip", "runtime", "metrics", "tls", "traces");
-        arrow("membership", "causality", "gossip", "ring", "transport", "runtime", "metrics");
-        arrow("clocks", "causality", "membership", "ring", "transport", "runtime", "metrics");
-        arrow("spread", "gossip", "ring", "transport", "membership", "runtime");
-        arrow("buckets", "spread", "ring", "transport", "membership", "runtime");
-        arrow("access", "config", "spread", "transport", "runtime");
-        arrow("audit", "runtime");
-        arrow("admission", "runtime", "metrics");
-        arrow("background", "runtime", "metrics");
-        arrow(
-                "coordinator",
-                "causality",
-                "ring",
-                "storage",
-                "transport",
-                "membership",
-                "buckets",
-                "admission",
-                "requests",
-                "runtime",
-                "metrics",
-                "traces");
-        arrow(
-                "handoff",
-                "causality",
-                "ring",
-                "storage",
-                "transport",
-                "membership",
-                "background",
-                "coordinator",
-                "runtime",
-                "metrics");
-        arrow(
-                "restore",
-                "causality",
-                "ring",
-                "storage",
-                "transport",
-                "membership",
-                "background",
-                "coordinator",
-                "handoff",
-                "purge",
-                "runtime",
-                "metrics");
-        arrow(
-                "repair",
-                "causality",
-                "tree",
-                "ring",
-                "storage",
-                "transport",
-                "membership",
-                "background",
-                "restore",
-                "runtime",
-                "metrics");
-        arrow(
-                "purge",
-                "causality",
-                "tree",
-                "ring",
-                "storage",
-                "transport",
-                "membership",
-                "background",
-                "runtime",
-                "metrics");
-        arrow("topology", "ring", "register", "transport", "membership", "runtime", "metrics");
-        arrow(
-                "rebalance",
-                "causality",
-                "tree",
-                "ring",
-                "storage",
-                "transport",
-                "membership",
-                "topology",
-                "background",
-                "restore",
-                "runtime",
-                "metrics");
-        arrow(
-                "snapshot",
-                "causality",
-                "ring",
-                "storage",
-                "membership",
-                "buckets",
-                "topology",
-                "background",
-                "handoff",
-                "runtime");
-    }
-
-    private static void arrow(String from, String... to) {
-        ARROWS.put(from, new TreeSet<>(Arrays.asList(to)));
-    }
+    /**
+     * The packages, and the modules ring and gossip, that each package may use. Every package may use the module common,
+     * and {@code http} and {@code app} may use everything below them. A new dependency needs a decision record.
+     */
+    private static final String ALLOWED = """
+            runtime:
+            metrics:
+            tls:
+            config: ring tls
+            logging: config
+            traces: metrics runtime
+            requests: metrics ring runtime traces
+            admission: runtime metrics
+            background: runtime metrics
+            causality: ring
+            tree:
+            storage: causality tree ring runtime metrics
+            register:
+            transport: causality ring gossip runtime metrics tls traces
+            membership: causality gossip ring transport runtime metrics
+            clocks: causality membership ring transport runtime metrics
+            metadata: gossip ring transport membership runtime
+            buckets: metadata ring transport membership runtime
+            access: config metadata transport runtime
+            topology: ring register transport membership runtime metrics
+            coordinator: causality ring storage transport membership buckets admission requests runtime metrics traces
+            handoff: causality ring storage transport membership background coordinator runtime metrics
+            purge: causality tree ring storage transport membership background runtime metrics
+            restore: causality ring storage transport membership background coordinator handoff purge runtime metrics
+            repair: causality tree ring storage transport membership background restore runtime metrics
+            rebalance: causality tree ring storage transport membership topology background restore runtime metrics
+            snapshot: causality ring storage membership buckets topology background handoff runtime
+            audit: runtime
+            """;
 
     @Test
-    void everyPackageUsesOnlyWhatTheTableAllows() {
-        ArrowCondition onlyListedArrows = new ArrowCondition();
-        classes()
-                .that()
-                .resideOutsideOfPackages("io.gramme.node.app..", "io.gramme.node.api.http..", "io.gramme.node")
-                .should(onlyListedArrows)
-                .because("one direction of dependency keeps the cores pure and the simulator whole")
-                .allowEmptyShould(true)
-                .check(NODE);
-    }
-
-    @Test
-    void nothingDependsOnTheCompositionRootOrOnHttp() {
-        noClasses()
-                .that()
-                .resideOutsideOfPackages("io.gramme.node.app..")
-                .should()
-                .dependOnClassesThat()
-                .resideInAPackage("io.gramme.node.app..")
-                .because("app is the only place that names concrete adapters; nobody asks it for anything")
-                .allowEmptyShould(true)
-                .check(NODE);
-        noClasses()
-                .that()
-                .resideOutsideOfPackages("io.gramme.node.api.http..", "io.gramme.node.app..")
-                .should()
-                .dependOnClassesThat()
-                .resideInAPackage("io.gramme.node.api.http..")
-                .because("serving people is the outermost layer")
-                .allowEmptyShould(true)
-                .check(NODE);
-    }
-
-    @Test
-    void packagesHaveNoCycles() {
-        slices().matching("io.gramme.node.(*)..")
-                .should()
-                .beFreeOfCycles()
-                .because("a cycle is two packages that should be one")
-                .allowEmptyShould(true)
-                .check(NODE);
-    }
-
-    /** What every route needs, the data port, the admin port, the servers: each uses only those before it. */
-    @Test
-    void partsOfHttpUseOneAnotherInOneDirection() {
-        String http = "io.gramme.node.api.http";
-        List<String> layers =
-                List.of(http + ".exchange", http + ".audit", http + ".data", http + ".stream", http + ".admin", http);
-        for (int layer = 0; layer < layers.size() - 1; layer++) {
-            String[] above = layers.subList(layer + 1, layers.size()).toArray(new String[0]);
+    void layersUseOnlyTheLayersBelowThem() {
+        for (int layer = 0; layer < LAYERS.size() - 1; layer++) {
             noClasses()
                     .that()
-                    .resideInAPackage(layers.get(layer))
+                    .resideInAPackage(ROOT + LAYERS.get(layer) + "..")
                     .should()
                     .dependOnClassesThat()
-                    .resideInAnyPackage(above)
-                    .because("a route is read without the server around it")
+                    .resideInAnyPackage(LAYERS.stream()
+                            .skip(layer + 1)
+                            .map(above -> ROOT + above + "..")
+                            .toArray(String[]::new))
                     .check(NODE);
         }
     }
 
     @Test
-    void partsOfTheCoordinatorHaveNoCycles() {
-        slices().matching("io.gramme.node.replication.coordinator.(*)..")
+    void packagesUseOnlyTheirListedDependencies() {
+        Map<String, Set<String>> allowed = new HashMap<>();
+        ALLOWED.lines()
+                .map(line -> line.split(":", -1))
+                .forEach(entry -> allowed.put(entry[0], Set.of(entry[1].strip().split(" "))));
+        List<String> violations = new ArrayList<>();
+        for (JavaClass type : NODE) {
+            String from = component(type);
+            if (type.getSimpleName().equals("package-info") || from.equals("http") || from.equals("app")) {
+                continue;
+            }
+            assertThat(allowed).as("the package of %s", type.getName()).containsKey(from);
+            for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
+                JavaClass target = dependency.getTargetClass();
+                if (target.getPackageName().startsWith("io.gramme.")
+                        && !List.of(from, "common").contains(component(target))
+                        && !allowed.get(from).contains(component(target))) {
+                    violations.add(dependency.getDescription());
+                }
+            }
+        }
+        assertThat(violations).isEmpty();
+    }
+
+    /** Returns the package directly below a layer, {@code app}, or the name of another module. */
+    private static String component(JavaClass type) {
+        String[] path = type.getPackageName().split("\\.");
+        if (!path[2].equals("node") || path.length == 3) {
+            return path[2];
+        }
+        return path.length > 4 && LAYERS.contains(path[3]) && !path[3].equals("app") ? path[4] : path[3];
+    }
+
+    @Test
+    void packagesHaveNoCycles() {
+        slices().matching(ROOT + "(*).(*)..").should().beFreeOfCycles().check(NODE);
+        slices().matching(ROOT + "replication.coordinator.(*)..")
                 .should()
                 .beFreeOfCycles()
-                .because("quorum and shard serve read, write, list and replica; service puts them together")
                 .check(NODE);
     }
 
     @Test
-    void technologiesAreNamedOnlyInTheirAdapters() {
-        only(
-                "io.vertx..",
-                "..vertx..",
-                "io.gramme.node.base.tls..",
-                "io.gramme.node.api.http..",
-                "io.gramme.node.app..");
-        only(
-                "io.netty..",
-                "..vertx..",
-                "io.gramme.node.base.tls..",
-                "io.gramme.node.api.http..",
-                "io.gramme.node.app..");
-        only("org.bouncycastle..", "io.gramme.node.base.tls..");
-        only("org.mapdb..", "io.gramme.node.store.storage.mapdb..");
-        only("com.esotericsoftware..", "io.gramme.node.cluster.transport.kryo..");
-        only("com.codahale..", "io.gramme.node.base.metrics.dropwizard..", "io.gramme.node.app..");
-        only("org.HdrHistogram..", "io.gramme.node.base.metrics.dropwizard..");
-        only("org.yaml..", "io.gramme.node.base.config..");
-        only("ch.qos.logback..", "io.gramme.node.base.logging..");
-        only("io.opentelemetry..", "io.gramme.node.base.traces.otlp..");
-        only("com.fasterxml..", "io.gramme.node.api.http..", "io.gramme.node.app..");
+    void httpPackagesUseOnlyThoseListedBeforeThem() {
+        String http = ROOT + "api.http";
+        List<String> order =
+                List.of(http + ".exchange", http + ".audit", http + ".data", http + ".stream", http + ".admin", http);
+        for (int i = 0; i < order.size() - 1; i++) {
+            noClasses()
+                    .that()
+                    .resideInAPackage(order.get(i))
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAnyPackage(order.subList(i + 1, order.size()).toArray(new String[0]))
+                    .because("a route must be understandable without the server around it")
+                    .check(NODE);
+        }
     }
 
-    private static void only(String technology, String... adapters) {
+    @Test
+    void librariesAreUsedOnlyInTheirAdapters() {
+        confine("io.vertx..", "..vertx..", ROOT + "base.tls..", HTTP, APP);
+        confine("io.netty..", "..vertx..", ROOT + "base.tls..", HTTP, APP);
+        confine("org.bouncycastle..", ROOT + "base.tls..");
+        confine("org.mapdb..", ROOT + "store.storage.mapdb..");
+        confine("com.esotericsoftware..", ROOT + "cluster.transport.kryo..");
+        confine("com.codahale..", ROOT + "base.metrics.dropwizard..", APP);
+        confine("org.HdrHistogram..", ROOT + "base.metrics.dropwizard..");
+        confine("org.yaml..", ROOT + "base.config..");
+        confine("ch.qos.logback..", ROOT + "base.logging..");
+        confine("io.opentelemetry..", ROOT + "base.traces.otlp..");
+        confine("com.fasterxml..", HTTP, APP);
+    }
+
+    private static void confine(String library, String... adapters) {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(adapters)
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage(technology)
-                .because("a library is named in its adapter alone, so that it can be replaced and simulated")
-                .allowEmptyShould(true)
+                .resideInAPackage(library)
+                .because("a library that is confined to its adapter can be replaced and simulated")
                 .check(NODE);
     }
 
     @Test
-    void filesAndThreadsAreNamedOnlyInRuntimeAdapters() {
+    void filesAndThreadsAreUsedOnlyInRuntimeAdapters() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages(
-                        "io.gramme.node.base.runtime..",
-                        "io.gramme.node.app..",
-                        "io.gramme.node.base.config..",
-                        // MapDB asks every Volume for its File; ours answers null
-                        "io.gramme.node.store.storage.mapdb..")
+                // MapDB's Volume interface has a method that returns a File.
+                .resideOutsideOfPackages(RUNTIME, APP, ROOT + "base.config..", ROOT + "store.storage.mapdb..")
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching(
                         "java\\.nio\\.file\\.Files|java\\.nio\\.channels\\..*|java\\.io\\.File|java\\.lang\\.Thread")
-                .because("the disk and threads come through the ports of io.gramme.node.base.runtime")
-                .allowEmptyShould(true)
+                .because("files and threads are reached through the ports of the runtime package")
                 .check(NODE);
     }
 
@@ -278,52 +185,14 @@ class ArchitectureTest {
     void protocolStateHasNoLocksAndNoConcurrentMaps() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages(
-                        "io.gramme.node.base.runtime..", "io.gramme.node.app..", "..vertx..", "..dropwizard..")
+                .resideOutsideOfPackages(RUNTIME, APP, "..vertx..", "..dropwizard..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("java.util.concurrent.locks..")
                 .orShould()
                 .dependOnClassesThat()
                 .haveNameMatching("java\\.util\\.concurrent\\.Concurrent.*")
-                .because("state lives on its shard's loop")
-                .allowEmptyShould(true)
+                .because("protocol state is confined to its shard's event loop")
                 .check(NODE);
-    }
-
-    /** Every io.gramme class that a class names must be in its own package's row of the table. */
-    private static final class ArrowCondition extends ArchCondition<JavaClass> {
-        ArrowCondition() {
-            super("use only what its row of the table allows");
-        }
-
-        @Override
-        public void check(JavaClass item, ConditionEvents events) {
-            String from = row(item.getPackageName());
-            Set<String> allowed = ARROWS.get(from);
-            if (allowed == null) {
-                events.add(SimpleConditionEvent.violated(item, item.getName() + " is in no package of the table"));
-                return;
-            }
-            for (Dependency dependency : item.getDirectDependenciesFromSelf()) {
-                String target = dependency.getTargetClass().getPackageName();
-                if (!target.startsWith("io.gramme.")) {
-                    continue;
-                }
-                String to = row(target);
-                if (!to.equals(from) && !allowed.contains(to)) {
-                    events.add(SimpleConditionEvent.violated(
-                            item, from + " -> " + to + ": " + dependency.getDescription()));
-                }
-            }
-        }
-
-        private static String row(String packageName) {
-            String rest = packageName.startsWith(BASE)
-                    ? packageName.substring(BASE.length())
-                    : packageName.substring("io.gramme.".length());
-            int dot = rest.indexOf('.');
-            return dot < 0 ? rest : rest.substring(0, dot);
-        }
     }
 }

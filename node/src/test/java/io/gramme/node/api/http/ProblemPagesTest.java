@@ -33,7 +33,7 @@ class ProblemPagesTest {
             types.add(reason.text());
         }
         types.addAll(PLANS);
-        try (Stream<Path> sources = Files.walk(Path.of("src", "main", "java", "io", "gramme", "node", "http"))) {
+        try (Stream<Path> sources = Files.walk(Path.of("src", "main", "java", "io", "gramme", "node", "api", "http"))) {
             for (Path source :
                     sources.filter(path -> path.toString().endsWith(".java")).toList()) {
                 Matcher matcher = MADE.matcher(Files.readString(source));
