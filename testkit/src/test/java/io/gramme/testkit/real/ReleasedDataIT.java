@@ -25,28 +25,26 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * What a node of each release left on its disk when it was killed is there with the node of today. {@code
- * -Dgolden.0.2.0=FOLDER}, where that release's distribution lies, makes its directory first.
+ * Opens the data directory that a killed node of each release left behind. With {@code -Dgolden.0.3.0=DIRECTORY}, which
+ * names the distribution of that release, the test first records the data directory.
  */
 class ReleasedDataIT {
     private static final Path RELEASED = Path.of("../build/released");
     private static final int KEYS = 50;
-    private static final String SETTINGS = "{\"siblings\":\"lww\"}";
+    private static final String SETTINGS = "{\"siblings\":\"lww\",\"latency\":\"37ms\"}";
+    private static final List<String> WITHOUT_OBJECTIVES = List.of("0.1.0", "0.2.0");
 
-    @Test
-    void ofTheFirstReleaseOpens() throws IOException {
-        opens("0.1.0");
+    static Stream<String> releases() throws IOException {
+        return Files.readAllLines(RELEASED.resolve("releases.txt")).stream().map(line -> line.split(" ")[0]);
     }
 
-    @Test
-    void ofTheSecondReleaseOpens() throws IOException {
-        opens("0.2.0");
-    }
-
-    private static void opens(String version) throws IOException {
+    @ParameterizedTest
+    @MethodSource("releases")
+    void opensTheDataDirectoryOfARelease(String version) throws IOException {
         Path zip = RELEASED.resolve("data-" + version + ".zip");
         String home = System.getProperty("golden." + version);
         if (home != null) {
@@ -67,7 +65,11 @@ class ReleasedDataIT {
             assertThat(bucket.get("deleted")).isEmpty();
             assertThat(bucket.get("expires").orElseThrow().expires()).isNotNull();
             RawAnswer settings = cluster.exchange(node, RawRequest.of("GET", "/v1/buckets/last", Map.of()));
-            assertThat(new String(settings.body(), StandardCharsets.UTF_8)).contains("\"lww\"");
+            String document = new String(settings.body(), StandardCharsets.UTF_8);
+            assertThat(document).contains("\"lww\"");
+            if (!WITHOUT_OBJECTIVES.contains(version)) {
+                assertThat(document).contains("\"37ms\"");
+            }
         }
     }
 

@@ -12,22 +12,22 @@ import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * Programs that were compiled with the SDK of a release run with that of today, and those with the SDK of the last release use
- * nodes of today, by streams.
+ * Runs programs that were compiled against each release, with the current SDK and with the SDK of the last release, on
+ * current nodes.
  */
 @WithGramme
 class ReleasedProgramIT {
     private static final Path RELEASED = Path.of("../build/released");
-    private static final String FIRST = "program-0.1.0/";
-    private static final String SECOND = "program-0.2.0/";
+    private static final List<String> PROGRAMS = List.of("program-0.1.0/", "program-0.2.0/", "program-0.3.0/");
 
     @Test
     void runsUnchanged(RealCluster cluster) throws Exception {
-        for (String program : new String[] {FIRST, SECOND}) {
+        for (String program : PROGRAMS) {
             try (URLClassLoader loader = new URLClassLoader(new URL[] {url(program)})) {
                 run(loader, cluster);
             }
@@ -36,7 +36,7 @@ class ReleasedProgramIT {
 
     @Test
     void runsWithTheSdkOfItsTime(RealCluster cluster) throws Exception {
-        for (String program : new String[] {FIRST, SECOND}) {
+        for (String program : PROGRAMS) {
             try (ReleasedSdk loader = new ReleasedSdk(Set.of("Program"), url(program), url("sdk.jar"))) {
                 assertThat(loader.usesStreams()).as("before it runs").isFalse();
                 run(loader, cluster);
@@ -50,7 +50,7 @@ class ReleasedProgramIT {
     }
 
     private static void run(ClassLoader loader, RealCluster cluster) throws Exception {
-        // Each wants to find its buckets empty.
+        // Each program expects its buckets to be empty.
         for (String name : new String[] {"old-program", "later-program"}) {
             Bucket<String, String> bucket = cluster.client().bucket(name, Codec.utf8(), Codec.utf8());
             bucket.allKeys(KeyQuery.all())
