@@ -101,7 +101,7 @@ public final class Cluster {
     /** Adds a stopped machine with an empty disk and returns its number. Its node will not be a ring member. */
     public int addMachine(NodeMetrics metrics) {
         int number = machines.size();
-        NodeHost host = new NodeHost(shape, number, simulation.loop(), metrics, new PresentTap());
+        NodeHost host = new NodeHost(shape, number, simulation, metrics, new PresentTap());
         hosts.add(host);
         machines.add(simulation.machine(ClusterShape.name(number), host));
         return number;
@@ -183,14 +183,7 @@ public final class Cluster {
 
     /** Runs until a condition holds, checking every 10 ms. Returns {@code false} on timeout. */
     public boolean runUntil(Duration patience, BooleanSupplier condition) {
-        long end = simulation.loop().nowNanos() + patience.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (simulation.loop().nowNanos() >= end) {
-                return false;
-            }
-            run(STEP);
-        }
-        return true;
+        return simulation.loop().runUntil(patience, STEP, condition);
     }
 
     /** Runs until a call completes; throws if it is still pending one second after its timeout. */

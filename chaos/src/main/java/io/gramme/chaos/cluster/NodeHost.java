@@ -1,35 +1,24 @@
 package io.gramme.chaos.cluster;
 
-import io.gramme.chaos.sim.NodeProgram;
-import io.gramme.chaos.sim.SimProcess;
-import io.gramme.node.app.LoopPorts;
-import io.gramme.node.app.Node;
+import io.gramme.chaos.sim.Simulation;
 import io.gramme.node.app.NodeMetrics;
-import io.gramme.node.app.NodePorts;
-import io.gramme.node.base.config.ConfigLoader;
-import io.gramme.node.base.config.ConfigResult;
-import io.gramme.node.base.config.ConfigSources;
+import io.gramme.node.app.sim.NodeLauncher;
+import io.gramme.node.app.sim.NodeProgram;
+import io.gramme.node.app.sim.SimProcess;
 import io.gramme.node.base.config.GrammeConfig;
-import io.gramme.node.base.runtime.Files;
-import io.gramme.node.base.runtime.sim.SimExecutor;
-import io.gramme.node.base.runtime.sim.SimLoop;
+import io.gramme.node.base.traces.Spans;
+import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.cluster.transport.kryo.KryoCodec;
-import io.gramme.node.cluster.transport.sim.SimTransport;
 import io.gramme.node.store.storage.engine.EngineSettings;
 import io.gramme.node.store.storage.log.LogSettings;
-import io.gramme.node.store.storage.mapdb.MapDbRuns;
-import io.gramme.ring.Addresses;
 import io.gramme.ring.FeatureLevel;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Assembles a node on the ports of a simulated process, as {@code app.NodeProcess} does on real ones. */
+/** Launches the node of one machine with the settings of a {@link ClusterShape} and the simulator's taps. */
 final class NodeHost implements NodeProgram<RunningNode> {
     /** The peer port of every machine. A machine's name is its host name. */
     private static final int PORT = 7072;
@@ -40,15 +29,15 @@ final class NodeHost implements NodeProgram<RunningNode> {
 
     private final ClusterShape shape;
     private final GrammeConfig config;
-    private final SimLoop time;
+    private final Simulation simulation;
     private final NodeMetrics metrics;
     private final MessageTap tap;
     private FeatureLevel speaks;
 
-    NodeHost(ClusterShape shape, int machine, SimLoop time, NodeMetrics metrics, MessageTap tap) {
+    NodeHost(ClusterShape shape, int machine, Simulation simulation, NodeMetrics metrics, MessageTap tap) {
         this.shape = shape;
         this.config = config(shape, machine);
-        this.time = time;
+        this.simulation = simulation;
         this.metrics = metrics;
         this.tap = tap;
         this.speaks = RELEASE.atMost(shape.speaks());
@@ -72,67 +61,23 @@ final class NodeHost implements NodeProgram<RunningNode> {
         flags.put("cluster.seeds", seeds);
         flags.put("listen.peer", ClusterShape.name(machine) + ":" + PORT);
         flags.put("listen.insecure", "true");
-        ConfigResult result = ConfigLoader.load(new ConfigSources(Optional.empty(), Map.of(), flags, path -> {
-            throw new IOException("no file " + path);
-        }));
-        if (result instanceof ConfigResult.Loaded loaded) {
-            RetentionPeriods ages = shape.ages();
-            return ages == null ? loaded.config() : ages.in(loaded.config());
-        }
-        throw new IllegalArgumentException(result.toString());
+        GrammeConfig config = NodeLauncher.config(flags);
+        RetentionPeriods ages = shape.ages();
+        return ages == null ? config : ages.in(config);
     }
 
     @Override
     public RunningNode start(SimProcess process) throws IOException {
-        List<SimExecutor> loops = new ArrayList<>();
-        List<LoopPorts> shards = new ArrayList<>();
-        for (int shard = 0; shard < shape.shards(); shard++) {
-            SimExecutor executor = process.newExecutor("loop" + shard);
-            loops.add(executor);
-            shards.add(new LoopPorts(executor, process.timers(executor)));
-        }
-        SimTransport transport = transport(process, loops, shards);
-        Files disk = tap.disk(process.files());
-        SimExecutor writer = process.newExecutor("writer");
-        NodePorts ports = new NodePorts(
-                process.clock(),
-                process.randomness(),
-                disk,
-                shards,
-                new LoopPorts(writer, process.timers(writer)),
-                process.newExecutor("background"),
-                process.newExecutor("cells"),
-                directory -> new MapDbRuns(disk, directory),
-                transport::make,
-                metrics,
-                process.fatal(),
-                this::sized,
-                speaks);
-        Node node = Node.open(config, ports);
-        if (speaks.number() == 1) {
-            transport.playFirstRelease();
-        }
-        transport.listen();
         String host = process.machine();
-        node.start(new Addresses(host + ":7070", host + ":7071", host + ":" + PORT));
-        return new RunningNode(host, node, ports, time);
-    }
-
-    private SimTransport transport(SimProcess process, List<SimExecutor> executors, List<LoopPorts> shards) {
-        List<SimTransport.Loop> loops = new ArrayList<>();
-        for (int shard = 0; shard < shards.size(); shard++) {
-            loops.add(new SimTransport.Loop(
-                    executors.get(shard),
-                    shards.get(shard).timers(),
-                    process.names(executors.get(shard)),
-                    () -> new TappedCodec(new KryoCodec(), process.machine(), tap)));
-        }
-        return new SimTransport(
-                process.openSockets(PORT, executors),
-                process.clock(),
+        NodeLauncher.Peering peering = new NodeLauncher.Peering(
+                new PeerAddress(host, PORT),
+                simulation.network()::names,
+                () -> new TappedCodec(new KryoCodec(), host, tap),
                 process.randomness().fork("transport"),
-                loops,
                 new TransportTap(tap));
+        NodeLauncher launcher =
+                new NodeLauncher(config, shape.shards(), peering, tap::disk, this::sized, speaks, metrics, Spans.NONE);
+        return new RunningNode(host, launcher.start(process), simulation.loop());
     }
 
     /** Scales the store down, including the reserve for deletes and repair, so that a disk can be nearly full. */

@@ -3,8 +3,7 @@ package io.gramme.chaos.cluster;
 import io.gramme.node.app.Inspection;
 import io.gramme.node.app.LoopPorts;
 import io.gramme.node.app.Node;
-import io.gramme.node.app.NodePorts;
-import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.app.sim.NodeLauncher;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.base.runtime.sim.SimLoop;
@@ -23,19 +22,17 @@ import org.jspecify.annotations.Nullable;
 public final class RunningNode {
     private final String machine;
     private final Node node;
-    private final Clock clock;
     private final List<SerialExecutor> loops;
     private final SimLoop time;
     private final Inspection inspection;
-    private final NodePorts ports;
+    private final NodeLauncher.Launched launched;
     private @Nullable StreamService streams;
 
-    RunningNode(String machine, Node node, NodePorts ports, SimLoop time) {
+    RunningNode(String machine, NodeLauncher.Launched launched, SimLoop time) {
         this.machine = machine;
-        this.node = node;
-        this.ports = ports;
-        this.clock = ports.clock();
-        this.loops = ports.shards().stream().map(LoopPorts::loop).toList();
+        this.launched = launched;
+        this.node = launched.node();
+        this.loops = launched.ports().shards().stream().map(LoopPorts::loop).toList();
         this.time = time;
         this.inspection = new Inspection(node);
     }
@@ -50,7 +47,7 @@ public final class RunningNode {
 
     /** The node's wall clock: the machine's clock, corrected by its peers' clocks. */
     public long wallMillis() {
-        return clock.wallMillis();
+        return launched.ports().clock().wallMillis();
     }
 
     /** The node's identity, which is stored on its disk. */
@@ -92,7 +89,8 @@ public final class RunningNode {
     StreamService streams() {
         StreamService open = streams;
         if (open == null) {
-            open = new StreamService(node, ports, Invariants.present(ring(), "a node without a ring has no data port"));
+            open = new StreamService(
+                    node, launched.ports(), Invariants.present(ring(), "a node without a ring has no data port"));
             streams = open;
         }
         return open;
@@ -100,10 +98,7 @@ public final class RunningNode {
 
     /** The alarms raised since the start. */
     public List<String> alarms() {
-        return node.events().since(0).stream()
-                .filter(event -> event.alarm())
-                .map(event -> event.text())
-                .toList();
+        return launched.alarms();
     }
 
     /** Sends a write to this node. The result arrives asynchronously, or never. */

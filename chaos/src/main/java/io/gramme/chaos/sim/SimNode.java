@@ -1,5 +1,7 @@
 package io.gramme.chaos.sim;
 
+import io.gramme.node.app.sim.NodeProgram;
+import io.gramme.node.app.sim.SimProcess;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimClock;
@@ -97,24 +99,20 @@ public final class SimNode<P> {
         Invariants.check(process == null, "%s is already running", name);
         starts++;
         simulation.trace().note("start", name, starts);
-        SimFiles files = disk;
-        SimProcess started = new SimProcess(simulation, this, files, this::onFatal);
-        files.slowDown(speed.on(simulation.loop()));
+        disk.slowDown(speed.on(simulation.loop()));
+        SimProcess started = new SimProcess(
+                simulation.loop(),
+                simulation.network(),
+                new SimProcess.Machine(name, clock, disk),
+                simulation.fork("process " + name + " " + starts),
+                this::onFatal);
         process = started;
-        IOException[] refused = new IOException[1];
-        // Startup I/O takes time on this machine but does not delay the others.
-        simulation.loop().runNow(() -> {
-            try {
-                running = program.start(started);
-                started.started();
-                upSinceNanos = simulation.loop().nowNanos();
-            } catch (IOException fault) {
-                refused[0] = fault;
-            }
-        });
-        if (refused[0] != null) {
+        try {
+            running = started.start(program);
+            upSinceNanos = started.upSinceNanos();
+        } catch (IOException fault) {
             endProcess();
-            throw refused[0];
+            throw fault;
         }
     }
 
@@ -154,6 +152,7 @@ public final class SimNode<P> {
         }
     }
 
+    /** Kills the process, but not the machine, after the current event. */
     private void onFatal(String message, Throwable cause) {
         fatalFaults.add(message + ": " + cause.getMessage());
         SimProcess failing = process;

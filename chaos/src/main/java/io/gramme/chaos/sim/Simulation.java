@@ -1,5 +1,6 @@
 package io.gramme.chaos.sim;
 
+import io.gramme.node.app.sim.NodeProgram;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.SeededRandomness;
 import io.gramme.node.base.runtime.sim.SimLoop;

@@ -2,9 +2,9 @@ package io.gramme.chaos.linear;
 
 import io.gramme.chaos.linear.DecisionModel.Try;
 import io.gramme.chaos.sim.SimNode;
-import io.gramme.chaos.sim.SimProcess;
 import io.gramme.chaos.sim.Simulation;
 import io.gramme.chaos.sim.Trace;
+import io.gramme.node.app.sim.SimProcess;
 import io.gramme.node.base.runtime.CellWriter;
 import io.gramme.node.base.runtime.DurableCell;
 import io.gramme.node.base.runtime.Randomness;

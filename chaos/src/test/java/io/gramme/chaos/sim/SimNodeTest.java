@@ -3,6 +3,7 @@ package io.gramme.chaos.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gramme.node.app.sim.SimProcess;
 import io.gramme.node.base.runtime.Files.AppendFile;
 import io.gramme.node.base.runtime.Invariants.BrokenInvariant;
 import io.gramme.node.base.runtime.sim.Crash;

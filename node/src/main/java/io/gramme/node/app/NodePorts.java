@@ -49,38 +49,6 @@ public record NodePorts(
         shards = List.copyOf(shards);
     }
 
-    /** Creates ports with tracing disabled. */
-    public NodePorts(
-            Clock clock,
-            Randomness randomness,
-            Files files,
-            List<LoopPorts> shards,
-            LoopPorts writer,
-            SerialExecutor background,
-            SerialExecutor cells,
-            Function<String, RunStore> runStores,
-            NodeTransportFactory transport,
-            NodeMetrics metrics,
-            FatalHandler fatal,
-            UnaryOperator<EngineSettings> engineSizes,
-            FeatureLevel speaks) {
-        this(
-                clock,
-                randomness,
-                files,
-                shards,
-                writer,
-                background,
-                cells,
-                runStores,
-                transport,
-                metrics,
-                fatal,
-                engineSizes,
-                speaks,
-                Spans.NONE);
-    }
-
     /** Returns the node's clock, which takes the peers' clocks into account. */
     AgreedClock agreed() {
         return (AgreedClock) clock;

@@ -1,9 +1,7 @@
 package io.gramme.node.app;
 
-import io.gramme.node.base.config.ConfigLoader;
-import io.gramme.node.base.config.ConfigResult;
-import io.gramme.node.base.config.ConfigSources;
-import io.gramme.node.base.config.GrammeConfig;
+import io.gramme.node.app.sim.NodeLauncher;
+import io.gramme.node.app.sim.SimProcess;
 import io.gramme.node.base.metrics.TransportMetrics;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.SeededRandomness;
@@ -12,17 +10,12 @@ import io.gramme.node.base.runtime.sim.SimClock;
 import io.gramme.node.base.runtime.sim.SimExecutor;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.base.runtime.sim.SimLoop;
-import io.gramme.node.base.runtime.sim.SimTimers;
 import io.gramme.node.base.traces.Spans;
 import io.gramme.node.cluster.transport.MessageCodec;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.cluster.transport.kryo.KryoCodec;
 import io.gramme.node.cluster.transport.sim.SimNetwork;
-import io.gramme.node.cluster.transport.sim.SimSockets;
-import io.gramme.node.cluster.transport.sim.SimTransport;
 import io.gramme.node.cluster.transport.wire.NameLookup;
-import io.gramme.node.store.storage.mapdb.MapDbRuns;
-import io.gramme.ring.Addresses;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Ring;
 import java.io.IOException;
@@ -32,13 +25,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Whole nodes, with the real engine and the real wire protocol, on virtual time in one thread. */
+/**
+ * Complete nodes on virtual time, for scripted tests. Unlike the simulator in {@code chaos}, it configures each node
+ * individually, has disks without latency, and records a fatal fault without ending the process.
+ */
 public final class SimCluster {
     static final FeatureLevel NEW_RELEASE = new FeatureLevel(2, "0.2");
     private static final long LOOKUP_NANOS = 3_000_000;
@@ -46,7 +41,7 @@ public final class SimCluster {
     public final SimLoop loop;
     public final SimNetwork net;
     final List<Process> processes = new ArrayList<>();
-    /** What the name service answers. */
+    /** The addresses that the name service returns for each host name. */
     final Map<String, List<String>> names = new HashMap<>();
 
     int lookups;
@@ -59,12 +54,12 @@ public final class SimCluster {
         this.net = new SimNetwork(loop, this.seed.fork("net"), SimNetwork.Notes.NONE);
     }
 
-    /** What a node is started with. */
+    /** The settings and the disk of a node. Starting the same instance again restarts the node. */
     static final class Spec {
         final String name;
         final Map<String, String> flags = new HashMap<>();
         PeerAddress at;
-        /** What peers are told, for the address that it listens at. */
+        /** The host name that the node advertises instead of its address. */
         @Nullable
         String host;
 
@@ -72,6 +67,7 @@ public final class SimCluster {
         Supplier<MessageCodec> codec = KryoCodec::new;
         FeatureLevel speaks = NEW_RELEASE;
         Spans spans = Spans.NONE;
+        NodeMetrics metrics = NodeMetrics.NONE;
 
         Spec(String name, int port, List<Integer> seedPorts) {
             this.name = name;
@@ -90,12 +86,12 @@ public final class SimCluster {
         }
     }
 
-    /** Every node has a machine of its own, and its ports a hundred for themselves. */
+    /** Returns the address for a port. Each block of 100 ports belongs to a different machine. */
     public static PeerAddress address(int port) {
         return new PeerAddress("127.0.0." + port / 100, port);
     }
 
-    /** Nothing passes between the two sides until {@link SimNetwork#heal}. */
+    /** Partitions the network between two groups of nodes until {@link SimNetwork#heal}. */
     public void cut(List<PeerAddress> side, List<PeerAddress> otherSide) {
         net.partition(hosts(side), hosts(otherSide));
     }
@@ -104,74 +100,38 @@ public final class SimCluster {
         return addresses.stream().map(PeerAddress::host).toList();
     }
 
-    /** One run of a node. */
-    @SuppressWarnings("JavaLangClash") // it is what the operating system's would be
+    /** One process of a node. */
+    @SuppressWarnings("JavaLangClash") // it simulates an operating system process
     public final class Process {
         public final Spec spec;
         public final Node node;
+        final NodePorts ports;
         final List<String> fatal = new ArrayList<>();
-        private final SimSockets sockets;
-        private final List<SimExecutor> executors = new ArrayList<>();
         public final SimClock clock = new SimClock(loop);
-        private boolean dead;
+        private final SimProcess process;
+        private final NodeLauncher.Launched launched;
         private boolean stopped;
 
         private Process(Spec spec) throws IOException {
             this.spec = spec;
-            Randomness randomness = seed.fork(spec.name + "-" + starts++);
-            SimExecutor control = executor("loop");
-            sockets = net.open(spec.at, List.of(control));
-            LoopPorts shard = new LoopPorts(control, new SimTimers(loop, control, clock));
-            SimTransport transport = new SimTransport(
-                    sockets,
-                    clock,
-                    randomness,
-                    List.of(new SimTransport.Loop(control, shard.timers(), lookup(control), spec.codec)),
-                    TransportMetrics.NONE);
-            SimExecutor writer = executor("writer");
-            NodePorts ports = new NodePorts(
-                    clock,
-                    randomness,
-                    spec.files,
-                    List.of(shard),
-                    new LoopPorts(writer, new SimTimers(loop, writer, clock)),
-                    executor("background"),
-                    executor("cells"),
-                    directory -> new MapDbRuns(spec.files, directory),
-                    transport::make,
-                    NodeMetrics.NONE,
-                    (message, cause) -> fatal.add(message),
-                    UnaryOperator.identity(),
-                    spec.speaks,
-                    spec.spans);
-            node = Node.open(config(spec), ports);
-            if (spec.speaks.number() == 1) {
-                transport.playFirstRelease();
-            }
-            transport.listen();
-            node.start(new Addresses(told(-2), told(-1), told(0)));
+            process = new SimProcess(
+                    loop,
+                    net,
+                    new SimProcess.Machine(spec.at.host(), clock, spec.files),
+                    seed.fork(spec.name + "-" + starts++),
+                    (message, cause) -> fatal.add(message));
+            launched = process.start(launcher(spec, process.randomness()));
+            node = launched.node();
+            ports = launched.ports();
         }
 
-        private String told(int offset) {
-            String at = spec.host == null ? spec.at.host() : spec.host;
-            return new PeerAddress(at, spec.at.port() + offset).toString();
-        }
-
-        private SimExecutor executor(String name) {
-            SimExecutor executor = new SimExecutor(loop, spec.name + " " + name);
-            executors.add(executor);
-            return executor;
-        }
-
-        /** The process ends where it stands; its disk is left to the next one. */
+        /** Cuts the machine's power. The synced contents of its disk remain in the spec for the next start. */
         public void kill() {
-            dead = true;
-            executors.forEach(SimExecutor::end);
-            sockets.vanish();
-            spec.files = spec.files.crash(new Crash.SyncedOnly());
+            process.end(true);
+            spec.files = spec.files.crash(Crash.syncedOnly());
         }
 
-        /** Stops cleanly and ends. */
+        /** Stops the node cleanly and ends the process. */
         void stop() {
             node.stop(() -> stopped = true);
             runUntil("stopped", () -> stopped);
@@ -189,11 +149,21 @@ public final class SimCluster {
         }
 
         List<String> alarms() {
-            return node.events().since(0).stream()
-                    .filter(event -> event.alarm())
-                    .map(event -> event.text())
-                    .toList();
+            return launched.alarms();
         }
+    }
+
+    private NodeLauncher launcher(Spec spec, Randomness randomness) {
+        PeerAddress advertised = spec.host == null ? spec.at : new PeerAddress(spec.host, spec.at.port());
+        return new NodeLauncher(
+                NodeLauncher.config(spec.flags),
+                1,
+                new NodeLauncher.Peering(advertised, this::lookup, spec.codec, randomness, TransportMetrics.NONE),
+                UnaryOperator.identity(),
+                UnaryOperator.identity(),
+                spec.speaks,
+                spec.metrics,
+                spec.spans);
     }
 
     private NameLookup lookup(SimExecutor asking) {
@@ -206,16 +176,6 @@ public final class SimCluster {
         };
     }
 
-    private static GrammeConfig config(Spec spec) {
-        ConfigResult result = ConfigLoader.load(new ConfigSources(Optional.empty(), Map.of(), spec.flags, path -> {
-            throw new IOException("no file " + path);
-        }));
-        if (result instanceof ConfigResult.Loaded loaded) {
-            return loaded.config();
-        }
-        throw new IllegalArgumentException(result.toString());
-    }
-
     public Process start(Spec spec) throws IOException {
         Process process = new Process(spec);
         processes.add(process);
@@ -223,7 +183,7 @@ public final class SimCluster {
     }
 
     List<Process> alive() {
-        return processes.stream().filter(process -> !process.dead).toList();
+        return processes.stream().filter(each -> !each.process.hasEnded()).toList();
     }
 
     public void run(Duration duration) {
@@ -232,10 +192,7 @@ public final class SimCluster {
 
     /** Runs until the condition holds, for at most a minute of virtual time. */
     public void runUntil(String what, BooleanSupplier condition) {
-        for (int i = 0; i < 1_200 && !condition.getAsBoolean(); i++) {
-            run(Duration.ofMillis(50));
-        }
-        if (!condition.getAsBoolean()) {
+        if (!loop.runUntil(Duration.ofMinutes(1), Duration.ofMillis(50), condition)) {
             throw new AssertionError("not within a minute: " + what);
         }
     }

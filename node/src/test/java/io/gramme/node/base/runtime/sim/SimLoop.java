@@ -5,6 +5,7 @@ import io.gramme.node.base.runtime.Randomness;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.PriorityQueue;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -156,6 +157,18 @@ public final class SimLoop {
             step();
         }
         nowNanos = Math.max(nowNanos, end);
+    }
+
+    /** Runs until a condition holds, checking it at every interval. Returns {@code false} on timeout. */
+    public boolean runUntil(Duration timeout, Duration interval, BooleanSupplier condition) {
+        long end = nowNanos() + timeout.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (nowNanos() >= end) {
+                return false;
+            }
+            runFor(interval);
+        }
+        return true;
     }
 
     /**

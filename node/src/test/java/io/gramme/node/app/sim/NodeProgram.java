@@ -1,9 +1,9 @@
-package io.gramme.chaos.sim;
+package io.gramme.node.app.sim;
 
 import java.io.IOException;
 
 /**
- * Builds a node from its ports: the simulator's composition hook.
+ * The code that a simulated process runs: a complete node, or the part of one that a test needs.
  *
  * @param <P> the handle of the running node, for workloads and checkers
  */

@@ -1,0 +1,139 @@
+package io.gramme.node.app.sim;
+
+import io.gramme.node.app.LoopPorts;
+import io.gramme.node.app.Node;
+import io.gramme.node.app.NodeMetrics;
+import io.gramme.node.app.NodePorts;
+import io.gramme.node.base.config.ConfigLoader;
+import io.gramme.node.base.config.ConfigResult;
+import io.gramme.node.base.config.ConfigSources;
+import io.gramme.node.base.config.GrammeConfig;
+import io.gramme.node.base.metrics.TransportMetrics;
+import io.gramme.node.base.runtime.Files;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.sim.SimExecutor;
+import io.gramme.node.base.traces.Spans;
+import io.gramme.node.cluster.transport.MessageCodec;
+import io.gramme.node.cluster.transport.PeerAddress;
+import io.gramme.node.cluster.transport.sim.SimTransport;
+import io.gramme.node.cluster.transport.wire.NameLookup;
+import io.gramme.node.store.storage.engine.EngineSettings;
+import io.gramme.node.store.storage.mapdb.MapDbRuns;
+import io.gramme.ring.Addresses;
+import io.gramme.ring.FeatureLevel;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * Assembles a complete node on the ports of a simulated process, as {@code NodeProcess} does on real ones.
+ *
+ * @param shards the number of event loops
+ * @param diskTap wraps the machine's disk, to observe its file operations
+ * @param engineSizes adjusts the configured sizes of the storage engine
+ * @param speaks the highest feature level of the simulated release
+ */
+public record NodeLauncher(
+        GrammeConfig config,
+        int shards,
+        Peering peering,
+        UnaryOperator<Files> diskTap,
+        UnaryOperator<EngineSettings> engineSizes,
+        FeatureLevel speaks,
+        NodeMetrics metrics,
+        Spans spans)
+        implements NodeProgram<NodeLauncher.Launched> {
+    /**
+     * The settings of the node's transport.
+     *
+     * @param advertised the peer address that the node publishes and whose port it listens on; its other two ports are
+     *     just below
+     * @param names returns the name resolver for an event loop
+     */
+    public record Peering(
+            PeerAddress advertised,
+            Function<SimExecutor, NameLookup> names,
+            Supplier<MessageCodec> codec,
+            Randomness randomness,
+            TransportMetrics metrics) {}
+
+    /** A started node and the ports that it runs on. */
+    public record Launched(Node node, NodePorts ports) {
+        /** The alarms raised since the start. */
+        public List<String> alarms() {
+            return node.events().since(0).stream()
+                    .filter(event -> event.alarm())
+                    .map(event -> event.text())
+                    .toList();
+        }
+    }
+
+    /** Loads a configuration from flags alone; throws if they are invalid. */
+    public static GrammeConfig config(Map<String, String> flags) {
+        ConfigResult result = ConfigLoader.load(new ConfigSources(Optional.empty(), Map.of(), flags, path -> {
+            throw new IOException("no file " + path);
+        }));
+        if (result instanceof ConfigResult.Loaded loaded) {
+            return loaded.config();
+        }
+        throw new IllegalArgumentException(result.toString());
+    }
+
+    @Override
+    public Launched start(SimProcess process) throws IOException {
+        List<SimExecutor> loops = new ArrayList<>();
+        for (int shard = 0; shard < shards; shard++) {
+            loops.add(process.newExecutor("loop" + shard));
+        }
+        SimTransport transport = transport(process, loops);
+        Files disk = diskTap.apply(process.files());
+        NodePorts ports = new NodePorts(
+                process.clock(),
+                process.randomness(),
+                disk,
+                loops.stream().map(loop -> loopPorts(process, loop)).toList(),
+                loopPorts(process, process.newExecutor("writer")),
+                process.newExecutor("background"),
+                process.newExecutor("cells"),
+                directory -> new MapDbRuns(disk, directory),
+                transport::make,
+                metrics,
+                process.fatal(),
+                engineSizes,
+                speaks,
+                spans);
+        Node node = Node.open(config, ports);
+        if (speaks.number() == 1) {
+            transport.playFirstRelease();
+        }
+        transport.listen();
+        node.start(new Addresses(advertised(-2), advertised(-1), advertised(0)));
+        return new Launched(node, ports);
+    }
+
+    private static LoopPorts loopPorts(SimProcess process, SimExecutor executor) {
+        return new LoopPorts(executor, process.timers(executor));
+    }
+
+    private SimTransport transport(SimProcess process, List<SimExecutor> executors) {
+        List<SimTransport.Loop> loops = executors.stream()
+                .map(loop ->
+                        new SimTransport.Loop(loop, process.timers(loop), peering.names.apply(loop), peering.codec))
+                .toList();
+        return new SimTransport(
+                process.openSockets(peering.advertised.port(), executors),
+                process.clock(),
+                peering.randomness,
+                loops,
+                peering.metrics);
+    }
+
+    private String advertised(int portOffset) {
+        return new PeerAddress(peering.advertised.host(), peering.advertised.port() + portOffset).toString();
+    }
+}
