@@ -24,6 +24,7 @@ class ArchitectureTest {
                         "java..",
                         "javax.net..",
                         "io.gramme.client..",
+                        "io.gramme.common..",
                         "io.gramme.ring..",
                         "org.slf4j..",
                         "org.jspecify..",

@@ -1,5 +1,6 @@
 package io.gramme.client;
 
+import static io.gramme.client.transport.Wires.WAIT_LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,13 +10,9 @@ import io.gramme.common.stream.Fields;
 import io.gramme.common.stream.Frame;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -40,8 +37,8 @@ class BucketIT {
         node = new TestNode(offers, this::answer);
         client = GrammeClient.builder()
                 .endpoint(node.address().toString())
-                .requestTimeout(Duration.ofSeconds(20))
-                .attemptTimeout(Duration.ofSeconds(10))
+                .requestTimeout(WAIT_LIMIT)
+                .attemptTimeout(WAIT_LIMIT)
                 .build();
     }
 
@@ -126,26 +123,19 @@ class BucketIT {
         assertThatThrownBy(() -> bucket().get("both"))
                 .isInstanceOfSatisfying(
                         SiblingsException.class, e -> assertThat(e.siblings()).isEqualTo(both));
-        Bucket<String, String> joined = bucket().withResolver(Resolver.merging(BucketIT::union));
+        Bucket<String, String> joined = bucket().withResolver(Resolver.merging(ResolverLawsTest::union));
         assertThat(joined.get("both").orElseThrow().value()).isEqualTo("ab");
     }
 
     @Test
     void anUpdateWritesTheResolvedAndChangedValueWithTheContext() {
-        Bucket<String, String> joined = bucket().withResolver(Resolver.merging(BucketIT::union));
-        assertThat(joined.update("both", () -> "", value -> union(value, "c"))).isEqualTo("abc");
+        Bucket<String, String> joined = bucket().withResolver(Resolver.merging(ResolverLawsTest::union));
+        assertThat(joined.update("both", () -> "", value -> ResolverLawsTest.union(value, "c")))
+                .isEqualTo("abc");
         assertThat(last.get("PUT").body()).asString(StandardCharsets.UTF_8).isEqualTo("abc");
         assertThat(last.get("PUT").fields().get("Gramme-Context")).isEqualTo("cs");
         assertThatThrownBy(() -> joined.update("full", () -> "", value -> value))
                 .isInstanceOf(ConflictException.class);
-    }
-
-    private static String union(String a, String b) {
-        return Stream.concat(a.chars().boxed(), b.chars().boxed())
-                .distinct()
-                .sorted()
-                .collect(StringBuilder::new, (text, c) -> text.append((char) c.intValue()), StringBuilder::append)
-                .toString();
     }
 
     @Test
@@ -180,17 +170,9 @@ class BucketIT {
                 .isInstanceOfSatisfying(
                         TransportException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.NONE));
         RawRequest raw = RawRequest.of("GET", "/health/live", Map.of());
-        assertThat(client.exchange(node.address(), raw, Duration.ofSeconds(5)))
-                .failsWithin(10, TimeUnit.SECONDS)
+        assertThat(client.exchange(node.address(), raw, WAIT_LIMIT))
+                .failsWithin(WAIT_LIMIT)
                 .withThrowableOfType(java.util.concurrent.ExecutionException.class)
                 .withCauseInstanceOf(TransportException.class);
-    }
-
-    @Test
-    void theLawsAcceptAMergeAndFindALastWriterWins() {
-        ResolverLaws.check(Resolver.merging(BucketIT::union), List.of("a", "b", "bc", ""));
-        assertThatThrownBy(() -> ResolverLaws.check(all -> all.get(all.size() - 1), List.of("a", "b")))
-                .isInstanceOf(AssertionError.class)
-                .hasMessageContaining("commutativity");
     }
 }

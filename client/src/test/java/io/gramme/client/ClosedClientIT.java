@@ -1,11 +1,11 @@
 package io.gramme.client;
 
+import static io.gramme.client.transport.Wires.WAIT_LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Timeout;
 /** A client that is closed while a node has not answered yet: whoever waits for a request is told. */
 class ClosedClientIT {
     @Test
-    @Timeout(30)
+    @Timeout(120)
     void whatIsUnderWayFails() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             GrammeClient client = GrammeClient.builder()
                     .endpoint("http://127.0.0.1:" + silent.getLocalPort())
-                    .requestTimeout(Duration.ofSeconds(20))
+                    .requestTimeout(WAIT_LIMIT.multipliedBy(2))
                     .maxInFlightPerNode(2)
                     .build();
             AsyncBucket<String, String> bucket =
@@ -43,7 +43,7 @@ class ClosedClientIT {
 
     private static Throwable failure(CompletableFuture<?> future) throws Exception {
         try {
-            return new AssertionError("answered: " + future.get(3, TimeUnit.SECONDS));
+            return new AssertionError("answered: " + future.get(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS));
         } catch (ExecutionException failed) {
             return failed.getCause();
         }

@@ -1,5 +1,7 @@
 package io.gramme.client;
 
+import static io.gramme.client.transport.Wires.WAIT_LIMIT;
+import static io.gramme.client.transport.Wires.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.client.transport.TestNode;
@@ -10,26 +12,30 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
 /** The ring as an application asks for it, for its health among other things. */
 class RingIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
     private static final String RING = "{\"epoch\":\"3\",\"partitions\":1,\"members\":"
             + "[{\"index\":0,\"name\":\"n1\",\"data\":\"ITSELF\",\"state\":\"alive\"}],\"rows\":[[0]]}";
 
     private static TestNode node(int status, String body) throws Exception {
-        return node(status, body, Duration.ZERO);
+        return node(status, body, new CountDownLatch(0));
     }
 
-    private static TestNode node(int status, String body, Duration time) throws Exception {
+    private static TestNode node(int status, String body, CountDownLatch respond) throws Exception {
         return new TestNode(TestNode.Offers.HTTP, request -> {
-            LockSupport.parkNanos(time.toNanos());
+            await(respond);
             Fields fields = new Fields().add("Gramme-Request-Id", "q");
             String told = body.replace("ITSELF", String.valueOf(request.fields().get("Host")));
             return new Frame.Response(request.id(), status, fields, told.getBytes(StandardCharsets.UTF_8));
         });
+    }
+
+    private static GrammeClient.Builder builder() {
+        return GrammeClient.builder().requestTimeout(WAIT_LIMIT).attemptTimeout(WAIT_LIMIT);
     }
 
     /** Which one is asked first is drawn, so ten clients ask. */
@@ -39,7 +45,7 @@ class RingIT {
         try (TestNode stops = node(503, draining);
                 TestNode serves = node(200, RING)) {
             for (int client = 0; client < 10; client++) {
-                try (GrammeClient gramme = GrammeClient.builder()
+                try (GrammeClient gramme = builder()
                         .endpoint(stops.address() + "," + serves.address())
                         .build()) {
                     assertThat(gramme.ring().members()).hasSize(1);
@@ -64,9 +70,8 @@ class RingIT {
             }
         };
         try (TestNode node = node(200, RING);
-                GrammeClient gramme = GrammeClient.builder()
+                GrammeClient gramme = builder()
                         .endpoint(node.address().toString())
-                        .requestTimeout(PATIENCE)
                         .listener(listener)
                         .build()) {
             gramme.ring();
@@ -77,14 +82,16 @@ class RingIT {
     /** The question for the ring takes the only place; what it leaves is offered to whoever waits. */
     @Test
     void oneThatCannotBeReadHoldsUpNobody() throws Exception {
-        try (TestNode node = node(200, RING.replace("ITSELF", "no address"), Duration.ofMillis(200));
-                GrammeClient gramme = GrammeClient.builder()
+        CountDownLatch respond = new CountDownLatch(1);
+        try (TestNode node = node(200, RING.replace("ITSELF", "no address"), respond);
+                GrammeClient gramme = builder()
                         .endpoint(node.address().toString())
-                        .requestTimeout(PATIENCE)
                         .maxInFlightPerNode(1)
                         .build()) {
-            assertThat(gramme.bucket("cart", Codec.utf8(), Codec.utf8()).getAll("a"))
-                    .isNotNull();
+            CompletableFuture<Siblings<String>> queued =
+                    gramme.bucket("cart", Codec.utf8(), Codec.utf8()).async().getAll("a");
+            respond.countDown();
+            assertThat(queued).succeedsWithin(WAIT_LIMIT).isNotNull();
         }
     }
 }

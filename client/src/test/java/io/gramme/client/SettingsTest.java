@@ -66,7 +66,7 @@ class SettingsTest {
     void whatIsNoEndpointIsToldWhatToWrite(String text) {
         assertThatThrownBy(() -> GrammeClient.builder().endpoint(text))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageMatching("(?s).*(use the form http://127.0.0.1:7070|as in \\[::1]:7070)");
+                .hasMessageMatching("(?s).*((use the form|such as) http://127.0.0.1:7070|as in \\[::1]:7070)");
     }
 
     @Test

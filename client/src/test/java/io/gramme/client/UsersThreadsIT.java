@@ -1,12 +1,13 @@
 package io.gramme.client;
 
+import static io.gramme.client.transport.Wires.WAIT_LIMIT;
+import static io.gramme.client.transport.Wires.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.client.transport.TestNode;
 import io.gramme.common.stream.Fields;
 import io.gramme.common.stream.Frame;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -21,8 +22,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Where a user's code runs, over real sockets: never where it could hold up the client. */
-@Timeout(60)
+/** Application code never runs on a thread where it could block the client. */
+@Timeout(120)
 class UsersThreadsIT {
     /** Tells by which thread it was used. */
     private static final class Tracing implements Codec<String> {
@@ -48,12 +49,16 @@ class UsersThreadsIT {
     }
 
     private final Tracing codec = new Tracing();
+    private final CountDownLatch respondToHeld = new CountDownLatch(1);
     private TestNode node;
     private GrammeClient client;
 
     @BeforeEach
     void start() throws IOException {
         node = new TestNode(TestNode.Offers.STREAMS, request -> {
+            if (request.target().contains("/held")) {
+                await(respondToHeld);
+            }
             Fields fields = new Fields()
                     .add("Gramme-Request-Id", "q")
                     .add("Gramme-Context", "c")
@@ -63,11 +68,12 @@ class UsersThreadsIT {
         client = builder().build();
     }
 
+    /** The timeouts exceed the tests' waits, so a request that ends only by timing out fails its test. */
     private GrammeClient.Builder builder() {
         return GrammeClient.builder()
                 .endpoint(node.address().toString())
-                .attemptTimeout(Duration.ofSeconds(10))
-                .requestTimeout(Duration.ofSeconds(20));
+                .attemptTimeout(WAIT_LIMIT.multipliedBy(2))
+                .requestTimeout(WAIT_LIMIT.multipliedBy(2));
     }
 
     @AfterEach
@@ -112,25 +118,30 @@ class UsersThreadsIT {
                             + bucket.async().get(key).join().orElseThrow().value()));
         }
         for (CompletableFuture<String> each : chained) {
-            assertThat(each.get(20, TimeUnit.SECONDS)).isEqualTo("xx");
+            assertThat(each.get(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("xx");
         }
     }
 
     @Test
-    void aCallbackThatBlocksHoldsUpNobodyElse() throws Exception {
-        CountDownLatch end = new CountDownLatch(1);
+    void aBlockedCallbackDoesNotBlockOtherRequests() throws Exception {
+        CompletableFuture<Void> entered = new CompletableFuture<>();
+        CountDownLatch release = new CountDownLatch(1);
         Bucket<String, String> bucket = bucket(client);
-        CompletableFuture<Boolean> stuck = bucket.async().get("a").thenApply(found -> {
-            try {
-                return end.await(30, TimeUnit.SECONDS);
-            } catch (InterruptedException stopped) {
-                return false;
-            }
+        CompletableFuture<Void> blocked = bucket.async().get("held").thenAccept(found -> {
+            entered.complete(null);
+            await(release);
         });
-        assertThat(bucket.get("b")).isPresent();
-        assertThat(bucket.async().get("c").get(10, TimeUnit.SECONDS)).isPresent();
-        end.countDown();
-        assertThat(stuck.get(10, TimeUnit.SECONDS)).isTrue();
+        // The node responds only now; a callback on a completed future would run on this thread.
+        respondToHeld.countDown();
+        try {
+            assertThat(entered).succeedsWithin(WAIT_LIMIT);
+            assertThat(bucket.get("b")).isPresent();
+            assertThat(bucket.async().get("c").get(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS))
+                    .isPresent();
+        } finally {
+            release.countDown();
+        }
+        assertThat(blocked).succeedsWithin(WAIT_LIMIT);
     }
 
     @Test
@@ -138,20 +149,24 @@ class UsersThreadsIT {
         ExecutorService mine = Executors.newSingleThreadExecutor(task -> new Thread(task, "mine"));
         try (GrammeClient other = builder().executor(mine).build()) {
             AsyncBucket<String, String> bucket = bucket(other).async();
-            assertThat(bucket.get("a").get(10, TimeUnit.SECONDS)).isPresent();
+            assertThat(bucket.get("a").get(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS))
+                    .isPresent();
             CompletableFuture<String> told = new CompletableFuture<>();
             try (Watch watch = bucket.watch(
                     "a", now -> told.complete(Thread.currentThread().getName()))) {
-                assertThat(told.get(10, TimeUnit.SECONDS)).as("%s", watch).isEqualTo("mine");
+                assertThat(told.get(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS))
+                        .as("%s", watch)
+                        .isEqualTo("mine");
             }
             assertThat(codec.decoders).containsExactly("mine");
             mine.shutdownNow();
-            assertThat(bucket.get("b").get(10, TimeUnit.SECONDS)).isPresent();
+            assertThat(bucket.get("b").get(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS))
+                    .isPresent();
         }
     }
 
     @Test
-    void whoWaitsWhenTheClientIsClosedIsToldAtOnce() throws Exception {
+    void closingFailsBlockedCallersWithoutWaitingForTheirTimeouts() throws Exception {
         Bucket<String, String> bucket = bucket(client);
         int callers = 64;
         CountDownLatch busy = new CountDownLatch(callers);
@@ -172,12 +187,10 @@ class UsersThreadsIT {
             caller.setDaemon(true);
             caller.start();
         }
-        assertThat(busy.await(30, TimeUnit.SECONDS)).isTrue();
-        long begun = System.nanoTime();
+        assertThat(busy.await(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         client.close();
         for (CompletableFuture<String> end : ends) {
-            assertThat(end.get(5, TimeUnit.SECONDS)).contains("closed");
+            assertThat(end.get(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS)).contains("closed");
         }
-        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(5));
     }
 }

@@ -1,5 +1,11 @@
 package io.gramme.client.transport;
 
+import static io.gramme.client.transport.Wires.NEVER;
+import static io.gramme.client.transport.Wires.WAIT_LIMIT;
+import static io.gramme.client.transport.Wires.await;
+import static io.gramme.client.transport.Wires.send;
+import static io.gramme.client.transport.Wires.text;
+import static io.gramme.client.transport.Wires.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpsConfigurator;
@@ -35,9 +41,9 @@ class HandshakeIT {
     private final CountDownLatch begun = new CountDownLatch(1);
     private final CountDownLatch goOn = new CountDownLatch(1);
 
-    /** On a busy machine many of them take seconds: answers and timeouts are not to wait for that. */
+    /** TLS handshakes can take seconds on a busy machine. */
     @Test
-    void holdsUpNothingElse() throws Exception {
+    void aSlowHandshakeDoesNotBlockTimers() throws Exception {
         HttpsServer server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(ClientTls.USUAL
                 .showing(KEYS.resolve("ec.crt"), KEYS.resolve("ec-pkcs8.key"))
@@ -49,15 +55,17 @@ class HandshakeIT {
         server.start();
         try (SocketWire wire = new SocketWire(8, new ClientTls(new SlowFactory(), null))) {
             URI node = URI.create("https://127.0.0.1:" + server.getAddress().getPort());
-            CompletableFuture<RawAnswer> answer =
-                    wire.send(node, RawRequest.of("GET", "/", Map.of()), Duration.ofSeconds(30));
-            assertThat(begun.await(20, TimeUnit.SECONDS)).isTrue();
+            CompletableFuture<RawAnswer> answer = wire.send(node, RawRequest.of("GET", "/", Map.of()), NEVER);
+            assertThat(begun.await(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             CompletableFuture<Void> other = new CompletableFuture<>();
             wire.after(Duration.ofMillis(1), () -> other.complete(null));
-            assertThat(other).succeedsWithin(Duration.ofSeconds(5));
+            assertThat(other).succeedsWithin(WAIT_LIMIT);
             assertThat(answer).isNotDone();
             goOn.countDown();
-            assertThat(answer.join().status()).isEqualTo(204);
+            assertThat(answer)
+                    .succeedsWithin(WAIT_LIMIT)
+                    .extracting(RawAnswer::status)
+                    .isEqualTo(204);
         } finally {
             goOn.countDown();
             server.stop(0);
@@ -80,12 +88,11 @@ class HandshakeIT {
                 SocketWire usual = new SocketWire(8)) {
             URI address = URI.create("https://127.0.0.1:" + node.port());
             RawRequest get = RawRequest.of("GET", "/secret", Map.of());
-            RawAnswer answer =
-                    trusting.send(address, get, Duration.ofSeconds(30)).join();
+            RawAnswer answer = trusting.send(address, get, WAIT_LIMIT).join();
             assertThat(answer.body()).asString().isEqualTo("/secret");
             assertThat(node.streams).hasSize(1);
-            assertThat(usual.send(address, get, Duration.ofSeconds(30)))
-                    .failsWithin(Duration.ofSeconds(30))
+            assertThat(usual.send(address, get, WAIT_LIMIT))
+                    .failsWithin(WAIT_LIMIT)
                     .withThrowableOfType(ExecutionException.class)
                     .havingCause()
                     .isInstanceOfSatisfying(
@@ -94,9 +101,9 @@ class HandshakeIT {
         }
     }
 
-    /** As one whose host is gone before it has shaken hands: no end comes, and others are welcome there soon. */
+    /** If the client waited for the first handshake to time out, the first request would fail with it. */
     @Test
-    void aNodeThatStandsStillInItHoldsUpNoOtherConnection() throws Exception {
+    void aStalledHandshakeDoesNotBlockAnotherConnection() throws Exception {
         goOn.countDown();
         SSLContext own = ClientTls.USUAL
                 .showing(KEYS.resolve("ec.crt"), KEYS.resolve("ec-pkcs8.key"))
@@ -110,16 +117,14 @@ class HandshakeIT {
                 SocketWire wire = new SocketWire(8, new ClientTls(new SlowFactory(), null))) {
             node.standsStill = true;
             URI address = URI.create("https://127.0.0.1:" + node.port());
-            RawRequest get = RawRequest.of("GET", "/", Map.of());
-            long begun = System.nanoTime();
-            assertThat(wire.send(address, get, Duration.ofMillis(300))).failsWithin(Duration.ofSeconds(5));
+            CompletableFuture<RawAnswer> first = send(wire, address, "/first", NEVER);
+            until("the node has accepted the connection that it ignores", () -> node.connections.get() == 1);
             node.standsStill = false;
-            while (node.streams.isEmpty() && System.nanoTime() - begun < 20_000_000_000L) {
-                wire.send(address, get, Duration.ofMillis(300))
-                        .handle((answer, failure) -> answer)
-                        .join();
-            }
-            assertThat(node.streams).hasSize(1);
+            until("a later request opens another connection", () -> {
+                send(wire, address, "/later", Duration.ofMillis(5));
+                return first.isDone();
+            });
+            assertThat(text(first.join())).isEqualTo("/first");
         }
     }
 
@@ -147,11 +152,7 @@ class HandshakeIT {
     private final class Slow extends X509ExtendedTrustManager {
         private void look() {
             begun.countDown();
-            try {
-                goOn.await();
-            } catch (InterruptedException stop) {
-                Thread.currentThread().interrupt();
-            }
+            await(goOn);
         }
 
         @Override

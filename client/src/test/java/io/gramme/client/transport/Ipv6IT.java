@@ -1,5 +1,6 @@
 package io.gramme.client.transport;
 
+import static io.gramme.client.transport.Wires.WAIT_LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -9,7 +10,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -17,8 +17,6 @@ import org.junit.jupiter.api.Test;
 
 /** A node that has an IPv6 address alone. */
 class Ipv6IT {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
-
     private HttpServer server;
 
     @BeforeEach
@@ -48,7 +46,7 @@ class Ipv6IT {
     private String get(SocketWire wire, String host) {
         URI node = URI.create("http://" + host + ":" + server.getAddress().getPort());
         RawAnswer answer =
-                wire.send(node, RawRequest.of("GET", "/", Map.of()), PATIENCE).join();
+                wire.send(node, RawRequest.of("GET", "/", Map.of()), WAIT_LIMIT).join();
         return new String(answer.body(), StandardCharsets.UTF_8);
     }
 
@@ -61,14 +59,14 @@ class Ipv6IT {
 
     @Test
     void isReachedByItsName() {
-        try (SocketWire wire = SocketWireIT.wire(host -> new InetAddress[] {InetAddress.getByName("::1")})) {
+        try (SocketWire wire = Wires.wire(host -> new InetAddress[] {InetAddress.getByName("::1")})) {
             assertThat(get(wire, "n1.example")).startsWith("n1.example:");
         }
     }
 
     @Test
     void isReachedThoughItsNameBeginsWithAnAddressOfOneLinkAlone() {
-        try (SocketWire wire = SocketWireIT.wire(
+        try (SocketWire wire = Wires.wire(
                 host -> new InetAddress[] {InetAddress.getByName("fe80::1%1"), InetAddress.getByName("::1")})) {
             assertThat(get(wire, "n1.example")).startsWith("n1.example:");
         }

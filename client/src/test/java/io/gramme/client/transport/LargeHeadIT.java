@@ -6,7 +6,6 @@ import com.sun.net.httpserver.HttpServer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +25,7 @@ class LargeHeadIT {
         server.start();
         try (SocketWire wire = new SocketWire(8)) {
             URI node = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
-            RawAnswer answer = wire.send(node, RawRequest.of("GET", "/", Map.of()), Duration.ofSeconds(10))
+            RawAnswer answer = wire.send(node, RawRequest.of("GET", "/", Map.of()), Wires.WAIT_LIMIT)
                     .join();
             assertThat(answer.status()).isEqualTo(204);
             assertThat(answer.header("gramme-meta-2999")).isEqualTo("x");

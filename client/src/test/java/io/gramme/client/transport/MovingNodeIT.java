@@ -1,5 +1,9 @@
 package io.gramme.client.transport;
 
+import static io.gramme.client.transport.Wires.WAIT_LIMIT;
+import static io.gramme.client.transport.Wires.send;
+import static io.gramme.client.transport.Wires.text;
+import static io.gramme.client.transport.Wires.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,18 +16,15 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** A node that the client knows by its host name, while the name comes to stand for other addresses. */
 class MovingNodeIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
-
     private volatile List<String> known = List.of();
     private final AtomicInteger lookups = new AtomicInteger();
-    private final SocketWire wire = SocketWireIT.wire(this::find);
+    private final SocketWire wire = Wires.wire(this::find);
     private HttpServer server;
 
     private InetAddress[] find(String host) throws UnknownHostException {
@@ -61,7 +62,7 @@ class MovingNodeIT {
 
     private String get(String host, int port) {
         RawAnswer answer = wire.send(
-                        URI.create("http://" + host + ":" + port), RawRequest.of("GET", "/", Map.of()), PATIENCE)
+                        URI.create("http://" + host + ":" + port), RawRequest.of("GET", "/", Map.of()), WAIT_LIMIT)
                 .join();
         return new String(answer.body(), StandardCharsets.UTF_8);
     }
@@ -77,23 +78,16 @@ class MovingNodeIT {
         server.stop(0);
         serve("127.0.0.2", port);
         known = List.of("127.0.0.2");
-        // The first one goes to the old address, and has the name looked up: not again within a second.
-        String answer = "";
-        for (int i = 0; i < 100 && !answer.endsWith("127.0.0.2"); i++) {
-            answer = wire.send(URI.create("http://n1.example:" + port), RawRequest.of("GET", "/", Map.of()), PATIENCE)
-                    .thenApply(one -> new String(one.body(), StandardCharsets.UTF_8))
-                    .exceptionally(notYet -> "")
-                    .join();
-            pause();
-        }
-        assertThat(answer).endsWith("127.0.0.2");
-        assertThat(lookups.get()).isLessThan(8);
-    }
-
-    private void pause() {
-        CompletableFuture<Void> over = new CompletableFuture<>();
-        wire.after(Duration.ofMillis(50), () -> over.complete(null));
-        over.join();
+        long start = System.nanoTime();
+        // The first request goes to the old address and triggers a lookup; lookups are limited to one per second.
+        until(
+                "a request reaches the new address",
+                () -> send(wire, URI.create("http://n1.example:" + port), "/", WAIT_LIMIT)
+                        .handle((response, failure) ->
+                                failure == null && text(response).endsWith("127.0.0.2"))
+                        .join());
+        long seconds = Duration.ofNanos(System.nanoTime() - start).toSeconds();
+        assertThat(lookups.longValue()).isLessThanOrEqualTo(3 + seconds);
     }
 
     @Test

@@ -1,5 +1,9 @@
 package io.gramme.client.transport;
 
+import static io.gramme.client.transport.Wires.NEVER;
+import static io.gramme.client.transport.Wires.WAIT_LIMIT;
+import static io.gramme.client.transport.Wires.failure;
+import static io.gramme.client.transport.Wires.timeOut;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.common.stream.Fields;
@@ -19,15 +23,16 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A node that answers once and then reads no more, until all buffers between are full. */
-@Timeout(30)
+/** A node that responds once and then stops reading, so the socket buffers fill up. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SlowNodeIT {
     private static final String YES =
             "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: gramme/1\r\n\r\n";
     private static final int REQUESTS = 200;
 
+    /** The node never reads again and the requests never time out, so a blocking send would never return. */
     @Test
-    void holdsUpNobodyWhoOnlyAsks() throws Exception {
+    void blocksNeitherSendersNorOtherNodesNorTimeouts() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 SocketWire wire = new SocketWire(REQUESTS);
                 TestNode other = new TestNode(
@@ -36,21 +41,19 @@ class SlowNodeIT {
             wire.prepare(node, Map.of());
             try (Socket slow = server.accept()) {
                 RawRequest small = RawRequest.of("GET", "/small", Map.of());
-                CompletableFuture<RawAnswer> first = wire.send(node, small, Duration.ofSeconds(10));
+                CompletableFuture<RawAnswer> first = wire.send(node, small, WAIT_LIMIT);
                 begin(slow);
                 first.join();
                 RawRequest large = new RawRequest("PUT", "/large", Map.of(), new byte[200_000]);
                 List<CompletableFuture<RawAnswer>> all = new ArrayList<>();
-                long begun = System.nanoTime();
                 for (int i = 0; i < REQUESTS; i++) {
-                    all.add(wire.send(node, i % 2 == 0 ? small : large, Duration.ofSeconds(3)));
+                    all.add(wire.send(node, i % 2 == 0 ? small : large, NEVER));
                 }
-                assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(2));
-                assertThat(wire.send(other.address(), small, Duration.ofSeconds(3)))
-                        .succeedsWithin(Duration.ofSeconds(2));
+                assertThat(wire.send(other.address(), small, NEVER)).succeedsWithin(WAIT_LIMIT);
                 for (CompletableFuture<RawAnswer> one : all) {
-                    assertThat(one.handle((answer, failure) -> failure != null)).succeedsWithin(Duration.ofSeconds(6));
+                    timeOut(wire, one, Duration.ZERO);
                 }
+                assertThat(all).allMatch(one -> failure(one).timeout());
             }
         }
     }

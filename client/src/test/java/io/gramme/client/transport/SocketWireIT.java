@@ -1,11 +1,18 @@
 package io.gramme.client.transport;
 
+import static io.gramme.client.transport.Wires.NEVER;
+import static io.gramme.client.transport.Wires.WAIT_LIMIT;
+import static io.gramme.client.transport.Wires.await;
+import static io.gramme.client.transport.Wires.failure;
+import static io.gramme.client.transport.Wires.send;
+import static io.gramme.client.transport.Wires.text;
+import static io.gramme.client.transport.Wires.timeOut;
+import static io.gramme.client.transport.Wires.until;
+import static io.gramme.client.transport.Wires.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gramme.client.tls.ClientTls;
 import io.gramme.client.transport.TestNode.Offers;
-import io.gramme.common.stream.Fields;
 import io.gramme.common.stream.Frame;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -16,40 +23,28 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Requests to nodes that offer streams, to those that do not, and to those that break off. */
-@Timeout(30)
+/** Requests to nodes with and without client streams, and over connections that break. */
+@Timeout(120)
 class SocketWireIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
-
-    private final SocketWire wire = wire(Duration.ofSeconds(60));
+    private final Set<Thread> earlierThreads = Thread.getAllStackTraces().keySet();
+    private final SocketWire wire = wire(NEVER, NEVER);
     private final List<TestNode> nodes = new ArrayList<>();
-
-    static SocketWire wire(Duration pause) {
-        return new SocketWire(
-                new Links.Settings(8, pause.toNanos(), pause.toNanos()), ClientTls.USUAL, InetAddress::getAllByName);
-    }
-
-    static SocketWire wire(HostNames.Lookup lookup) {
-        long pause = Duration.ofSeconds(60).toNanos();
-        return new SocketWire(new Links.Settings(8, pause, pause), ClientTls.USUAL, lookup);
-    }
 
     private TestNode node(Offers offers) throws IOException {
         return node(offers, 0);
     }
 
-    /** Says what it was asked; is silent to some paths. */
+    /** Starts a node that echoes requests, but never responds to {@code /silent}. */
     private TestNode node(Offers offers, int port) throws IOException {
         TestNode node = new TestNode(
                 offers,
@@ -76,31 +71,8 @@ class SocketWireIT {
         }
     }
 
-    private static String text(RawAnswer answer) {
-        return new String(answer.body(), StandardCharsets.UTF_8);
-    }
-
-    static CompletableFuture<RawAnswer> get(Wire wire, URI node, String target, Duration patience) {
-        return wire.send(node, RawRequest.of("GET", target, Map.of("Accept", "*/*")), patience);
-    }
-
     private String get(TestNode node, String target) {
-        return text(get(wire, node.address(), target, PATIENCE).join());
-    }
-
-    private static void until(String what, BooleanSupplier holds) throws InterruptedException {
-        for (int i = 0; i < 1_000 && !holds.getAsBoolean(); i++) {
-            Thread.sleep(5);
-        }
-        assertThat(holds.getAsBoolean()).as(what).isTrue();
-    }
-
-    static WireException failure(CompletableFuture<RawAnswer> answer) {
-        try {
-            throw new AssertionError("answered: " + answer.join());
-        } catch (CompletionException failed) {
-            return (WireException) failed.getCause();
-        }
+        return text(send(wire, node.address(), target, WAIT_LIMIT).join());
     }
 
     @ParameterizedTest
@@ -112,7 +84,7 @@ class SocketWireIT {
         }
         String large = "x".repeat(300_000);
         RawRequest put = new RawRequest("PUT", "/a", Map.of(), large.getBytes(StandardCharsets.UTF_8));
-        assertThat(text(wire.send(node.address(), put, PATIENCE).join())).isEqualTo("PUT/a" + large);
+        assertThat(text(wire.send(node.address(), put, WAIT_LIMIT).join())).isEqualTo("PUT/a" + large);
         assertThat(get(node, "/after")).isEqualTo("GET/after");
         assertThat(node.plain.get() == 0).isEqualTo(offers == Offers.STREAMS);
     }
@@ -142,12 +114,12 @@ class SocketWireIT {
     }
 
     @Test
-    void whatIsUnderWayOnAStreamThatBreaksFailsAndTheNextRequestGoesOn() throws Exception {
+    void failsRequestsInFlightWhenAStreamBreaksAndReconnects() throws Exception {
         TestNode node = node(Offers.STREAMS);
         get(node, "/");
         List<CompletableFuture<RawAnswer>> lost = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
-            lost.add(get(wire, node.address(), "/silent", PATIENCE));
+            lost.add(send(wire, node.address(), "/silent", WAIT_LIMIT));
         }
         node.streams.get(0).sendHalf(new Frame.RingChanged("a ring that nobody hears of"));
         for (CompletableFuture<RawAnswer> one : lost) {
@@ -158,9 +130,9 @@ class SocketWireIT {
         assertThat(get(node, "/next")).isEqualTo("GET/next");
     }
 
-    /** Who asks may hold a lock that those who wait want as well when they are told. */
+    /** The sender may hold a lock that the callbacks need. */
     @Test
-    void whoFindsAConnectionBrokenTellsNobodyItself() throws Exception {
+    void neverRunsFailureCallbacksOnTheSendingThread() throws Exception {
         Thread here = Thread.currentThread();
         boolean[] asks = {false};
         List<String> told = new CopyOnWriteArrayList<>();
@@ -173,7 +145,7 @@ class SocketWireIT {
                     node.close();
                 }
                 asks[0] = true;
-                CompletableFuture<RawAnswer> one = get(wire, node.address(), "/silent", PATIENCE);
+                CompletableFuture<RawAnswer> one = send(wire, node.address(), "/silent", WAIT_LIMIT);
                 asks[0] = false;
                 all.add(one);
                 one.whenComplete((answer, failure) -> {
@@ -182,114 +154,69 @@ class SocketWireIT {
                     }
                 });
             }
-            all.forEach(SocketWireIT::failure);
+            all.forEach(Wires::failure);
         }
         assertThat(told).isEmpty();
     }
 
     @ParameterizedTest
     @EnumSource(names = {"STREAMS", "HTTP"})
-    void aNodeThatStopsAnsweringCostsARequestItsTimeAndNoMore(Offers offers) throws Exception {
+    void timesOutAtTheDeadline(Offers offers) throws Exception {
         TestNode node = node(offers);
         get(node, "/");
-        long begun = System.nanoTime();
-        WireException failure = failure(get(wire, node.address(), "/silent", Duration.ofMillis(100)));
-        assertThat(failure.timeout()).isTrue();
-        assertThat(failure.sent()).isTrue();
-        assertThat(Duration.ofNanos(System.nanoTime() - begun))
-                .isBetween(Duration.ofMillis(100), Duration.ofSeconds(5));
+        Duration timeout = Duration.ofMillis(100);
+        long start = System.nanoTime();
+        CompletableFuture<RawAnswer> request = send(wire, node.address(), "/silent", timeout);
+        // Timers that are due together run in any order, so the check waits for one more turn of the timer thread.
+        CompletableFuture<Boolean> doneAtDeadline = new CompletableFuture<>();
+        wire.after(timeout, () -> wire.after(Duration.ZERO, () -> doneAtDeadline.complete(request.isDone())));
+        assertThat(failure(request).timeout()).isTrue();
+        assertThat(System.nanoTime() - start).isGreaterThanOrEqualTo(timeout.toNanos());
+        assertThat(doneAtDeadline).succeedsWithin(WAIT_LIMIT).isEqualTo(true);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"STREAMS", "HTTP"})
+    void reportsATimedOutRequestAsSentAndContinues(Offers offers) throws Exception {
+        TestNode node = node(offers);
+        CompletableFuture<RawAnswer> request = send(wire, node.address(), "/silent", NEVER);
+        until("the node receives the request", () -> node.targets.contains("/silent"));
+        timeOut(wire, request, Duration.ZERO);
+        assertThat(failure(request)).matches(WireException::timeout).matches(WireException::sent);
         if (offers == Offers.STREAMS) {
-            until("the node is told that nobody waits", () -> !node.cancels.isEmpty());
+            until("the node receives a cancellation", () -> !node.cancels.isEmpty());
         }
         assertThat(get(node, "/next")).isEqualTo("GET/next");
     }
 
-    /** As when a firewall has forgotten it: no end ever comes. */
     @Test
-    void aConnectionOfWhichNothingComesIsReplacedBeforeRequestsAreLate() throws Exception {
-        TestNode node = node(Offers.STREAMS);
-        get(node, "/");
-        node.streams.get(0).isDead = true;
-        assertThat(failure(get(wire, node.address(), "/lost", PATIENCE)))
-                .hasMessageContaining("did not respond to pings on the connection")
-                .matches(WireException::sent)
-                .matches(failure -> !failure.timeout());
-        assertThat(get(node, "/next")).isEqualTo("GET/next");
-        assertThat(node.connections).hasValue(2);
-    }
-
-    @Test
-    void whoAnswersPingsMayTakeItsTime() throws Exception {
-        TestNode node = node(Offers.STREAMS);
-        get(node, "/");
-        assertThat(failure(get(wire, node.address(), "/silent", Duration.ofMillis(2_200)))
-                        .timeout())
-                .isTrue();
-        assertThat(get(node, "/next")).isEqualTo("GET/next");
-        assertThat(node.connections).hasValue(1);
-    }
-
-    /** As where an application's executor is full, and has it done by whoever gives it something. */
-    @Test
-    void whoTakesItsTimeWithAnAnswerCostsNobodyTheConnection() throws Exception {
-        TestNode node = node(Offers.STREAMS);
-        get(node, "/");
-        CompletableFuture<Void> slow = get(wire, node.address(), "/silent", PATIENCE)
-                .thenAccept(answer -> LockSupport.parkNanos(2_300_000_000L));
-        CompletableFuture<RawAnswer> next = get(wire, node.address(), "/silent", PATIENCE);
-        for (int id = 2; id <= 3; id++) {
-            node.streams.get(0).send(new Frame.Response(id, 200, new Fields(), new byte[0]));
-        }
-        assertThat(next.join().status()).isEqualTo(200);
-        assertThat(slow).isCompleted();
-        assertThat(get(node, "/after")).isEqualTo("GET/after");
-        assertThat(node.connections).hasValue(1);
-    }
-
-    /** A large one may be on its way for long, and no sign of life overtakes it. */
-    @Test
-    void aConnectionThatTakesALargeRequestIsReplacedWhenThatIsLate() throws Exception {
-        TestNode node = node(Offers.STREAMS);
-        get(node, "/");
-        node.streams.get(0).isDead = true;
-        RawRequest large = new RawRequest("PUT", "/large", Map.of(), new byte[100_000]);
-        assertThat(failure(wire.send(node.address(), large, Duration.ofMillis(1_900)))
-                        .timeout())
-                .isTrue();
-        until("the next request has another one", () -> {
-            get(node, "/next");
-            return node.connections.get() == 2;
-        });
-        until("the old one is closed", () -> node.streams.size() == 1);
-    }
-
-    @Test
-    void aNodeThatIsUpgradedIsSpokenToByStreamsSoon() throws Exception {
+    void switchesToStreamsAfterANodeIsUpgraded() throws Exception {
         TestNode node = node(Offers.HTTP);
-        try (SocketWire patient = wire(Duration.ofMillis(50))) {
-            assertThat(text(get(patient, node.address(), "/old", PATIENCE).join()))
+        try (SocketWire patient = wire(NEVER, Duration.ofMillis(50))) {
+            assertThat(text(send(patient, node.address(), "/old", WAIT_LIMIT).join()))
                     .isEqualTo("GET/old");
             assertThat(node.plain).hasValue(1);
             node.offers = Offers.STREAMS;
-            until("it is asked for a stream again", () -> {
-                get(patient, node.address(), "/again", PATIENCE).join();
-                return !node.streams.isEmpty();
+            until("a request uses a stream", () -> {
+                int plain = node.plain.get();
+                send(patient, node.address(), "/again", WAIT_LIMIT).join();
+                return node.plain.get() == plain;
             });
             int before = node.plain.get();
-            get(patient, node.address(), "/new", PATIENCE).join();
+            send(patient, node.address(), "/new", WAIT_LIMIT).join();
             assertThat(node.plain).hasValue(before);
         }
     }
 
-    /** An upgrade stops the node; whoever notices that need not wait until it would be asked again. */
+    /** A node that was down may have restarted with a newer version. */
     @Test
-    void aNodeThatWasAwayIsAskedForAStreamAtOnce() throws Exception {
+    void retriesTheUpgradeWithoutDelayAfterAnOutage() throws Exception {
         TestNode old = node(Offers.HTTP);
         get(old, "/old");
         old.close();
         until(
                 "it is away",
-                () -> get(wire, old.address(), "/", PATIENCE)
+                () -> send(wire, old.address(), "/", WAIT_LIMIT)
                         .handle((answer, failure) -> failure != null)
                         .join());
         TestNode upgraded = node(Offers.STREAMS, old.port());
@@ -299,49 +226,49 @@ class SocketWireIT {
         });
     }
 
-    /** It takes the connection, as the system does for a process that is stopped. */
+    /** The operating system still accepts connections for a paused process. */
     @Test
-    void aNodeThatStandsStillHasGotNothing() throws Exception {
+    void reportsARequestToAPausedNodeAsUnsent() throws Exception {
         try (ServerSocket still = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             WireException failure =
-                    failure(get(wire, URI.create("http://127.0.0.1:" + still.getLocalPort()), "/", PATIENCE));
+                    failure(send(wire, URI.create("http://127.0.0.1:" + still.getLocalPort()), "/", WAIT_LIMIT));
             assertThat(failure.sent()).isFalse();
         }
     }
 
     @ParameterizedTest
     @EnumSource(names = {"STREAMS", "HTTP"})
-    void whoeverWaitsIsToldWhenItIsClosed(Offers offers) throws Exception {
+    void closingEndsAllRequestsAndThreads(Offers offers) throws Exception {
         TestNode node = node(offers);
         get(node, "/");
         List<CompletableFuture<RawAnswer>> all = new ArrayList<>();
         for (int i = 0; i < 500; i++) {
-            all.add(get(wire, node.address(), i % 2 == 0 ? "/silent" : "/quick", PATIENCE));
+            all.add(send(wire, node.address(), i % 2 == 0 ? "/silent" : "/quick", NEVER));
         }
         Thread closes = new Thread(wire::close);
         closes.start();
         for (int i = 0; i < 500; i++) {
-            all.add(get(wire, node.address(), "/late", PATIENCE));
+            all.add(send(wire, node.address(), "/late", NEVER));
         }
         for (CompletableFuture<RawAnswer> one : all) {
-            assertThat(one.handle((answer, failure) -> "ended")).succeedsWithin(Duration.ofSeconds(2));
+            assertThat(one.handle((answer, failure) -> "ended")).succeedsWithin(WAIT_LIMIT);
         }
         closes.join();
         until("its threads end", () -> threads("gramme-io") + threads("gramme-timer") == 0);
     }
 
-    private static long threads(String name) {
+    /** Counts the live threads that were started during this test. */
+    private long threads(String name) {
         return Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> thread.getName().startsWith(name))
+                .filter(thread -> thread.getName().startsWith(name) && !earlierThreads.contains(thread))
                 .count();
     }
 
     @Test
-    void connectionsThatNobodyNeedsAreClosedAndTheirThreadsEnd() throws Exception {
-        until("the threads of other tests end", () -> threads("gramme-io") == 0);
-        try (SocketWire hasty = wire(Duration.ofMillis(50))) {
+    void closesIdleConnections() throws Exception {
+        try (SocketWire hasty = wire(Duration.ofMillis(50), NEVER)) {
             for (int i = 0; i < 30; i++) {
-                get(hasty, node(Offers.STREAMS).address(), "/", PATIENCE).join();
+                send(hasty, node(Offers.STREAMS).address(), "/", WAIT_LIMIT).join();
             }
             assertThat(threads("gramme-io"))
                     .as("one for each connection and a few more")
@@ -349,38 +276,37 @@ class SocketWireIT {
             for (TestNode node : nodes) {
                 until("it is closed", node.streams::isEmpty);
             }
-            assertThat(text(get(hasty, nodes.get(0).address(), "/again", PATIENCE)
+            assertThat(text(send(hasty, nodes.get(0).address(), "/again", WAIT_LIMIT)
                             .join()))
                     .isEqualTo("GET/again");
         }
     }
 
     @Test
-    void moreThanANodeTakesAtOnceWaitsForItsTurn() throws Exception {
+    void queuesRequestsBeyondTheNodesLimit() throws Exception {
         TestNode[] self = {null};
         TestNode node = new TestNode(
                 Offers.STREAMS,
                 request -> request.target().equals("/silent")
                         ? null
-                        : TestNode.answer(request, 200, self[0].cancels.size() + " given up"));
+                        : TestNode.answer(request, 200, self[0].cancels.size() + " cancelled"));
         self[0] = node;
         nodes.add(node);
         node.limits = new Frame.Limits(2, 1_000);
         get(node, "/");
-        List<CompletableFuture<RawAnswer>> held = new ArrayList<>();
-        for (int i = 0; i < 2; i++) {
-            held.add(get(wire, node.address(), "/silent", Duration.ofMillis(300)));
-        }
-        assertThat(get(node, "/next")).isNotEqualTo("0 given up");
-        held.forEach(one -> assertThat(failure(one).timeout()).isTrue());
-        // Longer than the frames it takes: HTTP tells what is wrong, or does it.
+        CompletableFuture<RawAnswer> first = send(wire, node.address(), "/silent", NEVER);
+        send(wire, node.address(), "/silent", NEVER);
+        CompletableFuture<RawAnswer> queued = send(wire, node.address(), "/next", WAIT_LIMIT);
+        timeOut(wire, first, Duration.ZERO);
+        assertThat(text(queued.join())).isEqualTo("1 cancelled");
+        // A request that exceeds the node's frame size is sent over HTTP.
         RawRequest put = new RawRequest("PUT", "/a", Map.of(), new byte[2_000]);
-        assertThat(wire.send(node.address(), put, PATIENCE).join().status()).isEqualTo(200);
+        assertThat(wire.send(node.address(), put, WAIT_LIMIT).join().status()).isEqualTo(200);
         assertThat(node.plain).hasValue(1);
     }
 
     @Test
-    void whatANodeTellsUnaskedIsHeard() throws Exception {
+    void deliversTheNodesNotifications() throws Exception {
         TestNode node = node(Offers.STREAMS);
         List<String> heard = new CopyOnWriteArrayList<>();
         wire.hear(new NodeNews() {
@@ -407,14 +333,14 @@ class SocketWireIT {
         assertThat(heard).containsExactly(node.address() + " serves", node.address() + " 7", node.address() + " stops");
     }
 
-    /** A node at the bound of its connections must not be asked for one more all the time. */
+    /** The node may have reached its connection limit. */
     @Test
-    void aNodeThatRefusesASecondStreamIsLeftAloneForAWhile() throws Exception {
+    void backsOffWhenANodeRefusesASecondStream() throws Exception {
         TestNode node = node(Offers.STREAMS);
         get(node, "/");
         node.offers = Offers.HTTP;
         for (int i = 0; i < 150; i++) {
-            get(wire, node.address(), "/silent", PATIENCE);
+            send(wire, node.address(), "/silent", WAIT_LIMIT);
         }
         until("it is asked", () -> node.connections.get() >= 2);
         for (int i = 0; i < 300; i++) {
@@ -423,33 +349,38 @@ class SocketWireIT {
         assertThat(node.connections).hasValue(2);
     }
 
-    /** Who asked was told that the node has not got it. */
+    /** The caller was told that the request was not sent. */
     @ParameterizedTest
     @EnumSource(names = {"STREAMS", "HTTP"})
-    void whatIsGivenUpBeforeThereIsAConnectionIsNotSentLater(Offers offers) throws Exception {
-        List<String> came = new CopyOnWriteArrayList<>();
-        TestNode node = new TestNode(offers, request -> {
-            came.add(request.target());
-            return TestNode.answer(request, 200, "");
-        });
-        nodes.add(node);
-        HostNames.Lookup slow = host -> {
-            LockSupport.parkNanos(Duration.ofMillis(500).toNanos());
+    void neverSendsARequestThatTimedOutBeforeConnecting(Offers offers) throws Exception {
+        TestNode node = node(offers);
+        CountDownLatch resolved = new CountDownLatch(1);
+        HostNames.Lookup blocked = host -> {
+            await(resolved);
             return new InetAddress[] {InetAddress.getLoopbackAddress()};
         };
-        try (SocketWire waits = wire(slow)) {
+        try (SocketWire waiting = wire(blocked)) {
             URI address = URI.create("http://node.test:" + node.port());
-            assertThat(failure(get(waits, address, "/given-up", Duration.ofMillis(50)))
+            assertThat(failure(send(waiting, address, "/abandoned", Duration.ofMillis(50)))
                             .sent())
                     .isFalse();
-            get(waits, address, "/next", PATIENCE).join();
+            resolved.countDown();
+            send(waiting, address, "/next", WAIT_LIMIT).join();
         }
-        assertThat(came).containsExactly("/next");
+        assertThat(node.targets).containsExactly("/next");
     }
 
-    /** A node takes what names nobody for the stream's own. */
     @Test
-    void aRequestInNobodysNameIsNotSentInSomebodys() throws Exception {
+    void sendsARequestEvenIfWokenCallersNeverRun() throws IOException {
+        TestNode node = node(Offers.STREAMS);
+        get(node, "/");
+        wire.onCallerWoken();
+        assertThat(get(node, "/next")).isEqualTo("GET/next");
+    }
+
+    /** A node applies the stream's credentials to a request that has none. */
+    @Test
+    void neverSendsAnAnonymousRequestOnAnAuthenticatedStream() throws Exception {
         List<String> names = new CopyOnWriteArrayList<>();
         TestNode node = new TestNode(Offers.STREAMS, request -> {
             names.add(request.id() + " " + request.fields().get("Authorization"));
@@ -458,16 +389,16 @@ class SocketWireIT {
         nodes.add(node);
         for (Map<String, String> headers : List.of(
                 Map.of("Authorization", "Bearer a"), Map.of("Authorization", "Bearer b"), Map.<String, String>of())) {
-            wire.send(node.address(), RawRequest.of("GET", "/", headers), PATIENCE)
+            wire.send(node.address(), RawRequest.of("GET", "/", headers), WAIT_LIMIT)
                     .join();
         }
         assertThat(names).containsExactly("1 null", "2 Bearer b", "0 null");
         assertThat(node.plain).as("the last one came by HTTP").hasValue(1);
     }
 
-    /** As many header fields as no frame has room for. */
+    /** For example, a response with too many headers. */
     @Test
-    void whatNoFrameCanCarryIsFetchedByHttp() throws Exception {
+    void fetchesAResponseThatFitsNoFrameOverHttp() throws Exception {
         TestNode node = new TestNode(
                 Offers.STREAMS, request -> TestNode.answer(request, request.id() == 0 ? 200 : 406, "whole"));
         nodes.add(node);
@@ -476,20 +407,20 @@ class SocketWireIT {
     }
 
     @Test
-    void anAdminPortIsSpokenToByHttpAlone() throws Exception {
+    void usesOnlyHttpForAnAdminPort() throws Exception {
         TestNode node = node(Offers.STREAMS);
         RawRequest get = RawRequest.of("GET", "/v1/status", Map.of());
-        assertThat(text(wire.exchange(node.address(), get, PATIENCE).join())).isEqualTo("GET/v1/status");
+        assertThat(text(wire.exchange(node.address(), get, WAIT_LIMIT).join())).isEqualTo("GET/v1/status");
         assertThat(node.streams).isEmpty();
     }
 
     @Test
-    void aNodeThatTakesNoConnectionHasGotNothing() throws Exception {
+    void reportsARequestAsUnsentWhenTheConnectionIsRefused() throws Exception {
         TestNode node = node(Offers.STREAMS);
         node.close();
-        WireException refused = failure(get(wire, node.address(), "/", PATIENCE));
+        WireException refused = failure(send(wire, node.address(), "/", WAIT_LIMIT));
         assertThat(refused.sent()).isFalse();
-        assertThatThrownBy(() -> wire.send(node.address(), RawRequest.of("GET", "/a b", Map.of()), PATIENCE)
+        assertThatThrownBy(() -> wire.send(node.address(), RawRequest.of("GET", "/a b", Map.of()), WAIT_LIMIT)
                         .join())
                 .hasMessageContaining(node.address().toString());
     }

@@ -29,6 +29,8 @@ public final class TestNode implements AutoCloseable {
 
     final AtomicInteger connections = new AtomicInteger();
     final AtomicInteger plain = new AtomicInteger();
+    final AtomicInteger pings = new AtomicInteger();
+    final List<String> targets = new CopyOnWriteArrayList<>();
     final List<Stream> streams = new CopyOnWriteArrayList<>();
     final List<Frame> cancels = new CopyOnWriteArrayList<>();
     volatile Offers offers;
@@ -53,7 +55,10 @@ public final class TestNode implements AutoCloseable {
             int port)
             throws IOException {
         this.offers = offers;
-        this.answers = answers;
+        this.answers = request -> {
+            targets.add(request.target());
+            return answers.apply(request);
+        };
         this.server = sockets.createServerSocket(port, 200, InetAddress.getByName(address));
         start(this::accept);
     }
@@ -85,8 +90,10 @@ public final class TestNode implements AutoCloseable {
                 if (server.isClosed()) {
                     socket.close();
                 }
+                // Read first, so that a test may change the flag once it sees the connection counted.
+                boolean ignored = standsStill;
                 connections.incrementAndGet();
-                if (standsStill) {
+                if (ignored) {
                     continue;
                 }
                 start(() -> {
@@ -188,6 +195,7 @@ public final class TestNode implements AutoCloseable {
             }
             if (frame instanceof Frame.Ping ping) {
                 send(new Frame.Pong(ping.id()));
+                pings.incrementAndGet();
             } else if (frame instanceof Frame.Request request) {
                 Frame.Response answer = answers.apply(request);
                 if (answer != null) {

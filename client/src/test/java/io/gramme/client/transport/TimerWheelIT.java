@@ -1,5 +1,6 @@
 package io.gramme.client.transport;
 
+import static io.gramme.client.transport.Wires.WAIT_LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -40,8 +42,7 @@ class TimerWheelIT {
                         earliest.accumulateAndGet(System.nanoTime() - due, Math::min);
                         left.countDown();
                     });
-                    wheel.after(nanos + 1_000_000_000L, cancelledRan::incrementAndGet)
-                            .run();
+                    scheduleAndCancel(nanos + 1_000_000_000L, cancelledRan);
                 }
             }));
         }
@@ -49,9 +50,20 @@ class TimerWheelIT {
         for (Thread thread : threads) {
             thread.join();
         }
-        assertThat(left.await(20, TimeUnit.SECONDS)).as("%s left", left).isTrue();
+        assertThat(left.await(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS))
+                .as("%s left", left)
+                .isTrue();
         assertThat(earliest.get()).isNotNegative();
         assertThat(cancelledRan).hasValue(0);
+    }
+
+    /** Counts a run only if the timer was cancelled before it was due, which a descheduled thread may fail to do. */
+    private void scheduleAndCancel(long nanos, AtomicInteger runs) {
+        AtomicBoolean cancelledInTime = new AtomicBoolean();
+        long due = System.nanoTime() + nanos;
+        Runnable cancel = wheel.after(nanos, () -> runs.addAndGet(cancelledInTime.get() ? 1 : 0));
+        cancel.run();
+        cancelledInTime.set(System.nanoTime() - due < 0);
     }
 
     @Test
@@ -61,6 +73,6 @@ class TimerWheelIT {
             throw new OutOfMemoryError("as the test wants it");
         });
         wheel.after(Duration.ofMillis(5).toNanos(), ran::countDown);
-        assertThat(ran.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(ran.await(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 }

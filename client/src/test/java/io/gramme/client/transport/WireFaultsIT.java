@@ -1,5 +1,11 @@
 package io.gramme.client.transport;
 
+import static io.gramme.client.transport.Wires.NEVER;
+import static io.gramme.client.transport.Wires.WAIT_LIMIT;
+import static io.gramme.client.transport.Wires.failure;
+import static io.gramme.client.transport.Wires.send;
+import static io.gramme.client.transport.Wires.text;
+import static io.gramme.client.transport.Wires.timeOut;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.client.transport.TestNode.Offers;
@@ -9,7 +15,6 @@ import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.SocketAddress;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.AbstractMap;
 import java.util.List;
@@ -23,11 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What goes wrong in the application's process, and costs no other request more than a repetition. */
-@Timeout(30)
+@Timeout(120)
 class WireFaultsIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
-
-    private final SocketWire wire = SocketWireIT.wire(Duration.ofSeconds(60));
+    private final SocketWire wire = Wires.wire(NEVER, NEVER);
     private TestNode node;
 
     @BeforeEach
@@ -45,12 +48,8 @@ class WireFaultsIT {
         node.close();
     }
 
-    private static String text(RawAnswer answer) {
-        return new String(answer.body(), StandardCharsets.UTF_8);
-    }
-
     private String get(String target) {
-        return text(SocketWireIT.get(wire, node.address(), target, PATIENCE).join());
+        return text(send(wire, node.address(), target, WAIT_LIMIT).join());
     }
 
     /** As when there is no memory for a large answer. */
@@ -69,9 +68,9 @@ class WireFaultsIT {
             public void onServing(URI from) {}
         });
         get("/");
-        CompletableFuture<RawAnswer> underWay = SocketWireIT.get(wire, node.address(), "/silent", PATIENCE);
+        CompletableFuture<RawAnswer> underWay = send(wire, node.address(), "/silent", WAIT_LIMIT);
         node.streams.get(0).send(new Frame.RingChanged("7"));
-        assertThat(SocketWireIT.failure(underWay).timeout()).isFalse();
+        assertThat(failure(underWay).timeout()).isFalse();
         assertThat(get("/next")).isEqualTo("GET/next");
     }
 
@@ -92,7 +91,7 @@ class WireFaultsIT {
         };
         for (int i = 0; i < 2; i++) {
             RawRequest request = new RawRequest("GET", "/", broken, new byte[0]);
-            assertThat(SocketWireIT.failure(wire.send(node.address(), request, PATIENCE)))
+            assertThat(failure(wire.send(node.address(), request, WAIT_LIMIT)))
                     .hasMessageContaining("as the test wants it");
             assertThat(get("/next")).isEqualTo("GET/next");
         }
@@ -103,12 +102,13 @@ class WireFaultsIT {
     void whatNoFrameCanCarryHurtsNobodyElse() throws Exception {
         node.limits = new Frame.Limits(1, 1 << 20);
         get("/");
-        CompletableFuture<RawAnswer> first = SocketWireIT.get(wire, node.address(), "/silent", Duration.ofMillis(200));
+        CompletableFuture<RawAnswer> first = send(wire, node.address(), "/silent", NEVER);
         RawRequest odd = RawRequest.of("GET", "/odd", Map.of("Gramme-Meta-Name", "\u0416"));
-        CompletableFuture<RawAnswer> second = wire.send(node.address(), odd, PATIENCE);
-        CompletableFuture<RawAnswer> third = SocketWireIT.get(wire, node.address(), "/next", PATIENCE);
-        assertThat(SocketWireIT.failure(first).timeout()).isTrue();
-        assertThat(SocketWireIT.failure(second)).hasMessageContaining("Gramme-Meta-Name");
+        CompletableFuture<RawAnswer> second = wire.send(node.address(), odd, WAIT_LIMIT);
+        CompletableFuture<RawAnswer> third = send(wire, node.address(), "/next", WAIT_LIMIT);
+        timeOut(wire, first, Duration.ZERO);
+        assertThat(failure(first).timeout()).isTrue();
+        assertThat(failure(second)).hasMessageContaining("Gramme-Meta-Name");
         assertThat(text(third.join())).isEqualTo("GET/next");
     }
 

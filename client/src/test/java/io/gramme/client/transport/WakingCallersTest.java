@@ -2,15 +2,12 @@ package io.gramme.client.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-class WakingCallersIT {
+class WakingCallersTest {
     private final List<Runnable> timers = new ArrayList<>();
     private final List<String> written = new ArrayList<>();
     private final WakingCallers callers = new WakingCallers(task -> {
@@ -94,18 +91,6 @@ class WakingCallersIT {
             if (waking == 0) {
                 assertThat(written).as("step %s", step).hasSize(writes);
             }
-        }
-    }
-
-    @Test
-    void aRequestReachesItsNodeThoughCallersNeverRun() throws IOException {
-        Duration patience = Duration.ofSeconds(10);
-        RawRequest request = RawRequest.of("GET", "/a", Map.of());
-        try (TestNode node = new TestNode(TestNode.Offers.STREAMS, asked -> TestNode.answer(asked, 200, ""));
-                SocketWire wire = new SocketWire(8)) {
-            wire.send(node.address(), request, patience).join();
-            wire.onCallerWoken();
-            assertThat(wire.send(node.address(), request, patience)).succeedsWithin(patience);
         }
     }
 }
