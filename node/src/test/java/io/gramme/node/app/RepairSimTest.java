@@ -19,6 +19,7 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
@@ -64,8 +65,8 @@ class RepairSimTest {
     private static void plant(Process at, Key key, KeyRecord record) {
         at.node
                 .control()
-                .execute(
-                        () -> records(at).receive(Storage.WriteKind.RELIEF, Space.LIVE, key, record, durability -> {}));
+                .execute(() ->
+                        records(at).receive(Storage.WriteKind.RELIEF, Cause.REPAIR, key, record, durability -> {}));
     }
 
     private static RecordStore records(Process at) {

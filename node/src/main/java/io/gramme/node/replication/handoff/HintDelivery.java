@@ -19,6 +19,7 @@ import io.gramme.node.cluster.transport.ReplicaSetVersion;
 import io.gramme.node.cluster.transport.Transport;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
@@ -280,7 +281,7 @@ public final class HintDelivery {
             RecordStore.Received received = hints.records()
                     .receive(
                             Storage.WriteKind.RELIEF,
-                            Space.LIVE,
+                            Cause.HANDOFF,
                             transfer.key(),
                             RecordCodec.decode(transfer.record()),
                             durability -> {

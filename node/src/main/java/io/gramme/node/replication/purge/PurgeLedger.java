@@ -4,8 +4,7 @@ import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LedgerEntry;
 import io.gramme.node.store.causality.MalformedRecordException;
-import io.gramme.node.store.causality.RecordCodec;
-import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.Header;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.RecordStore.LedgerLookup;
@@ -35,8 +34,6 @@ import org.jspecify.annotations.Nullable;
  * owners whose ledgers are readable. Confined to the shard's event loop.
  */
 public final class PurgeLedger implements LedgerLookup {
-    private static final int MARKER_BYTES = 20;
-
     private final Storage storage;
     private final Partitions partitions;
     private final Clock clock;
@@ -127,20 +124,10 @@ public final class PurgeLedger implements LedgerLookup {
         }
         KeyRecord local = held.stored().record();
         KeyRecord merged = entry.merge(local, entry.asRecord());
-        if (merged != null && merged.sameVersions(local)) {
-            return true;
-        }
-        int bytes =
-                merged == null ? 0 : (int) Math.min(Integer.MAX_VALUE, RecordCodec.sizeBound(merged) + MARKER_BYTES);
-        if (!(storage.reserve(WriteKind.RELIEF, bytes) instanceof Reserved room)) {
-            return false;
-        }
         if (merged == null) {
-            storage.remove(room.reservation(), Space.LIVE, key, durability -> {});
-        } else {
-            records.store(room.reservation(), Space.LIVE, key, StoredRecord.unmarked(merged), durability -> {});
+            return records.remove(Cause.PURGE, Space.LIVE, key, durability -> {});
         }
-        return true;
+        return merged.sameVersions(local) || records.replace(Cause.PURGE, key, merged);
     }
 
     /** An entry whose retention has ended. */

@@ -15,6 +15,7 @@ import io.gramme.node.store.causality.LedgerEntry.Kind;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.Marker;
 import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.Header;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
@@ -159,22 +160,21 @@ final class PurgeReplica {
     }
 
     private boolean list(PurgeItem item, LedgerEntry entry, @Nullable StoredRecord left, OnDurable onDurable) {
-        Storage storage = records.storage();
         Entry listed = ledger.entryOf(item.key(), entry, item.versionHash());
         Entry kept = left == null ? null : records.entryOf(left);
         Reservation one = room(listed.payload().length);
         Reservation other = one == null ? null : room(kept == null ? 0 : kept.payload().length);
         if (one == null || other == null) {
             if (one != null) {
-                storage.release(one);
+                records.storage().release(one);
             }
             return false;
         }
         ledger.store(one, item.key(), listed, durability -> {});
         if (kept == null) {
-            storage.remove(other, Space.LIVE, item.key(), onDurable);
+            records.remove(other, Cause.PURGE, Space.LIVE, item.key(), onDurable);
         } else {
-            storage.write(other, Space.LIVE, item.key(), kept, onDurable);
+            records.store(other, Cause.PURGE, item.key(), kept, onDurable);
         }
         return true;
     }

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.rebalance;
 
+import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
@@ -131,30 +132,31 @@ final class LocalSweep {
 
     /** Processes one record. An unreadable one is dropped, because the other owners have it. */
     private boolean move(Found found, boolean last) {
-        if (found.entry != null && kind == Kind.RETIRE) {
-            if (!(storage().reserve(WriteKind.RELIEF, found.entry.payload().length) instanceof Reserved room)) {
-                return false;
-            }
-            storage().write(room.reservation(), Space.RETIRED, found.key, found.entry, durability -> {});
-        } else if (found.entry != null && !isMerged(found.key, found.entry)) {
+        Entry entry = found.entry;
+        if (entry != null && !(kind == Kind.RETIRE ? retire(found.key, entry) : reinstate(found.key, entry))) {
             return false;
         }
-        if (!(storage().reserve(WriteKind.RELIEF, 0) instanceof Reserved gone)) {
-            return false;
-        }
-        storage().remove(gone.reservation(), kind.from, found.key, durability -> {
+        return records.remove(Cause.TRANSFER, kind.from, found.key, durability -> {
             if (last) {
                 next();
             }
         });
+    }
+
+    private boolean retire(Key key, Entry entry) {
+        if (!(storage().reserve(WriteKind.RELIEF, entry.payload().length) instanceof Reserved room)) {
+            return false;
+        }
+        storage().write(room.reservation(), Space.RETIRED, key, entry, durability -> {});
         return true;
     }
 
-    private boolean isMerged(Key key, Entry entry) {
+    private boolean reinstate(Key key, Entry entry) {
         if (!(RecordStore.decode(entry) instanceof RecordStore.Held held)) {
             return true;
         }
-        RecordStore.Received received = records.reinstate(key, held.stored().record());
+        RecordStore.Received received =
+                records.reinstate(Cause.TRANSFER, key, held.stored().record());
         return !(received instanceof RecordStore.NoRoom) && !(received instanceof RecordStore.NotReadable);
     }
 

@@ -4,8 +4,8 @@ import io.gramme.node.cluster.transport.TransferMessage.Item;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage.Durability;
 import io.gramme.node.store.storage.Storage.WriteKind;
 import io.gramme.ring.Key;
@@ -81,7 +81,7 @@ final class TransferBatch {
 
     private void merge(Key key, KeyRecord record) {
         outstanding++;
-        RecordStore.Received received = records.receive(WriteKind.ORDINARY, Space.LIVE, key, record, this::safe);
+        RecordStore.Received received = records.receive(WriteKind.ORDINARY, Cause.TRANSFER, key, record, this::safe);
         if (received instanceof RecordStore.Merged) {
             news++;
         } else if (received instanceof RecordStore.AlreadyHeld held) {

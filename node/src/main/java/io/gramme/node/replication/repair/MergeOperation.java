@@ -4,12 +4,12 @@ import io.gramme.node.cluster.transport.AntiEntropyMessage.Keyed;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.RecordStore.AlreadyHeld;
 import io.gramme.node.store.storage.RecordStore.Dead;
 import io.gramme.node.store.storage.RecordStore.Merged;
 import io.gramme.node.store.storage.RecordStore.Received;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import java.util.List;
 
@@ -49,7 +49,7 @@ final class MergeOperation {
         }
         waiting++;
         Received received =
-                records.receive(Storage.WriteKind.RELIEF, Space.LIVE, each.key(), record, durability -> onSafe());
+                records.receive(Storage.WriteKind.RELIEF, Cause.REPAIR, each.key(), record, durability -> onSafe());
         if (received instanceof Merged) {
             changed++;
         } else if (received instanceof AlreadyHeld held) {

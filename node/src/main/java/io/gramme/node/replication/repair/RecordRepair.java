@@ -9,10 +9,9 @@ import io.gramme.node.cluster.transport.ReplicaSetVersion;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
-import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
-import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.HeaderFound;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
@@ -120,18 +119,13 @@ final class RecordRepair {
         if (!whole && !allAnswered) {
             return Result.WAITING;
         }
-        if (!(records.reserve(Storage.WriteKind.RELIEF, found) instanceof Storage.Reserved room)) {
+        if (!records.replace(Cause.REPAIR, key, found)) {
             return Result.WAITING;
         }
-        records.store(room.reservation(), Space.LIVE, key, StoredRecord.unmarked(found), durability -> {});
         return whole ? Result.WHOLE : Result.REDUCED;
     }
 
     private Result remove() {
-        if (!(records.storage().reserve(Storage.WriteKind.RELIEF, 0) instanceof Storage.Reserved room)) {
-            return Result.WAITING;
-        }
-        records.storage().remove(room.reservation(), Space.LIVE, key, durability -> {});
-        return Result.REDUCED;
+        return records.remove(Cause.REPAIR, Space.LIVE, key, durability -> {}) ? Result.REDUCED : Result.WAITING;
     }
 }

@@ -3,6 +3,7 @@ package io.gramme.node.replication.restore;
 import io.gramme.node.replication.coordinator.shard.HintStore;
 import io.gramme.node.replication.handoff.Hints;
 import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
@@ -27,11 +28,7 @@ record KeySpaceRecords(RecordStore records, Space space) implements PurgedRecord
 
     @Override
     public boolean remove(int partition, Key key) {
-        if (!(storage().reserve(Storage.WriteKind.RELIEF, 0) instanceof Storage.Reserved room)) {
-            return false;
-        }
-        storage().remove(room.reservation(), space, key, durability -> {});
-        return true;
+        return records.remove(Cause.RESTORE, space, key, durability -> {});
     }
 
     /** The hints, which are removed through {@link Hints} to keep its counts correct. */

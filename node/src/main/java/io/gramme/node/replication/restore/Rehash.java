@@ -2,6 +2,7 @@ package io.gramme.node.replication.restore;
 
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
+import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.RecordStore.Held;
 import io.gramme.node.store.storage.Space;
@@ -76,7 +77,7 @@ final class Rehash implements RestoredCheck.Check {
 
     private void storeAgain(Key key) {
         if (records.lookup(Space.LIVE, key) instanceof Held held) {
-            records.reinstate(key, held.stored().record());
+            records.reinstate(Cause.RESTORE, key, held.stored().record());
         }
     }
 }

@@ -28,15 +28,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One shard's records, on top of the byte store. It decodes records, merges those that arrive from other nodes, and
- * applies the purge ledger so that purged keys are not resurrected. Coordination, replication, hints, repair, transfer
- * and purge all store through it.
+ * applies the purge ledger so that purged keys are not resurrected.
  *
- * <p>Invariants: an incoming record is merged with the local one and never overwrites it. An unreadable record is never
- * treated as missing.
+ * <p>This class is the only writer of {@link Space#LIVE}, which {@code LiveWriterTest} enforces. Every write and removal
+ * there has a {@link Cause} and is reported to the {@link ChangeListener}. Hints, retired data and the purge ledger are
+ * written directly to the byte store.
+ *
+ * <p>Invariants: {@link #receive} merges an incoming record with the local one and never overwrites it. An unreadable
+ * record is never treated as missing.
  *
  * <p>Confined to the shard's event loop.
  */
 public final class RecordStore {
+    private static final int MARKER_BYTES = 20;
+
     private final Storage storage;
     private final ActorIdentity identity;
     private final SipHash treeKey;
@@ -44,6 +49,20 @@ public final class RecordStore {
     private Runnable onMarkerEnded = () -> {};
     private Predicate<Key> takesLive = key -> true;
     private IntConsumer onDiscarded = versions -> {};
+    private @Nullable ChangeListener onChange;
+
+    /** Receives the changes to live data, on the shard's event loop. */
+    @FunctionalInterface
+    public interface ChangeListener {
+        /**
+         * Called once for each write or removal, after its fsync and after the writer's own callback. A merge that
+         * changes nothing is not reported, and neither is a change that is still in flight when the node stops.
+         *
+         * @param header the header of the stored record, or {@code null} for a removal
+         * @param durability {@link Durability#BUFFERED} with {@code sync: interval}, where nothing waits for the fsync
+         */
+        void onChanged(Key key, @Nullable Header header, Cause cause, Durability durability);
+    }
 
     /** Looks up a key in the purge ledger, returning {@code null} if it has no entry. */
     @FunctionalInterface
@@ -84,6 +103,11 @@ public final class RecordStore {
         onDiscarded = listener;
     }
 
+    /** Sets the listener for changes to live data. Call it once, before use. */
+    public void onChange(ChangeListener listener) {
+        onChange = listener;
+    }
+
     /** The result of looking up a key. */
     public sealed interface Lookup {}
 
@@ -122,7 +146,7 @@ public final class RecordStore {
     /** The local record is unreadable, or this node does not hold the partition. Nothing was changed. */
     public record NotReadable(String reason) implements Received {}
 
-    /** The underlying byte store, for scans and headers. */
+    /** The underlying byte store, for scans, headers, reservations and the other key spaces. */
     public Storage storage() {
         return storage;
     }
@@ -175,9 +199,39 @@ public final class RecordStore {
         return record.versionHash(treeKey);
     }
 
-    /** Stores a record with its header; consumes the reservation. */
-    public void store(Reservation room, Space space, Key key, StoredRecord stored, OnDurable onDurable) {
-        storage.write(room, space, key, entryOf(stored), onDurable);
+    /** Overwrites a live record with an entry from {@link #entryOf}, and consumes the reservation. */
+    public void store(Reservation room, Cause cause, Key key, Entry entry, OnDurable onDurable) {
+        storage.write(room, Space.LIVE, key, entry, reporting(key, entry.header(), cause, onDurable));
+    }
+
+    /** Overwrites a live record and clears its actor marker. Returns {@code false} if the store has no room. */
+    public boolean replace(Cause cause, Key key, KeyRecord record) {
+        return write(WriteKind.RELIEF, cause, key, StoredRecord.unmarked(record), durability -> {}) instanceof Merged;
+    }
+
+    /** Removes a key from a space, and consumes the reservation. */
+    public void remove(Reservation room, Cause cause, Space space, Key key, OnDurable onDurable) {
+        storage.remove(room, space, key, space == Space.LIVE ? reporting(key, null, cause, onDurable) : onDurable);
+    }
+
+    /** Removes a key from a space. Returns {@code false}, and never calls back, if the store has no room. */
+    public boolean remove(Cause cause, Space space, Key key, OnDurable onDurable) {
+        if (!(storage.reserve(WriteKind.RELIEF, 0) instanceof Reserved room)) {
+            return false;
+        }
+        remove(room.reservation(), cause, space, key, onDurable);
+        return true;
+    }
+
+    private OnDurable reporting(Key key, @Nullable Header header, Cause cause, OnDurable onDurable) {
+        ChangeListener listener = onChange;
+        if (listener == null) {
+            return onDurable;
+        }
+        return durability -> {
+            onDurable.onDurable(durability);
+            listener.onChanged(key, header, cause, durability);
+        };
     }
 
     /** Encodes a stored record and its header for the byte store. */
@@ -194,56 +248,51 @@ public final class RecordStore {
         return new Entry(header, RecordCodec.encodeStored(stored));
     }
 
-    /** Reserves space for this record and its marker. */
-    public ReserveOutcome reserve(WriteKind kind, KeyRecord record) {
-        return storage.reserve(kind, (int) Math.min(Integer.MAX_VALUE, RecordCodec.sizeBound(record) + 20));
-    }
-
     /**
-     * Merges an incoming record with the local record and the key's purge ledger entry. Clears the actor marker if the
+     * Merges an incoming record with the live record and the key's purge ledger entry. Clears the actor marker if the
      * incoming record shows that this node has lost writes.
      *
      * @param onDurable called on this loop once the result is durable, only for {@link Merged} and for
      *     {@link AlreadyHeld} without a durability
      */
-    public Received receive(WriteKind kind, Space space, Key key, KeyRecord incoming, OnDurable onDurable) {
-        if (space == Space.LIVE && !takesLive.test(key)) {
+    public Received receive(WriteKind kind, Cause cause, Key key, KeyRecord incoming, OnDurable onDurable) {
+        if (!takesLive.test(key)) {
             return new NotReadable("this node does not hold the partition now");
         }
-        return merge(kind, space, key, incoming, onDurable);
+        return merge(kind, cause, key, incoming, onDurable);
     }
 
     /** Like {@link #receive}, for a record that this node had set aside and now returns to the live space. */
-    public Received reinstate(Key key, KeyRecord own) {
-        return merge(WriteKind.RELIEF, Space.LIVE, key, own, durability -> {});
+    public Received reinstate(Cause cause, Key key, KeyRecord own) {
+        return merge(WriteKind.RELIEF, cause, key, own, durability -> {});
     }
 
     @SuppressWarnings("ReferenceEquality") // receive returns the same instance if nothing changed
-    private Received merge(WriteKind kind, Space space, Key key, KeyRecord incoming, OnDurable onDurable) {
-        Lookup lookup = lookup(space, key);
+    private Received merge(WriteKind kind, Cause cause, Key key, KeyRecord incoming, OnDurable onDurable) {
+        Lookup lookup = lookup(Space.LIVE, key);
         if (lookup instanceof Broken broken) {
             return new NotReadable(broken.reason());
         }
         LedgerEntry purged = ledger.entry(key);
         StoredRecord local = lookup instanceof Held held ? held.stored() : null;
         if (purged != null) {
-            return receivePurged(kind, space, key, new Arrival(local, incoming, purged), onDurable);
+            return receivePurged(kind, cause, key, new Arrival(local, incoming, purged), onDurable);
         }
         if (local == null) {
-            return write(kind, space, key, new StoredRecord(null, incoming), onDurable);
+            return write(kind, cause, key, new StoredRecord(null, incoming), onDurable);
         }
         StoredRecord.Received received = local.receiveCounting(incoming, identity);
         StoredRecord merged = received.stored();
-        if (space == Space.LIVE && received.discarded() > 0) {
+        if (received.discarded() > 0) {
             onDiscarded.accept(received.discarded());
         }
         if (local.marker() != null && merged.marker() == null) {
             onMarkerEnded.run();
         }
         if (merged == local && isHashed((Held) lookup)) {
-            return new AlreadyHeld(local.record(), storage.settled(space, key, onDurable));
+            return new AlreadyHeld(local.record(), storage.settled(Space.LIVE, key, onDurable));
         }
-        return write(kind, space, key, merged, onDurable);
+        return write(kind, cause, key, merged, onDurable);
     }
 
     /**
@@ -257,16 +306,16 @@ public final class RecordStore {
 
     private record Arrival(@Nullable StoredRecord local, KeyRecord incoming, LedgerEntry purged) {}
 
-    private Received receivePurged(WriteKind kind, Space space, Key key, Arrival arrival, OnDurable onDurable) {
+    private Received receivePurged(WriteKind kind, Cause cause, Key key, Arrival arrival, OnDurable onDurable) {
         StoredRecord local = arrival.local;
         KeyRecord merged = arrival.purged.merge(local == null ? null : local.record(), arrival.incoming);
         if (merged == null) {
             return Dead.DEAD;
         }
         if (local != null && merged.sameVersions(local.record())) {
-            return new AlreadyHeld(local.record(), storage.settled(space, key, onDurable));
+            return new AlreadyHeld(local.record(), storage.settled(Space.LIVE, key, onDurable));
         }
-        return write(kind, space, key, new StoredRecord(markerAfter(arrival), merged), onDurable);
+        return write(kind, cause, key, new StoredRecord(markerAfter(arrival), merged), onDurable);
     }
 
     private @Nullable Marker markerAfter(Arrival arrival) {
@@ -277,12 +326,13 @@ public final class RecordStore {
         return local.marker();
     }
 
-    private Received write(WriteKind kind, Space space, Key key, StoredRecord stored, OnDurable onDurable) {
-        ReserveOutcome room = reserve(kind, stored.record());
+    private Received write(WriteKind kind, Cause cause, Key key, StoredRecord stored, OnDurable onDurable) {
+        long bytes = RecordCodec.sizeBound(stored.record()) + MARKER_BYTES;
+        ReserveOutcome room = storage.reserve(kind, (int) Math.min(Integer.MAX_VALUE, bytes));
         if (room instanceof Refused refused) {
             return new NoRoom(refused.reason());
         }
-        store(((Reserved) room).reservation(), space, key, stored, onDurable);
+        store(((Reserved) room).reservation(), cause, key, entryOf(stored), onDurable);
         return new Merged(stored.record());
     }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * unsynced record waits for its durability callback.
  *
  * <p>Every call for a key is made on the event loop of the shard that owns the key's index group (partition mod 16),
- * and callbacks run on that loop.
+ * and callbacks run on that loop. Only {@link RecordStore} writes to {@link Space#LIVE} or removes from it.
  */
 public interface Storage {
     /** The newest applied record of a key in a space. */

@@ -23,6 +23,7 @@ import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.SipHash;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
@@ -95,8 +96,10 @@ class PurgeReplicaTest {
     }
 
     private void store(StoredRecord stored) {
-        Storage.Reserved room = (Storage.Reserved) records.reserve(Storage.WriteKind.ORDINARY, stored.record());
-        records.store(room.reservation(), Space.LIVE, KEY, stored, durability -> {});
+        Storage.Entry entry = records.entryOf(stored);
+        Storage.Reserved room =
+                (Storage.Reserved) records.storage().reserve(Storage.WriteKind.ORDINARY, entry.payload().length);
+        records.store(room.reservation(), Cause.CLIENT, KEY, entry, durability -> {});
     }
 
     private void settle() {
@@ -166,7 +169,7 @@ class PurgeReplicaTest {
                 List.of(new Sibling(other, 5, value(), null, List.of())),
                 SiblingsMode.KEEP,
                 List.of());
-        records.receive(Storage.WriteKind.ORDINARY, Space.LIVE, KEY, news, durability -> {});
+        records.receive(Storage.WriteKind.ORDINARY, Cause.REPAIR, KEY, news, durability -> {});
         settle();
         assertThat(apply(item(tombstone(), false))).containsExactly(Holding.OTHER);
         assertThat(Objects.requireNonNull(held()).record().siblings()).hasSize(2);
@@ -208,7 +211,7 @@ class PurgeReplicaTest {
         assertThat(shorter.record().context().vector().size()).isEqualTo(1);
         assertThat(shorter.record().siblings()).isEqualTo(full.siblings());
         assertThat(shorter.marker()).as("its next dot would be its first again").isNull();
-        records.receive(Storage.WriteKind.ORDINARY, Space.LIVE, KEY, full, durability -> {});
+        records.receive(Storage.WriteKind.ORDINARY, Cause.REPAIR, KEY, full, durability -> {});
         settle();
         assertThat(Objects.requireNonNull(held()).record())
                 .as("a late copy does not bring them back")
@@ -234,7 +237,7 @@ class PurgeReplicaTest {
         settle();
         assertThat(held()).isNull();
         KeyRecord late = RecordCodec.decode(RecordCodec.encode(tombstone()));
-        records.receive(Storage.WriteKind.ORDINARY, Space.LIVE, KEY, late, durability -> {});
+        records.receive(Storage.WriteKind.ORDINARY, Cause.REPAIR, KEY, late, durability -> {});
         assertThat(held()).isNull();
     }
 

@@ -17,6 +17,7 @@ import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.SipHash;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.Header;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
@@ -119,8 +120,10 @@ class LocalSweepTest {
                     List.of(new Sibling(dot, hlc, content, null, List.of())),
                     SiblingsMode.KEEP,
                     List.of()));
-            Storage.Reserved room = (Storage.Reserved) records.reserve(Storage.WriteKind.ORDINARY, stored.record());
-            records.store(room.reservation(), Space.LIVE, Key.of("cart", "k" + i), stored, durability -> {});
+            Storage.Entry entry = records.entryOf(stored);
+            Storage.Reserved room =
+                    (Storage.Reserved) records.storage().reserve(Storage.WriteKind.ORDINARY, entry.payload().length);
+            records.store(room.reservation(), Cause.CLIENT, Key.of("cart", "k" + i), entry, durability -> {});
         }
         loop.runFor(Duration.ofSeconds(1));
     }

@@ -14,9 +14,9 @@ import io.gramme.node.replication.coordinator.TestCluster.TestNode;
 import io.gramme.node.store.causality.ActorIdentity;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.RecordStore.LedgerLookup;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.memory.MemoryStorage;
 import io.gramme.node.store.tree.TreeKey;
@@ -105,7 +105,12 @@ final class ExchangeCost {
     /** Changes a key on one node only. */
     void change(int node, int number, KeyRecord record) {
         records.get(node)
-                .receive(Storage.WriteKind.RELIEF, Space.LIVE, CompactStore.Keys.key(number), record, durability -> {});
+                .receive(
+                        Storage.WriteKind.RELIEF,
+                        Cause.REPAIR,
+                        CompactStore.Keys.key(number),
+                        record,
+                        durability -> {});
     }
 
     /** What one exchange cost. */

@@ -7,6 +7,7 @@ import io.gramme.node.replication.coordinator.TestCluster.TestNode;
 import io.gramme.node.replication.repair.RecordRepair.Result;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.SiblingsMode;
+import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.Header;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
@@ -27,7 +28,7 @@ class RecordRepairTest {
                 .records
                 .receive(
                         Storage.WriteKind.RELIEF,
-                        Space.LIVE,
+                        Cause.REPAIR,
                         KEY,
                         RepairWorld.record(1, 1, "theirs"),
                         durability -> {});
@@ -49,7 +50,7 @@ class RecordRepairTest {
         TestCluster cluster = new TestCluster(3);
         KeyRecord purged =
                 new KeyRecord(RepairWorld.record(1, 1, "gone").context(), List.of(), SiblingsMode.KEEP, List.of());
-        cluster.node(1).records.receive(Storage.WriteKind.RELIEF, Space.LIVE, KEY, purged, durability -> {});
+        cluster.node(1).records.receive(Storage.WriteKind.RELIEF, Cause.REPAIR, KEY, purged, durability -> {});
         damage(cluster.node(0));
         assertThat(rescue(cluster)).isEqualTo(Result.REDUCED);
         assertThat(lookup(cluster)).isInstanceOf(RecordStore.Missing.class);

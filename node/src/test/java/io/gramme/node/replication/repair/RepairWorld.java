@@ -15,6 +15,7 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
@@ -90,7 +91,7 @@ final class RepairWorld {
 
     /** Puts a record on one node only, behind everybody's back. */
     void plant(int node, Key key, KeyRecord record) {
-        cluster.node(node).records.receive(Storage.WriteKind.RELIEF, Space.LIVE, key, record, durability -> {});
+        cluster.node(node).records.receive(Storage.WriteKind.RELIEF, Cause.REPAIR, key, record, durability -> {});
     }
 
     void plantEverywhere(Key key, KeyRecord record) {

@@ -11,6 +11,7 @@ import io.gramme.node.replication.purge.PurgePeers;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.SiblingsMode;
+import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
@@ -41,7 +42,7 @@ class PurgedRecordCheckTest {
     @Test
     void aCheckThatWaitsForTheBudgetWhenTheNodeStopsGoesNoFurther() {
         KeyRecord record = new KeyRecord(CausalContext.EMPTY, List.of(), SiblingsMode.KEEP, List.of());
-        node.records.receive(Storage.WriteKind.RELIEF, Space.LIVE, KEY, record, durability -> {});
+        node.records.receive(Storage.WriteKind.RELIEF, Cause.REPAIR, KEY, record, durability -> {});
         PurgedRecordCheck.start(ports(), new Held(node.records), partition, ended::add);
         assertThat(granted).hasSize(1);
         stopped = true;

@@ -18,6 +18,7 @@ import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.SipHash;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.RecordStore.Held;
 import io.gramme.node.store.storage.Space;
@@ -60,8 +61,10 @@ class RehashTest {
                 List.of(new Sibling(dot, hlc, content, null, List.of())),
                 SiblingsMode.KEEP,
                 List.of()));
-        Storage.Reserved room = (Storage.Reserved) records.reserve(Storage.WriteKind.ORDINARY, stored.record());
-        records.store(room.reservation(), Space.LIVE, key, stored, durability -> {});
+        Storage.Entry entry = records.entryOf(stored);
+        Storage.Reserved room =
+                (Storage.Reserved) records.storage().reserve(Storage.WriteKind.ORDINARY, entry.payload().length);
+        records.store(room.reservation(), Cause.CLIENT, key, entry, durability -> {});
     }
 
     private List<Key> keys() {

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.sim.SimExecutor;
 import io.gramme.node.base.runtime.sim.SimLoop;
+import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.memory.MemoryStorage;
 import io.gramme.ring.Key;
@@ -28,8 +28,8 @@ class LwwDiscardsTest {
             RecordStore.LedgerLookup.NONE);
     private int discarded;
 
-    private void receive(Space space, KeyRecord record) {
-        records.receive(Storage.WriteKind.RELIEF, space, KEY, record, durability -> {});
+    private void receive(KeyRecord record) {
+        records.receive(Storage.WriteKind.RELIEF, Cause.REPAIR, KEY, record, durability -> {});
     }
 
     private static KeyRecord written(int node, long atMillis) {
@@ -43,15 +43,12 @@ class LwwDiscardsTest {
         records.onDiscarded(versions -> discarded += versions);
         KeyRecord late = written(1, 2_000);
         KeyRecord early = written(2, 1_000);
-        receive(Space.LIVE, late);
+        receive(late);
         assertThat(discarded).isZero();
-        receive(Space.LIVE, early);
+        receive(early);
         assertThat(discarded).isEqualTo(1);
-        receive(Space.LIVE, early);
-        receive(Space.LIVE, late);
+        receive(early);
+        receive(late);
         assertThat(discarded).as("it is covered now").isEqualTo(1);
-        receive(Space.HINT, late);
-        receive(Space.HINT, early);
-        assertThat(discarded).as("a hint is no replica").isEqualTo(1);
     }
 }

@@ -2,30 +2,124 @@ package io.gramme.node.store.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.base.runtime.sim.SimExecutor;
+import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.replication.coordinator.TestCluster;
 import io.gramme.node.replication.coordinator.TestCluster.TestNode;
+import io.gramme.node.store.causality.ActorIdentity;
 import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.SipHash;
+import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.storage.Storage.WriteKind;
+import io.gramme.node.store.storage.memory.MemoryStorage;
 import io.gramme.ring.Key;
+import io.gramme.ring.Partitions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class RecordStoreTest {
     private static final Key KEY = Key.of("cart", "alice");
 
-    /** The answer to a question from the time when this node owned the partition. */
-    @Test
-    void whatArrivesForAPartitionThatThisNodeLostIsNotMerged() {
-        TestCluster cluster = new TestCluster(5);
+    private final SimLoop loop = new SimLoop();
+    private final MemoryStorage.Loops loops =
+            new MemoryStorage.Loops(new SimExecutor(loop, "shard"), new SimExecutor(loop, "log"), (message, cause) -> {
+                throw new AssertionError(message, cause);
+            });
+    private final RecordStore records = new RecordStore(
+            new MemoryStorage(new Partitions(16), loops, MemoryStorage.Limits.GENEROUS),
+            new ActorIdentity(3, 0, 0),
+            SipHash.withKey(1, 2),
+            RecordStore.LedgerLookup.NONE);
+    private final List<String> events = new ArrayList<>();
+    private final KeyRecord record = written();
+
+    @BeforeEach
+    void listen() {
+        records.onChange((key, header, cause, durability) -> events.add(
+                key + " " + (header == null ? "removed" : header.versionHash()) + " " + cause + " " + durability));
+    }
+
+    private static KeyRecord written() {
+        TestCluster cluster = new TestCluster(3);
         cluster.owner(KEY, 0).put(KEY, "v", null);
         cluster.runFor(50);
-        KeyRecord record = Objects.requireNonNull(cluster.owner(KEY, 0).held(KEY));
-        TestNode former = cluster.fallback(KEY, 0);
+        return Objects.requireNonNull(cluster.owner(KEY, 0).held(KEY));
+    }
+
+    /** A response can arrive after this node has stopped owning the partition. */
+    @Test
+    void rejectsARecordOfAPartitionThatThisNodeNoLongerOwns() {
+        TestNode former = new TestCluster(5).fallback(KEY, 0);
         former.records.takesLive(key -> false);
-        assertThat(former.records.receive(WriteKind.RELIEF, Space.LIVE, KEY, record, durability -> {}))
+        assertThat(former.records.receive(WriteKind.RELIEF, Cause.REPAIR, KEY, record, durability -> {}))
                 .isInstanceOf(RecordStore.NotReadable.class);
         assertThat(former.held(KEY)).isNull();
-        assertThat(former.records.reinstate(KEY, record)).isInstanceOf(RecordStore.Merged.class);
+        assertThat(former.records.reinstate(Cause.TRANSFER, KEY, record)).isInstanceOf(RecordStore.Merged.class);
         assertThat(former.held(KEY)).isEqualTo(record);
+    }
+
+    @Test
+    void reportsAWriteOnlyAfterItsFsyncAndTheWritersCallback() {
+        records.receive(WriteKind.ORDINARY, Cause.HANDOFF, KEY, record, durability -> events.add("acknowledged"));
+        assertThat(records.lookup(Space.LIVE, KEY)).isInstanceOf(RecordStore.Held.class);
+        assertThat(events).isEmpty();
+        sync();
+        assertThat(events).containsExactly("acknowledged", stored(Cause.HANDOFF));
+    }
+
+    @Test
+    void reportsEveryKindOfChangeWithItsCauseInOrder() {
+        Storage.Entry entry = records.entryOf(StoredRecord.unmarked(record));
+        records.store(room(entry.payload().length), Cause.CLIENT, KEY, entry, durability -> {});
+        records.remove(room(0), Cause.PURGE, Space.LIVE, KEY, durability -> {});
+        records.reinstate(Cause.RESTORE, KEY, record);
+        records.replace(Cause.REPAIR, KEY, record);
+        records.remove(Cause.TRANSFER, Space.LIVE, KEY, durability -> {});
+        assertThat(events).isEmpty();
+        sync();
+        assertThat(events)
+                .containsExactly(
+                        stored(Cause.CLIENT),
+                        removed(Cause.PURGE),
+                        stored(Cause.RESTORE),
+                        stored(Cause.REPAIR),
+                        removed(Cause.TRANSFER));
+    }
+
+    @Test
+    void doesNotReportAMergeThatChangesNothing() {
+        records.receive(WriteKind.ORDINARY, Cause.CLIENT, KEY, record, durability -> {});
+        records.receive(WriteKind.RELIEF, Cause.HANDOFF, KEY, record, durability -> {});
+        sync();
+        records.receive(WriteKind.RELIEF, Cause.REPAIR, KEY, record, durability -> {});
+        sync();
+        assertThat(events).containsExactly(stored(Cause.CLIENT));
+    }
+
+    @Test
+    void doesNotReportARemovalFromAnotherSpace() {
+        records.remove(Cause.TRANSFER, Space.RETIRED, KEY, durability -> events.add("acknowledged"));
+        sync();
+        assertThat(events).containsExactly("acknowledged");
+    }
+
+    private Storage.Reservation room(int bytes) {
+        return ((Storage.Reserved) records.storage().reserve(WriteKind.ORDINARY, bytes)).reservation();
+    }
+
+    private void sync() {
+        loop.runFor(Duration.ofSeconds(1));
+    }
+
+    private String stored(Cause cause) {
+        return KEY + " " + records.versionHash(record) + " " + cause + " DURABLE";
+    }
+
+    private static String removed(Cause cause) {
+        return KEY + " removed " + cause + " DURABLE";
     }
 }

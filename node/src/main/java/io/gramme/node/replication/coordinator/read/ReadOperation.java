@@ -27,6 +27,7 @@ import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import java.util.List;
@@ -293,7 +294,11 @@ public final class ReadOperation implements RequestTimer.Timed {
             return;
         }
         LocalCopy.Received received = shard.ownedCopy(store, route.partition(), key)
-                .receive(Storage.WriteKind.RELIEF, repair.merged(), durability -> repaired(repair.node(), true));
+                .receive(
+                        Storage.WriteKind.RELIEF,
+                        Cause.REPAIR,
+                        repair.merged(),
+                        durability -> repaired(repair.node(), true));
         if (received.refusal() != null || received.reached() != null) {
             repaired(repair.node(), received.refusal() == null);
         }

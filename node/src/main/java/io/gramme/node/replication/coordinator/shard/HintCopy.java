@@ -4,6 +4,7 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.OnDurable;
 import io.gramme.node.store.storage.Storage.Reservation;
@@ -70,7 +71,7 @@ final class HintCopy implements LocalCopy {
     }
 
     @Override
-    public Received receive(Storage.WriteKind kind, KeyRecord record, OnDurable onDurable) {
+    public Received receive(Storage.WriteKind kind, Cause cause, KeyRecord record, OnDurable onDurable) {
         HintStore.Outcome outcome = hints.keep(key, record, obligation, onDurable);
         if (outcome instanceof HintStore.Kept kept) {
             return Received.reached(kept.reached());

@@ -2,6 +2,7 @@ package io.gramme.node.replication.coordinator.shard;
 
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Durability;
 import io.gramme.node.store.storage.Storage.OnDurable;
@@ -41,7 +42,7 @@ public interface LocalCopy {
      *
      * @param onDurable called once if the {@link Received} has neither a refusal nor a durability; otherwise never
      */
-    Received receive(Storage.WriteKind kind, KeyRecord record, OnDurable onDurable);
+    Received receive(Storage.WriteKind kind, Cause cause, KeyRecord record, OnDurable onDurable);
 
     /** The reason that a copy rejected a record. Nothing was changed. */
     enum Refusal {

@@ -6,6 +6,7 @@ import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
@@ -87,7 +88,7 @@ final class OwnedCopy implements LocalCopy {
     @Override
     public byte[] store(Reservation room, StoredRecord coordinated, OnDurable onDurable) {
         Storage.Entry entry = store.records().entryOf(coordinated);
-        store.records().storage().write(room, Space.LIVE, key, entry, onDurable);
+        store.records().store(room, Cause.CLIENT, key, entry, onDurable);
         return wireOf(entry);
     }
 
@@ -102,8 +103,8 @@ final class OwnedCopy implements LocalCopy {
     }
 
     @Override
-    public Received receive(Storage.WriteKind kind, KeyRecord record, OnDurable onDurable) {
-        RecordStore.Received received = store.records().receive(kind, Space.LIVE, key, record, onDurable);
+    public Received receive(Storage.WriteKind kind, Cause cause, KeyRecord record, OnDurable onDurable) {
+        RecordStore.Received received = store.records().receive(kind, cause, key, record, onDurable);
         if (received instanceof RecordStore.AlreadyHeld held) {
             return Received.reached(held.durability());
         } else if (received instanceof RecordStore.Dead) {

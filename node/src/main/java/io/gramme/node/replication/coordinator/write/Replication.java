@@ -29,6 +29,7 @@ import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.causality.WriteOutcome;
+import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Durability;
 import java.util.List;
@@ -116,8 +117,8 @@ final class Replication implements RequestTimer.Timed {
             return;
         }
         Phases.PendingReplicaRequest asked = askedOwn();
-        LocalCopy.Received received =
-                round.copy.receive(Storage.WriteKind.ORDINARY, version.record, onStored(round.copy, asked));
+        LocalCopy.Received received = round.copy.receive(
+                Storage.WriteKind.ORDINARY, Cause.CLIENT, version.record, onStored(round.copy, asked));
         LocalCopy.Refusal refusal = received.refusal();
         Durability reached = received.reached();
         if (refusal != null) {
@@ -263,7 +264,7 @@ final class Replication implements RequestTimer.Timed {
         if (round.copy.isWritable()) {
             HintStore.Obligation obligation = new HintStore.Obligation(round.route.partition(), owners, level.count());
             shard.hintCopy(write.store(), write.key(), obligation)
-                    .receive(Storage.WriteKind.ORDINARY, version.record, durability -> {});
+                    .receive(Storage.WriteKind.ORDINARY, Cause.CLIENT, version.record, durability -> {});
         }
     }
 

@@ -1,0 +1,84 @@
+package io.gramme.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaCodeUnit;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.Storage.Reservation;
+import io.gramme.ring.Key;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Keeps {@link RecordStore} the only writer of live data. ArchUnit cannot see the arguments of a call, so a method that
+ * writes directly to {@link Storage} must name its space as a constant other than {@code LIVE}, and use no other space.
+ */
+class LiveWriterTest {
+    private static final Set<String> OTHER_SPACES = Set.of("HINT", "RETIRED", "LEDGER");
+
+    @Test
+    void onlyTheStoragePackageWritesLiveDataDirectly() {
+        JavaClasses node = new ClassFileImporter()
+                .withImportOption(new ImportOption.DoNotIncludeTests())
+                .withImportOption(location -> !location.contains("/store/storage/"))
+                .importPackages("io.gramme.node");
+        assertThat(bypasses(node))
+                .as("methods that must write through RecordStore")
+                .isEmpty();
+    }
+
+    @Test
+    void detectsALiveSpaceAndASpaceThatIsNotAConstant() {
+        assertThat(bypasses(new ClassFileImporter().importClasses(Samples.class)))
+                .containsExactlyInAnyOrder("Samples.live", "Samples.field", "Samples.parameter");
+    }
+
+    private static List<String> bypasses(JavaClasses classes) {
+        return classes.stream()
+                .flatMap(type -> type.getCodeUnits().stream())
+                .filter(method -> method.getAccessesFromSelf().stream().anyMatch(LiveWriterTest::isWrite))
+                .filter(method -> !usesOnlyOtherSpaces(method))
+                .map(method -> method.getOwner().getSimpleName() + "." + method.getName())
+                .toList();
+    }
+
+    private static boolean isWrite(JavaAccess<?> access) {
+        return Set.of("write", "remove").contains(access.getName())
+                && access.getTargetOwner().isAssignableTo(Storage.class);
+    }
+
+    private static boolean usesOnlyOtherSpaces(JavaCodeUnit method) {
+        List<String> spaces = method.getFieldAccesses().stream()
+                .filter(access -> access.getTarget().getRawType().isEquivalentTo(Space.class))
+                .map(JavaAccess::getName)
+                .toList();
+        return !spaces.isEmpty()
+                && OTHER_SPACES.containsAll(spaces)
+                && method.getRawParameterTypes().stream().noneMatch(type -> type.isEquivalentTo(Space.class));
+    }
+
+    record Samples(Storage storage, Reservation room, Key key, Space space) {
+        void hint() {
+            storage.remove(room, Space.HINT, key, durability -> {});
+        }
+
+        void live(Storage.Entry entry) {
+            storage.write(room, Space.LIVE, key, entry, durability -> {});
+        }
+
+        void field() {
+            storage.remove(room, space, key, durability -> {});
+        }
+
+        void parameter(Space other) {
+            storage.remove(room, other, key, durability -> {});
+        }
+    }
+}
