@@ -17,8 +17,9 @@
 
   <!-- Allowed module dependencies: cli -> client -> ring (node in tests); node -> ring, gossip; chaos -> node, client,
        ring, gossip; bench -> node, client; testkit -> node, client; examples -> client (testkit in tests);
-       client/spring-boot-starter -> client. dist has no code and assembles the node and cli jars. docker has only tests
-       and depends on node. build has no code and checks sizes and names in all sources. -->
+       client/spring-boot-starter -> client. dist has no code and assembles the node and cli jars. docker and
+       chaos/system have only tests and depend on node and testkit respectively.
+       build has no code and checks sizes and names in all sources. -->
   <modules>
     <module>common</module>
     <module>ring</module>
@@ -32,6 +33,7 @@
     <module>dist</module>
     <module>chaos</module>
     <module>testkit</module>
+    <module>chaos/system</module>
     <module>examples</module>
     <module>examples/spring-boot</module>
     <module>bench</module>

@@ -28,11 +28,6 @@
       <artifactId>junit-jupiter-api</artifactId>
       <scope>compile</scope>
     </dependency>
-    <dependency>
-      <groupId>net.java.dev.jna</groupId>
-      <artifactId>jna</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -46,6 +41,18 @@
             <io.netty.jfr.enabled>false</io.netty.jfr.enabled>
           </systemPropertyVariables>
         </configuration>
+      </plugin>
+      <plugin>
+        <!-- chaos/system uses the fixtures of this module's tests. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

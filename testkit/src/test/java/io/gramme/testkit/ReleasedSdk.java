@@ -2,21 +2,27 @@ package io.gramme.testkit;
 
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.util.List;
 import java.util.Set;
 
-/** The SDK of a release beside that of today: its own classes of Gramme, on the libraries that both share. */
+/** Loads a released SDK beside the current one. The two share third-party libraries, but no classes of the SDK. */
 public final class ReleasedSdk extends URLClassLoader {
-    private static final String READS_FRAMES = "io.gramme.ring.stream.FrameReader";
+    private static final List<String> SDK_PACKAGES =
+            List.of("io.gramme.client.", "io.gramme.ring.", "io.gramme.common.");
+
+    /** The class that reads stream frames: its name up to release 0.3.0, and its name in later releases. */
+    private static final List<String> FRAME_READERS =
+            List.of("io.gramme.ring.stream.FrameReader", "io.gramme.common.stream.FrameReader");
 
     /**
-     * @param own classes that are loaded anew, to use that SDK
-     * @param places where they are, and the SDK
+     * @param reloaded the test's classes that are loaded again, so that they link against the released SDK
+     * @param classPath the locations of those classes and of the SDK's jars
      */
-    public ReleasedSdk(Set<String> own, URL... places) {
-        super(places, new ClassLoader(null) {
+    public ReleasedSdk(Set<String> reloaded, URL... classPath) {
+        super(classPath, new ClassLoader(null) {
             @Override
             protected Class<?> findClass(String name) throws ClassNotFoundException {
-                if (name.startsWith("io.gramme.client.") || name.startsWith("io.gramme.ring.") || own.contains(name)) {
+                if (reloaded.contains(name) || SDK_PACKAGES.stream().anyMatch(name::startsWith)) {
                     throw new ClassNotFoundException(name);
                 }
                 return ReleasedSdk.class.getClassLoader().loadClass(name);
@@ -24,10 +30,10 @@ public final class ReleasedSdk extends URLClassLoader {
         });
     }
 
-    /** Whether its requests go by client streams, or it knows none. */
+    /** Returns whether the SDK has opened a client stream, which loads its frame reader, or does not support streams. */
     public boolean usesStreams() {
-        boolean knows = findResource(READS_FRAMES.replace('.', '/') + ".class") != null;
-        // Only who has a stream loads that class.
-        return !knows || findLoadedClass(READS_FRAMES) != null;
+        return FRAME_READERS.stream()
+                .filter(reader -> findResource(reader.replace('.', '/') + ".class") != null)
+                .allMatch(reader -> findLoadedClass(reader) != null);
     }
 }

@@ -23,16 +23,16 @@ class DeadNodesIT {
         Kv kv = new Kv(cluster, "killed-under-load");
         RealNode victim = cluster.node(2);
         long knownAtMillis;
-        Load load = new Load(kv, "w", 8, cluster::running);
+        Inserts load = new Inserts(kv, "w", 8);
         try (load) {
-            load.awaitWrites(300);
+            load.awaitMoreWrites(300);
             victim.kill();
             Await.until("the death is not known", Duration.ofSeconds(60), () -> seenAlive(cluster, victim));
             knownAtMillis = load.millis();
-            load.awaitWrites(load.acknowledged().size() + 500);
+            load.awaitMoreWrites(500);
         }
         Map<String, String> written = load.acknowledged();
-        assertThat(load.wrong()).isEmpty();
+        assertThat(load.errors()).isEmpty();
         assertThat(load.failures()).allSatisfy(failed -> {
             assertThat(failed.attempt()).as("%s", failed).isEqualTo(1);
             assertThat(failed.atMillis()).as("%s", failed).isLessThan(knownAtMillis);

@@ -69,27 +69,27 @@ class DeathsInMoveIT {
             target.start();
             other.start();
             Kv kv = new Kv(cluster, "deaths-in-move");
-            Load load = new Load(kv, "w", 4, cluster::running, TRIES);
+            Inserts load = new Inserts(kv, "w", 4, TRIES);
             long begun = System.nanoTime();
             try (load) {
-                load.awaitWrites(500);
+                load.awaitMoreWrites(500);
                 operator.awaitNewcomer(first, target);
                 operator.awaitNewcomer(first, other);
                 joinAndDie();
-                load.awaitWrites(load.acknowledged().size() + 100);
+                load.awaitMoreWrites(100);
                 cancel();
-                load.awaitWrites(load.acknowledged().size() + 100);
+                load.awaitMoreWrites(100);
                 operator.stage(first, "leave", Map.of("node", "n4"));
                 operator.commit(first, operator.stage(first, "join", Map.of("node", "n5")));
                 source.start();
-                load.awaitWrites(load.acknowledged().size() + 300);
+                load.awaitMoreWrites(300);
             }
             operator.awaitSettled(first, List.of(first, source, cluster.node(3), other), PATIENCE);
             Map<String, String> written = load.acknowledged();
             System.out.printf(
                     "deaths in a move: %d writes, %d failed attempts, all over after %.1f s%n",
                     written.size(), load.failures().size(), (System.nanoTime() - begun) / 1e9);
-            assertThat(load.wrong())
+            assertThat(load.errors())
                     .as(() -> "requests that failed for good; attempts: " + lastAttempts(load))
                     .isEmpty();
             Await.until("hints are left", PATIENCE, () -> cluster.hints() == 0 ? "" : cluster.hints() + " hints");
@@ -104,9 +104,10 @@ class DeathsInMoveIT {
         }
 
         /** Of the requests that were given up. */
-        private static String lastAttempts(Load load) {
+        private static String lastAttempts(Inserts load) {
             return load.failures().stream()
-                    .filter(failed -> load.wrong().stream().anyMatch(wrong -> wrong.startsWith(failed.request() + ":")))
+                    .filter(failed ->
+                            load.errors().stream().anyMatch(wrong -> wrong.startsWith(failed.request() + ":")))
                     .map(Object::toString)
                     .collect(Collectors.joining("\n"));
         }

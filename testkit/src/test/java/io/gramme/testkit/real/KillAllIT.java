@@ -22,12 +22,12 @@ class KillAllIT {
         Kv kv = new Kv(cluster, "killed-at-once");
         Map<String, String> everything = new TreeMap<>();
         for (int round = 1; round <= ROUNDS; round++) {
-            Load load = new Load(kv, "round" + round, 8, cluster::running);
+            Inserts load = new Inserts(kv, "round" + round, 8);
             try (load) {
-                load.awaitWrites(WRITES);
+                load.awaitMoreWrites(WRITES);
                 cluster.killAll();
             }
-            assertThat(load.wrong()).isEmpty();
+            assertThat(load.errors()).isEmpty();
             cluster.startAll();
             cluster.awaitReady();
             Map<String, String> written = load.acknowledged();

@@ -46,7 +46,11 @@ record Kv(RealCluster cluster, String bucket) {
     }
 
     RawAnswer get(RealNode at, String key, String query) {
-        return cluster.exchange(at, RawRequest.of("GET", path(key, query), Map.of("Accept", "*/*")));
+        return cluster.exchange(at, getRequest(key, query));
+    }
+
+    RawRequest getRequest(String key, String query) {
+        return RawRequest.of("GET", path(key, query), Map.of("Accept", "*/*"));
     }
 
     /**
@@ -60,11 +64,7 @@ record Kv(RealCluster cluster, String bucket) {
         for (int from = 0; from < all.size(); from += AT_ONCE) {
             List<Map.Entry<String, String>> some = all.subList(from, Math.min(all.size(), from + AT_ONCE));
             List<CompletableFuture<RawAnswer>> answers = some.stream()
-                    .map(one -> cluster.client()
-                            .exchange(
-                                    at.data(),
-                                    RawRequest.of("GET", path(one.getKey(), query), Map.of("Accept", "*/*")),
-                                    PATIENCE))
+                    .map(one -> cluster.client().exchange(at.data(), getRequest(one.getKey(), query), PATIENCE))
                     .toList();
             for (int i = 0; i < some.size(); i++) {
                 List<String> values = values(answers.get(i).join());

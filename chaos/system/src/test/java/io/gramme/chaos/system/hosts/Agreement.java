@@ -1,0 +1,83 @@
+package io.gramme.chaos.system.hosts;
+
+import io.gramme.chaos.system.workload.KnownWrites;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Compares what the owners of each key hold, until they have held the same of every key: as {@code gramme explain} does, which
+ * repairs nothing.
+ */
+record Agreement(Cluster cluster, List<KnownWrites> all) {
+    private static final int AT_ONCE = 24;
+    private static final long PAUSE_MILLIS = 200;
+
+    private record Written(KnownWrites of, int key) {
+        String path() {
+            return "/v1/admin/explain/" + of.bucket() + '/' + KnownWrites.name(key);
+        }
+    }
+
+    /**
+     * Asks nodes in turn.
+     *
+     * @return the seconds it took, or -1 when there was none in time
+     */
+    double await(Duration patience) throws InterruptedException {
+        long begun = System.nanoTime();
+        List<Written> left = new ArrayList<>();
+        for (KnownWrites writes : all) {
+            for (int key = 0; key < writes.keys(); key++) {
+                if (writes.last(key) != null) {
+                    left.add(new Written(writes, key));
+                }
+            }
+        }
+        while (!left.isEmpty()) {
+            left = differing(left);
+            if (System.nanoTime() - begun > patience.toNanos()) {
+                System.out.println("  " + left.size() + " keys differ, such as "
+                        + left.get(0).path() + ": "
+                        + cluster.answer(cluster.hosts().get(0), left.get(0).path()));
+                return -1;
+            }
+            TimeUnit.MILLISECONDS.sleep(left.isEmpty() ? 0 : PAUSE_MILLIS);
+        }
+        return (System.nanoTime() - begun) / 1e9;
+    }
+
+    private List<Written> differing(List<Written> keys) {
+        List<Written> differing = new ArrayList<>();
+        for (int from = 0; from < keys.size(); from += AT_ONCE) {
+            List<Written> some = keys.subList(from, Math.min(keys.size(), from + AT_ONCE));
+            Map<Written, CompletableFuture<Boolean>> answers = new java.util.LinkedHashMap<>();
+            for (int i = 0; i < some.size(); i++) {
+                Host at = cluster.hosts().get(i % cluster.hosts().size());
+                answers.put(
+                        some.get(i),
+                        cluster.ask(at, some.get(i).path())
+                                .thenApply(
+                                        json -> json.path("agreement").asText().equals("same")));
+            }
+            answers.forEach((key, same) -> {
+                if (!isTrue(same)) {
+                    differing.add(key);
+                }
+            });
+        }
+        return differing;
+    }
+
+    private static boolean isTrue(CompletableFuture<Boolean> answer) {
+        try {
+            return answer.join();
+        } catch (CompletionException silent) {
+            return false;
+        }
+    }
+}

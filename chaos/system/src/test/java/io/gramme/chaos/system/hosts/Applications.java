@@ -1,0 +1,88 @@
+package io.gramme.chaos.system.hosts;
+
+import io.gramme.chaos.system.workload.Bulk;
+import io.gramme.chaos.system.workload.HttpApplication;
+import io.gramme.chaos.system.workload.KnownWrites;
+import io.gramme.chaos.system.workload.ReadsAndWrites;
+import io.gramme.chaos.system.workload.SdkClient;
+import io.gramme.client.GrammeClient;
+import io.gramme.testkit.load.Load;
+import io.gramme.testkit.load.Phase;
+import java.net.http.HttpClient;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The clients' host: an application with the SDK, and one that speaks plain HTTP with the proxies. */
+final class Applications implements AutoCloseable {
+    static final List<String> BUCKETS = List.of("by-the-sdk", "by-the-proxies");
+
+    private static final int KEYS = 600;
+    private static final int VALUE_BYTES = 400;
+    private static final int SDK_RATE = 60;
+    private static final int HTTP_RATE = 30;
+
+    private final GrammeClient client;
+    private final Map<String, String> headers;
+    private final KnownWrites sdkWrites = new KnownWrites(BUCKETS.get(0), KEYS, VALUE_BYTES);
+    private final KnownWrites httpWrites = new KnownWrites(BUCKETS.get(1), KEYS, VALUE_BYTES);
+    private final Load sdk;
+    private final @Nullable Load http;
+
+    Applications(Cluster cluster, Proxies proxies) {
+        GrammeClient.Builder builder = GrammeClient.builder();
+        cluster.hosts().forEach(host -> builder.endpoint(Cluster.data(host).toString()));
+        this.client = builder.trust(cluster.authority()).token(cluster.token()).build();
+        this.headers = Map.of("Authorization", "Bearer " + cluster.token());
+        this.sdk = Load.atRate(SDK_RATE, new ReadsAndWrites(new SdkClient(client), sdkWrites))
+                .start();
+        if (proxies.addresses().isEmpty()) {
+            this.http = null;
+        } else {
+            HttpClient plain = HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .connectTimeout(Duration.ofSeconds(2))
+                    .sslContext(cluster.tls())
+                    .build();
+            HttpApplication application = new HttpApplication(plain, proxies.addresses(), headers);
+            this.http = Load.atRate(HTTP_RATE, new ReadsAndWrites(application, httpWrites))
+                    .start();
+        }
+    }
+
+    /** What one span of time was like for both. */
+    record Felt(Phase sdk, @Nullable Phase http) {}
+
+    /** Requests that are due from now on count there. */
+    Felt enter(String name) {
+        return new Felt(sdk.enter(name), http == null ? null : http.enter(name));
+    }
+
+    List<KnownWrites> writes() {
+        return http == null ? List.of(sdkWrites) : List.of(sdkWrites, httpWrites);
+    }
+
+    /** Reads every key with all owners at each node; what was acknowledged and is not there. */
+    List<String> lost(List<Host> nodes) throws InterruptedException {
+        List<String> lost = new ArrayList<>();
+        for (KnownWrites writes : writes()) {
+            for (Host node : nodes) {
+                new Bulk(client, writes, headers)
+                        .check(Cluster.data(node))
+                        .forEach(one -> lost.add(one + ", read at " + node));
+            }
+        }
+        return lost;
+    }
+
+    @Override
+    public void close() {
+        sdk.close();
+        if (http != null) {
+            http.close();
+        }
+        client.close();
+    }
+}

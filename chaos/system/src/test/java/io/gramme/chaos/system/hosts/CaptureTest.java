@@ -1,0 +1,37 @@
+package io.gramme.chaos.system.hosts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class CaptureTest {
+    private final Capture capture = new Capture();
+
+    private void cross(String frame) {
+        byte[] bytes = (frame + "a secret").getBytes(StandardCharsets.UTF_8);
+        // What is behind a frame in its buffer is not of it.
+        capture.look(bytes, frame.length());
+    }
+
+    @Test
+    void findsTextsAtAnyPlaceAndNothingBehindTheFrame() {
+        capture.lookFor(List.of("a secret", "a sea", "ab"));
+        cross("a secret");
+        cross("..a sea secret, a secret");
+        cross("a secre");
+        cross("aab");
+        assertThat(capture.seen()).isEqualTo(Map.of("a secret", 2L, "a sea", 1L, "ab", 1L));
+    }
+
+    @Test
+    void forgetsWhatWasWantedBefore() {
+        capture.lookFor(List.of("one"));
+        cross("one");
+        capture.lookFor(List.of("two"));
+        cross("one two");
+        assertThat(capture.seen()).isEqualTo(Map.of("two", 1L));
+    }
+}

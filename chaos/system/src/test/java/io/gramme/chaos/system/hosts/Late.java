@@ -1,0 +1,74 @@
+package io.gramme.chaos.system.hosts;
+
+import java.nio.ByteBuffer;
+import java.util.PriorityQueue;
+
+/** Frames that are on their way: delivers each when its time has come, those of equal time in their order. */
+final class Late {
+    /** More than any delay needs; what comes then is lost, as on a full line. */
+    private static final int MOST = 100_000;
+
+    private final Delivery delivery;
+    private final PriorityQueue<Frame> underWay = new PriorityQueue<>();
+    private long order;
+
+    /** Takes a frame when it arrives; called by one thread. */
+    @FunctionalInterface
+    interface Delivery {
+        void deliver(int to, ByteBuffer frame, int bytes);
+    }
+
+    private record Frame(long dueNanos, long order, int to, byte[] content) implements Comparable<Frame> {
+        @Override
+        public int compareTo(Frame other) {
+            int byTime = Long.compare(dueNanos - other.dueNanos, 0);
+            return byTime == 0 ? Long.compare(order, other.order) : byTime;
+        }
+    }
+
+    Late(Delivery delivery) {
+        this.delivery = delivery;
+    }
+
+    void start() {
+        Thread thread = new Thread(this::run, "wires-late");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    synchronized void add(int to, byte[] content, int millis) {
+        if (underWay.size() < MOST) {
+            underWay.add(new Frame(System.nanoTime() + millis * 1_000_000L, order++, to, content));
+            if (underWay.element().order == order - 1) {
+                notifyAll();
+            }
+        }
+    }
+
+    private void run() {
+        ByteBuffer room = ByteBuffer.allocateDirect(Wires.FRAME_BYTES);
+        try {
+            while (true) {
+                Frame frame = next();
+                room.put(0, frame.content);
+                delivery.deliver(frame.to, room, frame.content.length);
+            }
+        } catch (InterruptedException end) {
+            // Nothing is to be delivered any more.
+        }
+    }
+
+    private synchronized Frame next() throws InterruptedException {
+        while (true) {
+            Frame first = underWay.peek();
+            long ahead = first == null ? Long.MAX_VALUE : first.dueNanos - System.nanoTime();
+            if (ahead <= 0) {
+                return underWay.remove();
+            } else if (first == null) {
+                wait();
+            } else {
+                wait(ahead / 1_000_000, (int) (ahead % 1_000_000));
+            }
+        }
+    }
+}

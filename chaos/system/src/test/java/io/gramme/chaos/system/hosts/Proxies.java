@@ -1,0 +1,152 @@
+package io.gramme.chaos.system.hosts;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * nginx and HAProxy on a host of their own, in front of all nodes. HAProxy asks each node for {@code /health/ready}; nginx, whose free
+ * edition asks nobody, passes a request on to the next node when one refuses it.
+ */
+final class Proxies {
+    static final int NGINX = 8080;
+    static final int HAPROXY = 8081;
+
+    private final Host at;
+    private final List<URI> addresses = new ArrayList<>();
+    private final List<Process> running = new ArrayList<>();
+
+    Proxies(Host at) {
+        this.at = at;
+    }
+
+    /** Where they listen; none of them where they are not installed. */
+    List<URI> addresses() {
+        return List.copyOf(addresses);
+    }
+
+    /** Names of nodes are looked up now: start it anew when addresses have changed. */
+    void start(Cluster cluster) {
+        stop();
+        addresses.clear();
+        List<Host> nodes = cluster.hosts();
+        cluster.type(
+                nodes.get(0),
+                List.of(
+                        "cert",
+                        "node",
+                        at.name,
+                        "--force",
+                        "--to",
+                        at.directory().toString()));
+        if (isInstalled("nginx")) {
+            Path file = write("nginx.conf", nginx(nodes));
+            running.add(at.start("nginx.log", List.of(), List.of("nginx", "-c", file.toString(), "-e", "stderr")));
+            addresses.add(URI.create("https://" + at.name + ':' + NGINX));
+        }
+        if (isInstalled("haproxy")) {
+            Path file = write("haproxy.cfg", haproxy(nodes, cluster.authority()));
+            running.add(at.start("haproxy.log", List.of(), List.of("haproxy", "-db", "-f", file.toString())));
+            addresses.add(URI.create("https://" + at.name + ':' + HAPROXY));
+        }
+    }
+
+    void stop() {
+        running.forEach(Process::destroy);
+        running.forEach(process -> process.onExit().join());
+        running.clear();
+    }
+
+    private static boolean isInstalled(String program) {
+        return Files.isExecutable(Path.of("/usr/sbin", program));
+    }
+
+    private Path write(String name, String text) {
+        try {
+            Files.createDirectories(at.directory());
+            return Files.writeString(at.directory().resolve(name), text);
+        } catch (IOException fault) {
+            throw new UncheckedIOException(fault);
+        }
+    }
+
+    private String nginx(List<Host> nodes) {
+        String servers = nodes.stream()
+                .map(node -> "    server " + node.name + ":7070 max_fails=1 fail_timeout=2s;\n")
+                .collect(Collectors.joining());
+        return """
+                daemon off;
+                user root;
+                worker_processes 1;
+                pid %1$s/nginx.pid;
+                error_log stderr warn;
+                events { worker_connections 1024; }
+                http {
+                  access_log off;
+                  client_body_temp_path %1$s/body;
+                  proxy_temp_path %1$s/proxy;
+                  fastcgi_temp_path %1$s/fastcgi;
+                  uwsgi_temp_path %1$s/uwsgi;
+                  scgi_temp_path %1$s/scgi;
+                  upstream gramme {
+                %2$s    keepalive 32;
+                  }
+                  server {
+                    listen %3$d ssl;
+                    listen [::]:%3$d ssl;
+                    ssl_certificate %4$s.crt;
+                    ssl_certificate_key %4$s.key;
+                    location / {
+                      proxy_pass https://gramme;
+                      proxy_http_version 1.1;
+                      proxy_set_header Connection "";
+                      proxy_connect_timeout 1s;
+                      proxy_read_timeout 3s;
+                      proxy_next_upstream error timeout http_503 http_504;
+                    }
+                  }
+                }
+                """.formatted(at.directory(), servers, NGINX, at.directory().resolve(at.name));
+    }
+
+    private String haproxy(List<Host> nodes, Path authority) {
+        String servers = nodes.stream()
+                .map(node -> "  server %1$s %1$s:7070 ssl verify required ca-file %2$s verifyhost %1$s\n"
+                        .formatted(node.name, authority))
+                .collect(Collectors.joining());
+        return """
+                defaults
+                  mode http
+                  timeout connect 1s
+                  timeout client 30s
+                  timeout server 3s
+                  option redispatch 1
+                  retries 2
+                  retry-on all-retryable-errors
+                frontend clients
+                  bind :::%2$d v4v6 ssl crt %3$s
+                  default_backend gramme
+                backend gramme
+                  balance leastconn
+                  option httpchk GET /health/ready
+                  http-check expect status 200
+                  default-server check check-ssl port 7071 inter 1s fall 2 rise 1
+                %1$s""".formatted(servers, HAPROXY, pair());
+    }
+
+    /** HAProxy wants certificate and key in one file. */
+    private Path pair() {
+        try {
+            String certificate = Files.readString(at.directory().resolve(at.name + ".crt"));
+            return write(
+                    "pair.pem", certificate + Files.readString(at.directory().resolve(at.name + ".key")));
+        } catch (IOException fault) {
+            throw new UncheckedIOException(fault);
+        }
+    }
+}

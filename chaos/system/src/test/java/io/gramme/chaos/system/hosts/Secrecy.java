@@ -1,0 +1,71 @@
+package io.gramme.chaos.system.hosts;
+
+import io.gramme.chaos.system.workload.KnownWrites;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/** That no key, value or secret crosses the wires in the clear, from the founding to the end. */
+final class Secrecy {
+    /** Nobody listens there. */
+    private static final int DISCARD = 9;
+
+    private final Capture capture;
+    private final Cluster cluster;
+    private final Map<String, String> texts = new TreeMap<>();
+
+    Secrecy(Capture capture, Cluster cluster) {
+        this.capture = capture;
+        this.cluster = cluster;
+    }
+
+    /** Sends each text to a host in the clear: a capture that does not see that proves nothing. Looks for them from then on. */
+    void begin(Host to) {
+        Applications.BUCKETS.forEach(bucket -> texts.put(bucket, "a bucket"));
+        // Every value begins with its key.
+        texts.put(KnownWrites.name(1), "a key or a value");
+        texts.put(cluster.token(), "the token");
+        texts.put(cluster.secret(), "the cluster's secret");
+        texts.put(" HTTP/1.1", "a request");
+        try {
+            check(to);
+        } catch (IOException fault) {
+            throw new UncheckedIOException(fault);
+        } catch (InterruptedException stop) {
+            throw new IllegalStateException("interrupted", stop);
+        }
+        capture.lookFor(List.copyOf(texts.keySet()));
+    }
+
+    private void check(Host to) throws IOException, InterruptedException {
+        capture.lookFor(List.copyOf(texts.keySet()));
+        try (DatagramSocket socket = new DatagramSocket()) {
+            for (String text : texts.keySet()) {
+                byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+                socket.send(new DatagramPacket(bytes, bytes.length, InetAddress.getByName(to.name), DISCARD));
+            }
+        }
+        TimeUnit.SECONDS.sleep(1);
+        capture.seen().forEach((text, times) -> {
+            if (times == 0) {
+                throw new IllegalStateException(
+                        "the capture does not see what crosses in the clear: " + texts.get(text));
+            }
+        });
+    }
+
+    /** What was seen, in words; empty when nothing was. */
+    List<String> seen() {
+        return capture.seen().entrySet().stream()
+                .filter(one -> one.getValue() > 0)
+                .map(one -> texts.get(one.getKey()) + " crossed in the clear, " + one.getValue() + " times")
+                .toList();
+    }
+}

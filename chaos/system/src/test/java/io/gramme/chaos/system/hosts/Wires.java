@@ -1,0 +1,140 @@
+package io.gramme.chaos.system.hosts;
+
+import com.sun.jna.LastErrorException;
+import com.sun.jna.Native;
+import com.sun.jna.Pointer;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * The Ethernet switch between the hosts. Each of them has a network card whose other end is a file here: one thread for each
+ * reads its frames, lets some be lost or late as the {@link Link} to their receiver says, and writes the others. A host's
+ * number is the last byte of its card's address, so that nothing has to be learnt. It all ends with this process.
+ */
+final class Wires {
+    /** Of an untagged frame with 1 500 bytes in it. */
+    static final int FRAME_BYTES = 1_514;
+
+    private static final int MOST_HOSTS = 16;
+    private static final int LAST_OF_ADDRESS = 5;
+    private static final int GROUP = 1;
+    private static final int INPUT_OUTPUT_ERROR = 5;
+
+    private final int[] files = new int[MOST_HOSTS];
+    private final AtomicReferenceArray<Link> links = new AtomicReferenceArray<>(MOST_HOSTS * MOST_HOSTS);
+    private final Late late = new Late(this::deliver);
+    private final Capture capture;
+    private final LongAdder carried = new LongAdder();
+    private final LongAdder lost = new LongAdder();
+
+    /** @param capture is shown every frame, also those that are lost then */
+    Wires(Capture capture) {
+        this.capture = capture;
+        for (int i = 0; i < links.length(); i++) {
+            links.set(i, Link.GOOD);
+        }
+        late.start();
+    }
+
+    /** The address of a host's card. */
+    static String cardAddress(int host) {
+        return String.format("02:00:00:00:00:%02x", host);
+    }
+
+    /**
+     * Connects a host.
+     *
+     * @param host from 1
+     * @param file the other end of its card
+     */
+    void connect(int host, int file) {
+        files[host] = file;
+        Thread reader = new Thread(() -> read(host), "wire-" + host);
+        reader.setDaemon(true);
+        reader.start();
+    }
+
+    /** Frames from one host to another meet this from now on. */
+    void set(int from, int to, Link link) {
+        links.set(from * MOST_HOSTS + to, link);
+    }
+
+    /** All frames arrive at once again. */
+    void heal() {
+        for (int i = 0; i < links.length(); i++) {
+            links.set(i, Link.GOOD);
+        }
+    }
+
+    /** Frames that reached a host. */
+    long carried() {
+        return carried.sum();
+    }
+
+    /** Frames that were meant for one and did not. */
+    long lost() {
+        return lost.sum();
+    }
+
+    private void read(int host) {
+        SplittableRandom chance = new SplittableRandom(host);
+        ByteBuffer room = ByteBuffer.allocateDirect(FRAME_BYTES);
+        long address = Pointer.nativeValue(Native.getDirectBufferPointer(room));
+        byte[] frame = new byte[FRAME_BYTES];
+        while (true) {
+            int bytes;
+            try {
+                bytes = (int) Linux.read(files[host], address, FRAME_BYTES);
+            } catch (LastErrorException down) {
+                if (down.getErrorCode() == INPUT_OUTPUT_ERROR) {
+                    return;
+                }
+                continue;
+            }
+            room.get(0, frame, 0, bytes);
+            capture.look(frame, bytes);
+            if ((frame[0] & GROUP) == 0) {
+                pass(host, frame[LAST_OF_ADDRESS], new Frame(frame, address, bytes), chance);
+            } else {
+                for (int to = 1; to < MOST_HOSTS; to++) {
+                    if (to != host) {
+                        pass(host, to, new Frame(frame, address, bytes), chance);
+                    }
+                }
+            }
+        }
+    }
+
+    /** One that was just read, in both kinds of memory; valid until the next one is read. */
+    private record Frame(byte[] content, long address, int bytes) {}
+
+    private void pass(int from, int to, Frame frame, SplittableRandom chance) {
+        if (to <= 0 || to >= MOST_HOSTS || files[to] == 0) {
+            return;
+        }
+        Link link = links.get(from * MOST_HOSTS + to);
+        if (link.lost() > 0 && chance.nextDouble() < link.lost()) {
+            lost.increment();
+        } else if (link.delayMillis() > 0) {
+            late.add(to, Arrays.copyOf(frame.content, frame.bytes), link.delayMillis());
+        } else {
+            write(to, frame.address, frame.bytes);
+        }
+    }
+
+    private void deliver(int to, ByteBuffer frame, int bytes) {
+        write(to, Pointer.nativeValue(Native.getDirectBufferPointer(frame)), bytes);
+    }
+
+    private void write(int to, long address, int bytes) {
+        try {
+            Linux.write(files[to], address, bytes);
+            carried.increment();
+        } catch (LastErrorException down) {
+            lost.increment();
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package io.gramme.chaos.system.moves;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.gramme.chaos.system.workload.Client;
+import io.gramme.chaos.system.workload.KnownWrites;
+import io.gramme.chaos.system.workload.KnownWrites.Acknowledged;
+import io.gramme.chaos.system.workload.Targets;
+import io.gramme.client.GrammeClient;
+import io.gramme.client.transport.RawAnswer;
+import io.gramme.client.transport.RawRequest;
+import io.gramme.testkit.load.RetryingClient;
+import io.gramme.testkit.load.RetryingClient.FailedAttempt;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends plain HTTP requests to their keys' owners, and retries with exponential backoff. It reports what the SDK would
+ * hide: every retry, and every stale read. Thread-safe.
+ */
+final class RoutingClient implements Client, RetryingClient.Policy {
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
+    private static final long MIN_BACKOFF_MILLIS = 20;
+    private static final long MAX_BACKOFF_MILLIS = 640;
+    private static final int MAX_REPORTED_ERRORS = 20;
+    private static final JsonMapper JSON = JsonMapper.builder().build();
+
+    private final RetryingClient client;
+    private final KnownWrites writes;
+    private final Targets targets;
+    private final Consumer<String> onRetry;
+    private final LongAdder staleReads = new LongAdder();
+    private final Queue<String> errors = new ConcurrentLinkedQueue<>();
+
+    /** @param onRetry receives the kind of each failure that is retried */
+    RoutingClient(GrammeClient client, KnownWrites writes, Targets targets, Consumer<String> onRetry) {
+        this.client = new RetryingClient(client, ATTEMPT_TIMEOUT, this);
+        this.writes = writes;
+        this.targets = targets;
+        this.onRetry = onRetry;
+    }
+
+    /** Counts reads that missed a write acknowledged before they started, which sloppy quorums allow. */
+    long staleReads() {
+        return staleReads.sum();
+    }
+
+    /** Describes the first requests that failed permanently. */
+    List<String> errors() {
+        return List.copyOf(errors);
+    }
+
+    @Override
+    public CompletableFuture<String> put(String bucket, String key, byte[] value, Write write) {
+        Map<String, String> headers = new HashMap<>();
+        headers.put("Content-Type", "application/octet-stream");
+        headers.put("Idempotency-Key", write.id());
+        if (!write.context().isEmpty()) {
+            headers.put("Gramme-Context", write.context());
+        }
+        RawRequest put = new RawRequest("PUT", writes.path(KnownWrites.key(key)), headers, value);
+        return client.send(key, put).thenApply(response -> {
+            String context = response.header("Gramme-Context");
+            if (response.status() != 204 || context == null) {
+                throw unexpected("PUT " + key, response);
+            }
+            return context;
+        });
+    }
+
+    @Override
+    public CompletableFuture<Void> get(String bucket, String key) {
+        int index = KnownWrites.key(key);
+        Acknowledged before = writes.last(index);
+        RawRequest get = RawRequest.of("GET", writes.path(index), Map.of("Accept", "*/*"));
+        return client.send(key, get).thenAccept(response -> {
+            int status = response.status();
+            if (status != 200 && status != 300 && status != 404) {
+                throw unexpected("GET " + key, response);
+            }
+            int seen = status == 200 ? KnownWrites.number(index, response.body()) : 0;
+            if (before != null && status != 300 && seen < before.number()) {
+                staleReads.increment();
+            }
+        });
+    }
+
+    private IllegalStateException unexpected(String request, RawAnswer response) {
+        report(request + ": " + kind(response));
+        return new IllegalStateException(kind(response));
+    }
+
+    private void report(String error) {
+        if (errors.size() < MAX_REPORTED_ERRORS) {
+            errors.add(error);
+        }
+    }
+
+    @Override
+    public URI node(String key) {
+        return targets.next(KnownWrites.key(key));
+    }
+
+    @Override
+    public void onAttemptEnded(URI node, @Nullable RawAnswer response, long elapsedNanos) {
+        if (response != null && response.status() < 500) {
+            targets.done(node, elapsedNanos);
+            return;
+        }
+        targets.over(node);
+        if (response == null) {
+            targets.failed(node);
+        }
+    }
+
+    @Override
+    public long retryDelayMillis(FailedAttempt failed) {
+        String kind = failed.response() == null ? "no response" : kind(failed.response());
+        if (failed.requestAge().compareTo(REQUEST_TIMEOUT) > 0) {
+            report(failed.request() + ": gave up after " + (failed.cause() == null ? kind : failed.cause()));
+            return RetryingClient.GIVE_UP;
+        }
+        onRetry.accept(kind);
+        return Math.min(MAX_BACKOFF_MILLIS, MIN_BACKOFF_MILLIS << Math.min(10, failed.number() - 1));
+    }
+
+    private static String kind(RawAnswer response) {
+        try {
+            String type = JSON.readTree(response.body()).path("type").asText();
+            return response.status() + " " + type.substring(type.lastIndexOf('/') + 1);
+        } catch (IOException notJson) {
+            return response.status() + " without a problem document";
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package io.gramme.chaos.system.upgrade;
+
+import io.gramme.testkit.Await;
+import io.gramme.testkit.RealCluster;
+import io.gramme.testkit.RealNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The operator's tool of the newer release, as a process. */
+final class Tool {
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+
+    private final Path home;
+    private final RealCluster cluster;
+
+    Tool(Path home, RealCluster cluster) {
+        this.home = home;
+        this.cluster = cluster;
+    }
+
+    /** What a command says; it has to succeed. */
+    String run(String... words) {
+        return ended(start(words));
+    }
+
+    private Process start(String... words) {
+        List<String> command =
+                new ArrayList<>(List.of(home.resolve("bin/gramme").toString()));
+        command.addAll(List.of(words));
+        command.addAll(
+                List.of("-e", cluster.node(1).data() + "," + cluster.node(2).data()));
+        ProcessBuilder builder =
+                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(said().toFile());
+        builder.environment().keySet().removeIf(key -> key.startsWith("GRAMME_"));
+        builder.environment()
+                .put("GRAMME_DIR", cluster.directory().resolve("tool").toString());
+        try {
+            return builder.start();
+        } catch (IOException fault) {
+            throw new UncheckedIOException(fault);
+        }
+    }
+
+    private Path said() {
+        return cluster.directory().resolve("tool.log");
+    }
+
+    private String ended(Process process) {
+        Await.until("the tool does not end", PATIENCE, () -> process.isAlive() ? "it runs" : "");
+        try {
+            String said = Files.readString(said(), StandardCharsets.UTF_8);
+            if (process.exitValue() != 0) {
+                throw new AssertionError("the tool ended with " + process.exitValue() + ": " + said);
+            }
+            return said;
+        } catch (IOException fault) {
+            throw new UncheckedIOException(fault);
+        }
+    }
+
+    /**
+     * {@code gramme cluster restart --rolling}. Its command asks this process, which the nodes belong to, for each restart:
+     * by a file, which is gone when that is done.
+     *
+     * @param change what is different from a node's next start on
+     */
+    void restartAll(Consumer<RealNode> change) {
+        Path wish = cluster.directory().resolve("restart-");
+        String command = "touch '" + wish + "{node}'; while [ -e '" + wish + "{node}' ]; do sleep 0.1; done";
+        Process process = start("cluster", "restart", "--rolling", "--yes", "--command", command);
+        while (process.isAlive()) {
+            for (RealNode node : cluster.nodes()) {
+                Path wished = Path.of(wish + node.name());
+                if (Files.exists(wished)) {
+                    node.stop();
+                    change.accept(node);
+                    node.start();
+                    wished.toFile().delete();
+                }
+            }
+            UpgradeRun.pause(100);
+        }
+        System.out.println(ended(process).strip().indent(8).stripTrailing());
+    }
+}

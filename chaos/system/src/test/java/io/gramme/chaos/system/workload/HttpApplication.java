@@ -1,0 +1,70 @@
+package io.gramme.chaos.system.workload;
+
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * An application that knows nothing of Gramme: it sends each request once, to the next of the addresses that it was given,
+ * and repeats nothing.
+ */
+public final class HttpApplication implements Client {
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    private final HttpClient client;
+    private final List<URI> addresses;
+    private final Map<String, String> headers;
+    private final AtomicInteger turn = new AtomicInteger();
+
+    /** @param headers sent with everything */
+    public HttpApplication(HttpClient client, List<URI> addresses, Map<String, String> headers) {
+        this.client = client;
+        this.addresses = addresses;
+        this.headers = headers;
+    }
+
+    private HttpRequest.Builder request(String bucket, String key) {
+        URI address = addresses.get(Math.floorMod(turn.getAndIncrement(), addresses.size()));
+        HttpRequest.Builder request = HttpRequest.newBuilder(address.resolve("/v1/kv/" + bucket + '/' + key))
+                .timeout(PATIENCE);
+        headers.forEach(request::header);
+        return request;
+    }
+
+    @Override
+    public CompletableFuture<String> put(String bucket, String key, byte[] value, Write write) {
+        HttpRequest.Builder put = request(bucket, key)
+                .header("Content-Type", "application/octet-stream")
+                // A proxy may send it a second time.
+                .header("Idempotency-Key", write.id())
+                .PUT(BodyPublishers.ofByteArray(value));
+        if (!write.context().isEmpty()) {
+            put.header("Gramme-Context", write.context());
+        }
+        return client.sendAsync(put.build(), BodyHandlers.ofByteArray()).thenApply(answer -> {
+            check(answer, List.of(204));
+            return answer.headers().firstValue("Gramme-Context").orElseThrow();
+        });
+    }
+
+    @Override
+    public CompletableFuture<Void> get(String bucket, String key) {
+        HttpRequest get = request(bucket, key).header("Accept", "*/*").build();
+        return client.sendAsync(get, BodyHandlers.ofByteArray())
+                .thenAccept(answer -> check(answer, List.of(200, 300, 404)));
+    }
+
+    private static void check(HttpResponse<byte[]> answer, List<Integer> good) {
+        if (!good.contains(answer.statusCode())) {
+            throw new IllegalStateException("status " + answer.statusCode());
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package io.gramme.chaos.system.workload;
+
+import io.gramme.client.AsyncBucket;
+import io.gramme.client.Codec;
+import io.gramme.client.Context;
+import io.gramme.client.GrammeClient;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** An application with the SDK and its defaults. */
+public record SdkClient(GrammeClient client) implements Client, AutoCloseable {
+    /** For callers that have the SDK of another release than this class: both timeouts, then endpoints. */
+    public static SdkClient of(Duration attempt, Duration request, String[] endpoints) {
+        GrammeClient.Builder builder =
+                GrammeClient.builder().attemptTimeout(attempt).requestTimeout(request);
+        for (String endpoint : endpoints) {
+            builder.endpoint(endpoint);
+        }
+        return new SdkClient(builder.build());
+    }
+
+    private AsyncBucket<String, byte[]> bucket(String name) {
+        return client.bucket(name, Codec.utf8(), Codec.bytes()).async();
+    }
+
+    @Override
+    public CompletableFuture<String> put(String bucket, String key, byte[] value, Write write) {
+        return bucket(bucket)
+                .put(key, value, new Context(write.context()))
+                .thenApply(result -> result.context().token());
+    }
+
+    @Override
+    public CompletableFuture<Void> get(String bucket, String key) {
+        return bucket(bucket).getAll(key).thenAccept(siblings -> {});
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

@@ -1,0 +1,151 @@
+package io.gramme.testkit.load;
+
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Runs a workload in the background, either at a fixed rate or with a fixed number of operations in flight, and records
+ * latencies and errors in the current {@link Phase}. Thread-safe.
+ */
+public final class Load implements AutoCloseable {
+    /** At a fixed rate, operations beyond this number fail immediately, because the cluster is not keeping up. */
+    private static final int MAX_IN_FLIGHT = 20_000;
+
+    private static final long DRAIN_SECONDS = 30;
+
+    /** A source of operations. Only the load's own thread calls it. */
+    public interface Workload {
+        /** Starts an operation. The future fails if an application would have to show an error. */
+        CompletableFuture<?> next();
+    }
+
+    private final Workload workload;
+    private final int maxInFlight;
+    private final Semaphore permits;
+    private final Thread pacer;
+    private volatile Phase phase = new Phase("before");
+    private volatile Phase sample = new Phase("sample");
+    private volatile boolean closed;
+
+    /** @param perSecond the rate, or 0 for a closed loop */
+    private Load(Workload workload, int perSecond, int maxInFlight) {
+        this.workload = workload;
+        this.maxInFlight = maxInFlight;
+        this.permits = new Semaphore(maxInFlight);
+        this.pacer = new Thread(perSecond == 0 ? this::runClosedLoop : () -> runAtRate(perSecond), "load");
+        pacer.setDaemon(true);
+    }
+
+    /** Creates a load whose operations start on schedule even if earlier ones are slow (no coordinated omission). */
+    public static Load atRate(int perSecond, Workload workload) {
+        if (perSecond < 1) {
+            throw new IllegalArgumentException("the rate must be at least 1 per second, not " + perSecond);
+        }
+        return new Load(workload, perSecond, MAX_IN_FLIGHT);
+    }
+
+    /** Creates a load that starts an operation whenever one ends, so that it cannot overload a slow machine. */
+    public static Load closedLoop(int concurrency, Workload workload) {
+        return new Load(workload, 0, concurrency);
+    }
+
+    public Load start() {
+        pacer.start();
+        return this;
+    }
+
+    /** Records later operations in a new phase. The previous phase is complete once its operations have ended. */
+    public Phase enter(String name) {
+        Phase entered = new Phase(name);
+        phase = entered;
+        return entered;
+    }
+
+    public Phase phase() {
+        return phase;
+    }
+
+    /** Returns the operations since the previous call, regardless of their phase. */
+    public Phase takeSample() {
+        Phase taken = sample;
+        sample = new Phase("sample");
+        return taken;
+    }
+
+    /** Counts a failed attempt that the workload is about to retry. */
+    public void onRetry(String kind) {
+        phase.retried(kind);
+        sample.retried(kind);
+    }
+
+    public int inFlight() {
+        return maxInFlight - permits.availablePermits();
+    }
+
+    private void runAtRate(int perSecond) {
+        long start = System.nanoTime();
+        for (long i = 0; !closed; i++) {
+            long due = start + i * 1_000_000_000L / perSecond;
+            for (long ahead = due - System.nanoTime(); ahead > 0; ahead = due - System.nanoTime()) {
+                LockSupport.parkNanos(ahead);
+            }
+            if (permits.tryAcquire()) {
+                startOperation(due);
+            } else {
+                phase.failed("too many in flight");
+            }
+        }
+    }
+
+    private void runClosedLoop() {
+        while (!closed) {
+            permits.acquireUninterruptibly();
+            if (closed) {
+                permits.release();
+            } else {
+                startOperation(System.nanoTime());
+            }
+        }
+    }
+
+    private void startOperation(long dueNanos) {
+        Phase[] recorders = {phase, sample};
+        workload.next().whenComplete((result, failure) -> {
+            long now = System.nanoTime();
+            for (Phase recorder : recorders) {
+                recorder.done(dueNanos, now);
+                if (failure != null) {
+                    recorder.failed(kind(failure));
+                }
+            }
+            permits.release();
+        });
+    }
+
+    /** Workloads name their own failures in an {@link IllegalStateException}; others are grouped by class. */
+    private static String kind(Throwable failure) {
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        return cause instanceof IllegalStateException
+                ? String.valueOf(cause.getMessage())
+                : cause.getClass().getSimpleName().replace("Exception", "").toLowerCase(Locale.ROOT);
+    }
+
+    /** Stops starting operations and waits a limited time for those in flight. */
+    @Override
+    public void close() {
+        closed = true;
+        try {
+            pacer.join(TimeUnit.SECONDS.toMillis(DRAIN_SECONDS));
+            if (permits.tryAcquire(maxInFlight, DRAIN_SECONDS, TimeUnit.SECONDS)) {
+                permits.release(maxInFlight);
+            }
+        } catch (InterruptedException stop) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
