@@ -8,10 +8,17 @@
   </parent>
   <artifactId>gramme-gossip</artifactId>
   <name>Gramme gossip</name>
-  <description>Gossip membership and failure detection: SWIM with Lifeguard as a pure state machine. Depends only on the JDK.</description>
+  <description>Gossip membership and failure detection: SWIM with Lifeguard as a pure state machine. Depends only on the JDK and gramme-common.</description>
 
   <properties>
     <gramme.test.compiler/>
   </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.gramme</groupId>
+      <artifactId>gramme-common</artifactId>
+    </dependency>
+  </dependencies>
 
 </project>

@@ -8,7 +8,7 @@
   </parent>
   <artifactId>gramme-ring</artifactId>
   <name>Gramme ring</name>
-  <description>The consistent-hash ring: hashing, partitions, replica sets, the planner, fallbacks and ring versions. Depends only on the JDK.</description>
+  <description>The consistent-hash ring: hashing, partitions, replica sets, the planner, fallbacks and ring versions. Depends only on the JDK and gramme-common.</description>
 
   <properties>
     <!-- Applications compile against this module. -->
@@ -16,6 +16,13 @@
     <gramme.published>ossrh</gramme.published>
     <gramme.test.compiler/>
   </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.gramme</groupId>
+      <artifactId>gramme-common</artifactId>
+    </dependency>
+  </dependencies>
 
   <build>
     <plugins>

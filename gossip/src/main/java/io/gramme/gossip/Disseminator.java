@@ -1,5 +1,6 @@
 package io.gramme.gossip;
 
+import io.gramme.common.bytes.ByteSink;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -61,16 +62,16 @@ final class Disseminator {
 
     /** Sends a message without piggybacked changes. */
     void sendAlone(Address to, Message message) {
-        Writer out = envelope.open(Envelope.Form.DATAGRAM, 256);
+        ByteSink out = envelope.open(Envelope.Form.DATAGRAM, 256);
         PacketCodec.writeHead(out, local.process, local.marks, message);
-        out.number(0);
-        out.number(0);
+        out.varint(0);
+        out.varint(0);
         send(to, out);
     }
 
     /** Sends a message with the mandatory change {@code first}, if given, and as many pending changes as fit. */
     void send(Address to, Message message, @Nullable Delta first) {
-        Writer out = envelope.open(Envelope.Form.DATAGRAM, 256);
+        ByteSink out = envelope.open(Envelope.Form.DATAGRAM, 256);
         PacketCodec.writeHead(out, local.process, local.marks, message);
         int limit = ClusterMath.retransmitLimit(local.config, members.size());
         byte[] must = first == null ? new byte[0] : PacketCodec.encoded(first);
@@ -82,14 +83,14 @@ final class Disseminator {
         }
         List<byte[]> riders = changes.take(room, Bounds.DELTAS - count, limit);
         riders.removeIf(rider -> Arrays.equals(rider, must));
-        out.number(count + riders.size()).raw(must);
-        riders.forEach(out::raw);
-        out.number(kinds.size());
-        kinds.forEach(out::raw);
+        out.varint(count + riders.size()).array(must);
+        riders.forEach(out::array);
+        out.varint(kinds.size());
+        kinds.forEach(out::array);
         send(to, out);
     }
 
-    private void send(Address to, Writer packet) {
+    private void send(Address to, ByteSink packet) {
         local.tally.sent++;
         local.outbox.add(new Effect.SendDatagram(to, envelope.seal(packet)));
     }

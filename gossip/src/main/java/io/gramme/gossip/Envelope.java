@@ -1,5 +1,7 @@
 package io.gramme.gossip;
 
+import io.gramme.common.bytes.ByteReader;
+import io.gramme.common.bytes.ByteSink;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
@@ -53,18 +55,18 @@ final class Envelope {
     }
 
     /** Returns a writer that starts with an unsigned envelope. Finish it with {@link #seal}. */
-    Writer open(Form form, int capacity) {
-        Writer out = new Writer(capacity);
-        return out.u8(form.mark)
-                .u8(VERSION)
-                .u64(cluster.high())
-                .u64(cluster.low())
-                .u64(0)
-                .u64(0);
+    ByteSink open(Form form, int capacity) {
+        ByteSink out = new ByteSink(capacity);
+        return out.raw(form.mark)
+                .raw(VERSION)
+                .fixed64(cluster.high())
+                .fixed64(cluster.low())
+                .fixed64(0)
+                .fixed64(0);
     }
 
-    byte[] seal(Writer out) {
-        byte[] bytes = out.toBytes();
+    byte[] seal(ByteSink out) {
+        byte[] bytes = out.toByteArray();
         System.arraycopy(sign(current, bytes), 0, bytes, SIGNATURE_AT, SIGNATURE_BYTES);
         return bytes;
     }
@@ -82,8 +84,8 @@ final class Envelope {
     }
 
     static ClusterId clusterOf(byte[] bytes) {
-        Reader in = new Reader(bytes, 2);
-        return new ClusterId(in.u64(), in.u64());
+        ByteReader<Malformed> in = new ByteReader<>(bytes, 2, bytes.length, Malformed::new);
+        return new ClusterId(in.fixed64(), in.fixed64());
     }
 
     private static boolean isSigned(Mac mac, byte[] bytes) {

@@ -1,5 +1,9 @@
 package io.gramme.gossip;
 
+import io.gramme.common.bytes.ByteReader;
+import io.gramme.common.bytes.ByteSink;
+import java.nio.charset.StandardCharsets;
+
 /** Encodes and decodes the records inside messages. */
 final class Fields {
     private static final MemberState[] STATES = MemberState.values();
@@ -7,86 +11,107 @@ final class Fields {
 
     private Fields() {}
 
-    static void write(Writer out, NodeId id) {
-        out.u64(id.high()).u64(id.low());
+    /** Writes a length byte, then the text in UTF-8. */
+    private static ByteSink writeText(ByteSink out, String text) {
+        byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
+        return out.raw(utf8.length).array(utf8);
     }
 
-    static NodeId node(Reader in) {
-        return new NodeId(in.u64(), in.u64());
+    private static String text(ByteReader<Malformed> in) {
+        return in.utf8(in.raw());
     }
 
-    static void write(Writer out, ProcessId process) {
+    /** Reads the one-byte code of a constant. */
+    static <E extends Coded> E choice(ByteReader<Malformed> in, E[] constants) {
+        int code = in.raw();
+        for (E constant : constants) {
+            if (constant.code() == code) {
+                return constant;
+            }
+        }
+        throw new Malformed("no constant has code " + code);
+    }
+
+    static void write(ByteSink out, NodeId id) {
+        out.fixed64(id.high()).fixed64(id.low());
+    }
+
+    static NodeId node(ByteReader<Malformed> in) {
+        return new NodeId(in.fixed64(), in.fixed64());
+    }
+
+    static void write(ByteSink out, ProcessId process) {
         write(out, process.node());
-        out.number(process.bootCounter()).u64(process.nonce());
+        out.varint(process.bootCounter()).fixed64(process.nonce());
     }
 
-    static ProcessId process(Reader in) {
-        return new ProcessId(node(in), in.number(), in.u64());
+    static ProcessId process(ByteReader<Malformed> in) {
+        return new ProcessId(node(in), in.varint(), in.fixed64());
     }
 
-    static void write(Writer out, Marks marks) {
-        out.number(marks.generation()).number(marks.counterRangeEnd()).number(marks.logSequence());
+    static void write(ByteSink out, Marks marks) {
+        out.varint(marks.generation()).varint(marks.counterRangeEnd()).varint(marks.logSequence());
     }
 
-    static Marks marks(Reader in) {
-        return new Marks(in.number(), in.number(), in.number());
+    static Marks marks(ByteReader<Malformed> in) {
+        return new Marks(in.varint(), in.varint(), in.varint());
     }
 
-    static void write(Writer out, Address address) {
-        out.text(address.host()).u16(address.port());
+    static void write(ByteSink out, Address address) {
+        writeText(out, address.host()).fixed16(address.port());
     }
 
-    static Address address(Reader in) {
-        return new Address(in.text(), in.u16());
+    static Address address(ByteReader<Malformed> in) {
+        return new Address(text(in), in.fixed16());
     }
 
-    static void write(Writer out, Delta.Profile profile) {
+    static void write(ByteSink out, Delta.Profile profile) {
         Meta meta = profile.meta();
-        out.text(meta.name());
+        writeText(out, meta.name());
         write(out, meta.peer());
         writeBeside(out, meta.data(), meta.peer());
         writeBeside(out, meta.admin(), meta.peer());
-        out.text(meta.zone()).number(meta.weight());
-        out.number(meta.ring().term())
-                .number(meta.ring().number())
-                .u64(meta.ring().hash());
-        out.u64(meta.features()).number(meta.flags());
+        writeText(out, meta.zone()).varint(meta.weight());
+        out.varint(meta.ring().term())
+                .varint(meta.ring().number())
+                .fixed64(meta.ring().hash());
+        out.fixed64(meta.features()).varint(meta.flags());
         write(out, profile.marks());
     }
 
-    static Delta.Profile profile(Reader in) {
-        String name = in.text();
+    static Delta.Profile profile(ByteReader<Malformed> in) {
+        String name = text(in);
         Address peer = address(in);
         Address data = addressBeside(in, peer);
         Address admin = addressBeside(in, peer);
-        String zone = in.text();
-        int weight = in.number(Bounds.WEIGHT);
-        RingVersionId ring = new RingVersionId(in.number(), in.number(), in.u64());
-        Meta meta = new Meta(name, peer, data, admin, zone, weight, ring, in.u64(), in.number(Integer.MAX_VALUE));
+        String zone = text(in);
+        int weight = in.upTo(Bounds.WEIGHT);
+        RingVersionId ring = new RingVersionId(in.varint(), in.varint(), in.fixed64());
+        Meta meta = new Meta(name, peer, data, admin, zone, weight, ring, in.fixed64(), in.upTo(Integer.MAX_VALUE));
         return new Delta.Profile(meta, marks(in));
     }
 
     /** Writes an address, leaving the host empty if it equals that of the known address, as it usually does. */
-    private static void writeBeside(Writer out, Address address, Address known) {
+    private static void writeBeside(ByteSink out, Address address, Address known) {
         if (address.host().equals(known.host())) {
-            out.u8(SAME_HOST).u16(address.port());
+            out.raw(SAME_HOST).fixed16(address.port());
         } else {
             write(out, address);
         }
     }
 
-    private static Address addressBeside(Reader in, Address known) {
-        String host = in.text();
+    private static Address addressBeside(ByteReader<Malformed> in, Address known) {
+        String host = text(in);
         if (host.equals(known.host())) {
             throw new Malformed("a repeated host must be encoded as empty");
         }
-        return new Address(host.isEmpty() ? known.host() : host, in.u16());
+        return new Address(host.isEmpty() ? known.host() : host, in.fixed16());
     }
 
-    static void write(Writer out, Delta delta) {
-        out.u8(delta.state().code());
+    static void write(ByteSink out, Delta delta) {
+        out.raw(delta.state().code());
         write(out, delta.process());
-        out.number(delta.incarnation());
+        out.varint(delta.incarnation());
         Delta.Profile profile = delta.profile();
         if (profile != null) {
             write(out, profile);
@@ -95,10 +120,10 @@ final class Fields {
         }
     }
 
-    static Delta delta(Reader in) {
-        MemberState state = in.choice(STATES);
+    static Delta delta(ByteReader<Malformed> in) {
+        MemberState state = choice(in, STATES);
         ProcessId process = process(in);
-        long incarnation = in.number();
+        long incarnation = in.varint();
         return switch (state) {
             case ALIVE -> Delta.alive(process, incarnation, profile(in));
             case SUSPECT, DEAD -> Delta.accusation(process, incarnation, state, node(in));
@@ -106,34 +131,34 @@ final class Fields {
         };
     }
 
-    static void write(Writer out, FullState.Entry entry) {
-        out.u8(entry.state().code());
+    static void write(ByteSink out, FullState.Entry entry) {
+        out.raw(entry.state().code());
         write(out, entry.process());
-        out.number(entry.incarnation());
+        out.varint(entry.incarnation());
         write(out, entry.profile());
     }
 
-    static FullState.Entry entry(Reader in) {
-        MemberState state = in.choice(STATES);
-        return new FullState.Entry(process(in), in.number(), state, profile(in));
+    static FullState.Entry entry(ByteReader<Malformed> in) {
+        MemberState state = choice(in, STATES);
+        return new FullState.Entry(process(in), in.varint(), state, profile(in));
     }
 
-    static void write(Writer out, Announcement announcement) {
-        out.u8(announcement.kind()).number(announcement.version());
-        out.u8(announcement.payload().length).raw(announcement.payload());
+    static void write(ByteSink out, Announcement announcement) {
+        out.raw(announcement.kind()).varint(announcement.version());
+        out.raw(announcement.payload().length).array(announcement.payload());
     }
 
-    static Announcement announcement(Reader in) {
-        return new Announcement(in.u8(), in.number(), in.raw(in.u8()));
+    static Announcement announcement(ByteReader<Malformed> in) {
+        return new Announcement(in.raw(), in.varint(), in.array(in.raw()));
     }
 
-    static void write(Writer out, HighestMarks greatest) {
+    static void write(ByteSink out, HighestMarks greatest) {
         write(out, greatest.node());
-        out.number(greatest.bootCounter());
+        out.varint(greatest.bootCounter());
         write(out, greatest.marks());
     }
 
-    static HighestMarks greatest(Reader in) {
-        return new HighestMarks(node(in), in.number(), marks(in));
+    static HighestMarks greatest(ByteReader<Malformed> in) {
+        return new HighestMarks(node(in), in.varint(), marks(in));
     }
 }

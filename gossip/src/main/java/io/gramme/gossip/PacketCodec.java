@@ -1,5 +1,7 @@
 package io.gramme.gossip;
 
+import io.gramme.common.bytes.ByteReader;
+import io.gramme.common.bytes.ByteSink;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,66 +17,66 @@ final class PacketCodec {
     private PacketCodec() {}
 
     /** Writes everything that precedes the piggybacked lists. */
-    static void writeHead(Writer out, ProcessId sender, Marks marks, Message message) {
+    static void writeHead(ByteSink out, ProcessId sender, Marks marks, Message message) {
         Fields.write(out, sender);
         Fields.write(out, marks);
-        out.u8(message.kind().code());
+        out.raw(message.kind().code());
         switch (message.kind()) {
             case NEWS -> {}
             case PING -> {
                 Message.Ping ping = (Message.Ping) message;
-                out.number(ping.sequence());
+                out.varint(ping.sequence());
                 Fields.write(out, ping.target());
-                out.number(ping.bootCounter());
+                out.varint(ping.bootCounter());
             }
-            case ACK -> out.number(((Message.Ack) message).sequence());
-            case NACK -> out.number(((Message.Nack) message).sequence());
+            case ACK -> out.varint(((Message.Ack) message).sequence());
+            case NACK -> out.varint(((Message.Nack) message).sequence());
             case INDIRECT_PING -> {
                 Message.IndirectPing ping = (Message.IndirectPing) message;
-                out.number(ping.sequence());
+                out.varint(ping.sequence());
                 Fields.write(out, ping.target());
-                out.number(ping.bootCounter());
+                out.varint(ping.bootCounter());
                 Fields.write(out, ping.address());
             }
             case INDIRECT_ACK -> {
                 Message.IndirectAck ack = (Message.IndirectAck) message;
-                out.number(ack.sequence());
+                out.varint(ack.sequence());
                 Fields.write(out, ack.answered());
             }
             case REFUSAL -> {
                 Message.Refusal refusal = (Message.Refusal) message;
                 Fields.write(out, refusal.refused());
                 Fields.write(out, refusal.known());
-                out.u8(refusal.verdict().code());
+                out.raw(refusal.verdict().code());
             }
         }
     }
 
     static byte[] encoded(Delta delta) {
-        Writer out = new Writer(192);
+        ByteSink out = new ByteSink(192);
         Fields.write(out, delta);
-        return out.toBytes();
+        return out.toByteArray();
     }
 
     static byte[] encoded(Announcement announcement) {
-        Writer out = new Writer(96);
+        ByteSink out = new ByteSink(96);
         Fields.write(out, announcement);
-        return out.toBytes();
+        return out.toByteArray();
     }
 
     /** Decodes a packet whose envelope has been verified. Returns null if it is malformed. */
     static @Nullable Packet decode(byte[] bytes) {
         try {
-            Reader in = new Reader(bytes, Envelope.BYTES);
+            ByteReader<Malformed> in = new ByteReader<>(bytes, Envelope.BYTES, bytes.length, Malformed::new);
             ProcessId sender = Fields.process(in);
             Marks marks = Fields.marks(in);
             Message message = message(in);
             List<Delta> deltas = new ArrayList<>();
-            for (int left = in.number(Bounds.DELTAS); left > 0; left--) {
+            for (int left = in.upTo(Bounds.DELTAS); left > 0; left--) {
                 deltas.add(Fields.delta(in));
             }
             List<Announcement> announcements = new ArrayList<>();
-            for (int left = in.number(Bounds.ANNOUNCEMENT_KINDS); left > 0; left--) {
+            for (int left = in.upTo(Bounds.ANNOUNCEMENT_KINDS); left > 0; left--) {
                 announcements.add(Fields.announcement(in));
             }
             in.end();
@@ -84,16 +86,16 @@ final class PacketCodec {
         }
     }
 
-    private static Message message(Reader in) {
-        return switch (in.choice(KINDS)) {
+    private static Message message(ByteReader<Malformed> in) {
+        return switch (Fields.choice(in, KINDS)) {
             case NEWS -> new Message.News();
-            case PING -> new Message.Ping(in.number(), Fields.node(in), in.number());
-            case ACK -> new Message.Ack(in.number());
-            case NACK -> new Message.Nack(in.number());
+            case PING -> new Message.Ping(in.varint(), Fields.node(in), in.varint());
+            case ACK -> new Message.Ack(in.varint());
+            case NACK -> new Message.Nack(in.varint());
             case INDIRECT_PING ->
-                new Message.IndirectPing(in.number(), Fields.node(in), in.number(), Fields.address(in));
-            case INDIRECT_ACK -> new Message.IndirectAck(in.number(), Fields.process(in));
-            case REFUSAL -> new Message.Refusal(Fields.process(in), Fields.process(in), in.choice(VERDICTS));
+                new Message.IndirectPing(in.varint(), Fields.node(in), in.varint(), Fields.address(in));
+            case INDIRECT_ACK -> new Message.IndirectAck(in.varint(), Fields.process(in));
+            case REFUSAL -> new Message.Refusal(Fields.process(in), Fields.process(in), Fields.choice(in, VERDICTS));
         };
     }
 }

@@ -1,5 +1,7 @@
 package io.gramme.gossip;
 
+import io.gramme.common.bytes.ByteReader;
+import io.gramme.common.bytes.ByteSink;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -8,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 final class StateCodec {
     private StateCodec() {}
 
-    static void write(Writer out, FullState state) {
+    static void write(ByteSink out, FullState state) {
         Fields.write(out, state.sender());
-        out.number(state.entries().size());
+        out.varint(state.entries().size());
         state.entries().forEach(entry -> Fields.write(out, entry));
-        out.number(state.greatest().size());
+        out.varint(state.greatest().size());
         state.greatest().forEach(greatest -> Fields.write(out, greatest));
-        out.number(state.announcements().size());
+        out.varint(state.announcements().size());
         state.announcements().forEach(announcement -> Fields.write(out, announcement));
     }
 
@@ -24,18 +26,18 @@ final class StateCodec {
             return null;
         }
         try {
-            Reader in = new Reader(bytes, Envelope.BYTES);
+            ByteReader<Malformed> in = new ByteReader<>(bytes, Envelope.BYTES, bytes.length, Malformed::new);
             ProcessId sender = Fields.process(in);
             List<FullState.Entry> entries = new ArrayList<>();
-            for (int left = in.number(Bounds.MEMBERS + 1); left > 0; left--) {
+            for (int left = in.upTo(Bounds.MEMBERS + 1); left > 0; left--) {
                 entries.add(Fields.entry(in));
             }
             List<HighestMarks> greatest = new ArrayList<>();
-            for (int left = in.number(Bounds.MEMBERS + 1); left > 0; left--) {
+            for (int left = in.upTo(Bounds.MEMBERS + 1); left > 0; left--) {
                 greatest.add(Fields.greatest(in));
             }
             List<Announcement> announcements = new ArrayList<>();
-            for (int left = in.number(Bounds.ANNOUNCEMENT_KINDS); left > 0; left--) {
+            for (int left = in.upTo(Bounds.ANNOUNCEMENT_KINDS); left > 0; left--) {
                 announcements.add(Fields.announcement(in));
             }
             in.end();

@@ -1,5 +1,6 @@
 package io.gramme.gossip;
 
+import io.gramme.common.bytes.ByteSink;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +51,7 @@ final class StateMessages {
     }
 
     private byte[] encoded(FullState state) {
-        Writer out =
+        ByteSink out =
                 envelope.open(Envelope.Form.STATE, 128 + 160 * state.entries().size());
         StateCodec.write(out, state);
         return envelope.seal(out);

@@ -2,6 +2,7 @@ package io.gramme.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.common.bytes.ByteSink;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -71,11 +72,11 @@ class AdditionsTest {
         Envelope otherKey = new Envelope(SimNetwork.CLUSTER, new Secrets(new byte[32]));
         Envelope otherCluster = new Envelope(new ClusterId(1, 1), SimNetwork.SECRETS);
         for (Envelope envelope : List.of(otherKey, otherCluster)) {
-            Writer out = envelope.open(Envelope.Form.DATAGRAM, 64);
+            ByteSink out = envelope.open(Envelope.Form.DATAGRAM, 64);
             PacketCodec.writeHead(out, Solo.process(4), Solo.marks(), new Message.News());
-            out.number(1);
+            out.varint(1);
             Fields.write(out, Solo.alive(4, 0));
-            out.number(0);
+            out.varint(0);
             solo.did(solo.gossip.onDatagram(solo.now, Solo.address(4), envelope.seal(out)));
         }
         solo.did(solo.gossip.onDatagram(solo.now, Solo.address(4), new byte[3]));
@@ -257,9 +258,9 @@ class AdditionsTest {
     }
 
     private static byte[] announced(Solo solo, Announcement announcement) {
-        Writer out = solo.envelope.open(Envelope.Form.DATAGRAM, 64);
+        ByteSink out = solo.envelope.open(Envelope.Form.DATAGRAM, 64);
         PacketCodec.writeHead(out, Solo.process(1), Solo.marks(), new Message.News());
-        out.number(0).number(1);
+        out.varint(0).varint(1);
         Fields.write(out, announcement);
         return solo.envelope.seal(out);
     }

@@ -12,12 +12,13 @@ class ArchitectureTest {
             .importUrl(Gossip.class.getProtectionDomain().getCodeSource().getLocation());
 
     @Test
-    void usesTheJdkAlone() {
+    void usesOnlyTheJdkAndTheSharedByteCodecs() {
         classes()
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
                         "io.gramme.gossip..",
+                        "io.gramme.common.bytes",
                         "java.lang..",
                         "java.util..",
                         "java.io..",

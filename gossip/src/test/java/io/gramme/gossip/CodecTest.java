@@ -2,6 +2,7 @@ package io.gramme.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.common.bytes.ByteSink;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -30,17 +31,17 @@ class CodecTest {
             new Secrets("0123456789abcdef".getBytes(java.nio.charset.StandardCharsets.US_ASCII)));
 
     private byte[] sealed(Packet packet) {
-        Writer out = envelope.open(Envelope.Form.DATAGRAM, 64);
+        ByteSink out = envelope.open(Envelope.Form.DATAGRAM, 64);
         PacketCodec.writeHead(out, packet.sender(), packet.marks(), packet.message());
-        out.number(packet.deltas().size());
+        out.varint(packet.deltas().size());
         packet.deltas().forEach(delta -> Fields.write(out, delta));
-        out.number(packet.announcements().size());
+        out.varint(packet.announcements().size());
         packet.announcements().forEach(announcement -> Fields.write(out, announcement));
         return envelope.seal(out);
     }
 
     private byte[] sealed(FullState state) {
-        Writer out = envelope.open(Envelope.Form.STATE, 64);
+        ByteSink out = envelope.open(Envelope.Form.STATE, 64);
         StateCodec.write(out, state);
         return envelope.seal(out);
     }

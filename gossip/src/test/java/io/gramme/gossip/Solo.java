@@ -1,5 +1,6 @@
 package io.gramme.gossip;
 
+import io.gramme.common.bytes.ByteSink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -101,13 +102,13 @@ final class Solo {
     }
 
     byte[] bytes(ProcessId sender, Message message, Delta... deltas) {
-        Writer out = envelope.open(Envelope.Form.DATAGRAM, 256);
+        ByteSink out = envelope.open(Envelope.Form.DATAGRAM, 256);
         PacketCodec.writeHead(out, sender, marks(), message);
-        out.number(deltas.length);
+        out.varint(deltas.length);
         for (Delta delta : deltas) {
             Fields.write(out, delta);
         }
-        out.number(0);
+        out.varint(0);
         return envelope.seal(out);
     }
 

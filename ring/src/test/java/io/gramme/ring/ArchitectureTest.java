@@ -14,12 +14,13 @@ class ArchitectureTest {
             .importUrl(Ring.class.getProtectionDomain().getCodeSource().getLocation());
 
     @Test
-    void usesTheJdkAlone() {
+    void usesOnlyTheJdkAndTheSharedByteCodecs() {
         classes()
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
                         "io.gramme.ring..",
+                        "io.gramme.common.bytes",
                         "java.lang..",
                         "java.math..",
                         "java.util..",

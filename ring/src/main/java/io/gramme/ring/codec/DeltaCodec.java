@@ -1,5 +1,7 @@
 package io.gramme.ring.codec;
 
+import io.gramme.common.bytes.ByteReader;
+import io.gramme.common.bytes.ByteSink;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Member;
@@ -25,22 +27,22 @@ public final class DeltaCodec {
     private DeltaCodec() {}
 
     public static byte[] encode(RingDelta delta) {
-        ByteSink out = new ByteSink();
+        ByteSink out = new ByteSink(4096);
         Parts.putHead(out, delta.level());
         Parts.putCluster(out, delta.cluster());
         putPoint(out, delta.from());
         putPoint(out, delta.to());
-        out.putVarint(delta.nextIndex());
+        out.varint(delta.nextIndex());
         Parts.putMembers(out, delta.members());
         Parts.putDeparted(out, delta.departed());
         Parts.putGroup(out, delta.group());
-        out.putVarint(delta.rows().size());
+        out.varint(delta.rows().size());
         int expected = 0;
         for (ReplicaSetChange row : delta.rows()) {
-            out.putVarint(row.partition() - expected);
+            out.varint(row.partition() - expected);
             Parts.putRow(out, row.current());
             Parts.putRow(out, row.target());
-            out.putVarint(delta.to().epoch().packed() - row.changedAt());
+            out.varint(delta.to().epoch().packed() - row.changedAt());
             expected = row.partition() + 1;
         }
         return out.toByteArray();
@@ -53,39 +55,36 @@ public final class DeltaCodec {
 
     private static void putPoint(ByteSink out, Point point) {
         Parts.putEpoch(out, point.epoch());
-        out.putLong(point.hash());
+        out.fixed64(point.hash());
     }
 
-    private static Point point(ByteSource in) {
+    private static Point point(ByteReader<MalformedException> in) {
         Epoch epoch = Parts.epoch(in);
-        return new Point(epoch, in.getLong("ring hash"));
+        return new Point(epoch, in.fixed64());
     }
 
-    private static RingDelta read(ByteSource in, FeatureLevel level) {
+    private static RingDelta read(ByteReader<MalformedException> in, FeatureLevel level) {
         var cluster = Parts.cluster(in);
         Point from = point(in);
         Point to = point(in);
-        int nextIndex = in.getSmall("next node index", Member.MAX_INDICES);
+        int nextIndex = in.upTo(Member.MAX_INDICES);
         List<Member> members = Parts.members(in);
         var departed = Parts.departed(in);
         var group = Parts.group(in);
         return new RingDelta(cluster, from, to, members, departed, nextIndex, group, level, rows(in, to.epoch()));
     }
 
-    private static List<ReplicaSetChange> rows(ByteSource in, Epoch to) {
-        int count = in.getCount("changed replica sets", Partitions.MAX, LEAST_ROW_BYTES);
+    private static List<ReplicaSetChange> rows(ByteReader<MalformedException> in, Epoch to) {
+        int count = in.count(Partitions.MAX, LEAST_ROW_BYTES);
         List<ReplicaSetChange> rows = new ArrayList<>(count);
         int partition = -1;
         for (int i = 0; i < count; i++) {
-            partition += 1 + in.getSmall("gap", Partitions.MAX - 1);
+            partition += 1 + in.upTo(Partitions.MAX - 1);
             if (partition >= Partitions.MAX) {
                 throw new MalformedException("partition " + partition);
             }
             rows.add(new ReplicaSetChange(
-                    partition,
-                    Parts.row(in),
-                    Parts.row(in),
-                    RingCodec.changedAt(to, in.getVarint("age of a replica set"))));
+                    partition, Parts.row(in), Parts.row(in), RingCodec.changedAt(to, in.varint())));
         }
         return rows;
     }

@@ -1,5 +1,7 @@
 package io.gramme.ring.codec;
 
+import io.gramme.common.bytes.ByteReader;
+import io.gramme.common.bytes.ByteSink;
 import io.gramme.ring.Addresses;
 import io.gramme.ring.ClusterId;
 import io.gramme.ring.Epoch;
@@ -11,6 +13,7 @@ import io.gramme.ring.NodeId;
 import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.RingShape;
 import io.gramme.ring.VoterGroup;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -32,24 +35,24 @@ final class Parts {
     /** Writes the header of a ring or delta: the version byte and, from version 2, the level and release. */
     static void putHead(ByteSink out, FeatureLevel level) {
         if (level.number() == 1) {
-            out.put(FIRST_VERSION);
+            out.raw(FIRST_VERSION);
         } else {
-            out.put(VERSION);
-            out.putVarint(level.number());
-            out.putText(level.release());
+            out.raw(VERSION);
+            out.varint(level.number());
+            putText(out, level.release());
         }
     }
 
     /** Reads the header. Future versions start the same way, so that the error can name the required release. */
-    static FeatureLevel head(ByteSource in) {
-        int version = in.get("version");
+    static FeatureLevel head(ByteReader<MalformedException> in) {
+        int version = in.raw();
         if (version == FIRST_VERSION) {
             return FeatureLevel.FIRST;
         } else if (version < FIRST_VERSION) {
             throw new MalformedException("format version " + version);
         }
-        int number = in.getSmall("feature level", Byte.MAX_VALUE);
-        FeatureLevel level = new FeatureLevel(number, in.getText("release", FeatureLevel.MAX_RELEASE));
+        int number = in.upTo(Byte.MAX_VALUE);
+        FeatureLevel level = new FeatureLevel(number, in.text(FeatureLevel.MAX_RELEASE));
         if (number > FeatureLevel.NEWEST) {
             throw new MalformedException(level.refusal(FeatureLevel.NEWEST));
         } else if (version > VERSION) {
@@ -59,56 +62,61 @@ final class Parts {
         return level;
     }
 
-    static void putCluster(ByteSink out, ClusterId cluster) {
-        out.putLong(cluster.high());
-        out.putLong(cluster.low());
+    /** Writes ASCII. Decoding rejects any other text, because it would not encode to the same bytes again. */
+    static void putText(ByteSink out, String text) {
+        out.bytes(text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    static ClusterId cluster(ByteSource in) {
-        return new ClusterId(in.getLong("cluster id"), in.getLong("cluster id"));
+    static void putCluster(ByteSink out, ClusterId cluster) {
+        out.fixed64(cluster.high());
+        out.fixed64(cluster.low());
+    }
+
+    static ClusterId cluster(ByteReader<MalformedException> in) {
+        return new ClusterId(in.fixed64(), in.fixed64());
     }
 
     static void putEpoch(ByteSink out, Epoch epoch) {
-        out.putVarint(epoch.term());
-        out.putVarint(epoch.number());
+        out.varint(epoch.term());
+        out.varint(epoch.number());
     }
 
-    static Epoch epoch(ByteSource in) {
-        return new Epoch(in.getSmall("term", Epoch.MAX_TERM), in.getVarint("epoch number"));
+    static Epoch epoch(ByteReader<MalformedException> in) {
+        return new Epoch(in.upTo(Epoch.MAX_TERM), in.varint());
     }
 
     static void putMembers(ByteSink out, List<Member> members) {
-        out.putVarint(members.size());
+        out.varint(members.size());
         for (Member member : members) {
-            out.putVarint(member.index());
+            out.varint(member.index());
             putId(out, member.id());
-            out.putText(member.name());
-            out.putText(member.zone());
-            out.putVarint(member.weight());
-            out.putText(member.addresses().data());
-            out.putText(member.addresses().admin());
-            out.putText(member.addresses().peer());
-            out.put(stateCode(member.state()));
+            putText(out, member.name());
+            putText(out, member.zone());
+            out.varint(member.weight());
+            putText(out, member.addresses().data());
+            putText(out, member.addresses().admin());
+            putText(out, member.addresses().peer());
+            out.raw(stateCode(member.state()));
         }
     }
 
-    static List<Member> members(ByteSource in) {
-        int count = in.getCount("members", Member.MAX_INDICES, LEAST_MEMBER_BYTES);
+    static List<Member> members(ByteReader<MalformedException> in) {
+        int count = in.count(Member.MAX_INDICES, LEAST_MEMBER_BYTES);
         List<Member> members = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            int index = in.getSmall("node index", Member.MAX_INDICES - 1);
+            int index = in.upTo(Member.MAX_INDICES - 1);
             NodeId id = id(in);
-            String name = in.getText("name", Member.MAX_NAME);
-            String zone = in.getText("zone", Member.MAX_ZONE);
-            int weight = in.getSmall("weight", Member.MAX_WEIGHT);
+            String name = in.text(Member.MAX_NAME);
+            String zone = in.text(Member.MAX_ZONE);
+            int weight = in.upTo(Member.MAX_WEIGHT);
             Addresses addresses = new Addresses(address(in), address(in), address(in));
             members.add(new Member(index, id, name, zone, weight, addresses, state(in)));
         }
         return members;
     }
 
-    private static String address(ByteSource in) {
-        return in.getText("address", Addresses.MAX_LENGTH);
+    private static String address(ByteReader<MalformedException> in) {
+        return in.text(Addresses.MAX_LENGTH);
     }
 
     private static int stateCode(MemberState state) {
@@ -119,8 +127,8 @@ final class Parts {
         };
     }
 
-    private static MemberState state(ByteSource in) {
-        int code = in.get("member state");
+    private static MemberState state(ByteReader<MalformedException> in) {
+        int code = in.raw();
         if (code >= STATES.length) {
             throw new MalformedException("member state " + code);
         }
@@ -128,58 +136,58 @@ final class Parts {
     }
 
     static void putDeparted(ByteSink out, List<Departed> departed) {
-        out.putVarint(departed.size());
+        out.varint(departed.size());
         for (Departed gone : departed) {
-            out.putVarint(gone.index());
+            out.varint(gone.index());
             putId(out, gone.id());
         }
     }
 
-    static List<Departed> departed(ByteSource in) {
-        int count = in.getCount("departed members", Member.MAX_INDICES, LEAST_DEPARTED_BYTES);
+    static List<Departed> departed(ByteReader<MalformedException> in) {
+        int count = in.count(Member.MAX_INDICES, LEAST_DEPARTED_BYTES);
         List<Departed> departed = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            departed.add(new Departed(in.getSmall("node index", Member.MAX_INDICES - 1), id(in)));
+            departed.add(new Departed(in.upTo(Member.MAX_INDICES - 1), id(in)));
         }
         return departed;
     }
 
     static void putGroup(ByteSink out, VoterGroup group) {
-        out.putVarint(group.nodes().size());
-        group.nodes().forEach(out::putVarint);
+        out.varint(group.nodes().size());
+        group.nodes().forEach(out::varint);
     }
 
-    static VoterGroup group(ByteSource in) {
-        int count = in.getCount("voters", VoterGroup.MAX_SIZE, 1);
+    static VoterGroup group(ByteReader<MalformedException> in) {
+        int count = in.count(VoterGroup.MAX_SIZE, 1);
         List<Integer> nodes = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            nodes.add(in.getSmall("voter", Member.MAX_INDICES - 1));
+            nodes.add(in.upTo(Member.MAX_INDICES - 1));
         }
         return new VoterGroup(nodes);
     }
 
     static void putRow(ByteSink out, ReplicaSet row) {
-        out.put(row.size());
+        out.raw(row.size());
         for (int slot = 0; slot < row.size(); slot++) {
-            out.putVarint(row.owner(slot));
+            out.varint(row.owner(slot));
         }
     }
 
-    static ReplicaSet row(ByteSource in) {
-        int size = in.getCount("owners", RingShape.MAX_REPLICAS, 1);
+    static ReplicaSet row(ByteReader<MalformedException> in) {
+        int size = in.count(RingShape.MAX_REPLICAS, 1);
         int[] nodes = new int[size];
         for (int slot = 0; slot < size; slot++) {
-            nodes[slot] = in.getSmall("owner", Member.MAX_INDICES - 1);
+            nodes[slot] = in.upTo(Member.MAX_INDICES - 1);
         }
         return ReplicaSet.of(nodes);
     }
 
     private static void putId(ByteSink out, NodeId id) {
-        out.putLong(id.high());
-        out.putLong(id.low());
+        out.fixed64(id.high());
+        out.fixed64(id.low());
     }
 
-    private static NodeId id(ByteSource in) {
-        return new NodeId(in.getLong("node id"), in.getLong("node id"));
+    private static NodeId id(ByteReader<MalformedException> in) {
+        return new NodeId(in.fixed64(), in.fixed64());
     }
 }

@@ -1,5 +1,7 @@
 package io.gramme.ring.codec;
 
+import io.gramme.common.bytes.ByteReader;
+import io.gramme.common.bytes.ByteSink;
 import io.gramme.ring.ClusterId;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.FeatureLevel;
@@ -35,22 +37,22 @@ public final class RingCodec {
     private RingCodec() {}
 
     public static byte[] encode(Ring ring) {
-        ByteSink out = new ByteSink();
+        ByteSink out = new ByteSink(4096);
         Parts.putHead(out, ring.level());
         Parts.putCluster(out, ring.shape().cluster());
-        out.putText(ring.shape().hash());
-        out.put(ring.shape().partitions().bits());
-        out.put(ring.shape().replicas());
-        out.put(ring.shape().zones());
+        Parts.putText(out, ring.shape().hash());
+        out.raw(ring.shape().partitions().bits());
+        out.raw(ring.shape().replicas());
+        out.raw(ring.shape().zones());
         Parts.putEpoch(out, ring.epoch());
-        out.putVarint(ring.members().nextIndex());
+        out.varint(ring.members().nextIndex());
         Parts.putMembers(out, ring.members().all());
         Parts.putDeparted(out, ring.members().departed());
         Parts.putGroup(out, ring.group());
         for (int p = 0; p < ring.shape().partitions().count(); p++) {
             Parts.putRow(out, ring.current(p));
             Parts.putRow(out, ring.target(p));
-            out.putVarint(ring.epoch().packed() - ring.changedAt(p));
+            out.varint(ring.epoch().packed() - ring.changedAt(p));
         }
         return out.toByteArray();
     }
@@ -70,12 +72,14 @@ public final class RingCodec {
 
     /** Decodes the bytes with a reader, and accepts them only if they are the canonical encoding of the result. */
     static <T> Decoded<T> checked(
-            byte[] bytes, BiFunction<ByteSource, FeatureLevel, T> reader, Function<T, byte[]> encoder) {
+            byte[] bytes,
+            BiFunction<ByteReader<MalformedException>, FeatureLevel, T> reader,
+            Function<T, byte[]> encoder) {
         if (bytes.length > MAX_BYTES) {
             return new Decoded.Invalid<>(bytes.length + " bytes, at most " + MAX_BYTES + " allowed");
         }
         try {
-            ByteSource in = new ByteSource(bytes);
+            ByteReader<MalformedException> in = new ByteReader<>(bytes, MalformedException::new);
             T value = reader.apply(in, Parts.head(in));
             in.end();
             return Arrays.equals(encoder.apply(value), bytes)
@@ -86,10 +90,10 @@ public final class RingCodec {
         }
     }
 
-    private static Ring read(ByteSource in, FeatureLevel level) {
+    private static Ring read(ByteReader<MalformedException> in, FeatureLevel level) {
         RingShape shape = readShape(in);
         Epoch epoch = Parts.epoch(in);
-        int nextIndex = in.getSmall("next node index", Member.MAX_INDICES);
+        int nextIndex = in.upTo(Member.MAX_INDICES);
         Members members = new Members(Parts.members(in), Parts.departed(in), nextIndex);
         VoterGroup group = Parts.group(in);
         int count = shape.partitions().count();
@@ -99,28 +103,26 @@ public final class RingCodec {
         for (int p = 0; p < count; p++) {
             current[p] = Parts.row(in);
             targets[p] = Parts.row(in);
-            changedAt[p] = changedAt(epoch, in.getVarint("age of a replica set"));
+            changedAt[p] = changedAt(epoch, in.varint());
         }
         Ownership ownership =
                 Ownership.of(OwnerTable.of(count, p -> current[p]), OwnerTable.of(count, p -> targets[p]), changedAt);
         return new Ring(shape, epoch, members, ownership, group, level);
     }
 
-    /** Packed epochs are below 2^63, so every valid age is non-negative. */
     static long changedAt(Epoch epoch, long age) {
-        if (age < 0 || age >= epoch.packed()) {
-            throw new MalformedException(
-                    "a replica set is " + Long.toUnsignedString(age) + " epochs older than " + epoch);
+        if (age >= epoch.packed()) {
+            throw new MalformedException("a replica set is " + age + " epochs older than " + epoch);
         }
         return Epoch.unpack(epoch.packed() - age).packed();
     }
 
-    private static RingShape readShape(ByteSource in) {
+    private static RingShape readShape(ByteReader<MalformedException> in) {
         ClusterId cluster = Parts.cluster(in);
-        String hash = in.getText("hash name", MAX_HASH_NAME);
-        int bits = in.getSmall("log2 of the partitions", Integer.numberOfTrailingZeros(Partitions.MAX));
-        int replicas = in.getSmall("N", RingShape.MAX_REPLICAS);
-        int zones = in.getSmall("zones", RingShape.MAX_REPLICAS);
+        String hash = in.text(MAX_HASH_NAME);
+        int bits = in.upTo(Integer.numberOfTrailingZeros(Partitions.MAX));
+        int replicas = in.upTo(RingShape.MAX_REPLICAS);
+        int zones = in.upTo(RingShape.MAX_REPLICAS);
         return new RingShape(cluster, hash, new Partitions(1 << bits), replicas, zones);
     }
 }

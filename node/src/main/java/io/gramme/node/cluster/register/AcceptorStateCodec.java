@@ -1,7 +1,8 @@
 package io.gramme.node.cluster.register;
 
+import io.gramme.common.bytes.ByteReader;
+import io.gramme.common.bytes.ByteSink;
 import io.gramme.node.cluster.register.AcceptorState.Part;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.SortedMap;
@@ -15,26 +16,26 @@ import java.util.zip.CRC32C;
  * {@link AcceptorState#MAX_OPEN} + 1 values, about 9 MiB.
  */
 public final class AcceptorStateCodec {
-    private static final byte VERSION = 1;
+    private static final int VERSION = 1;
     private static final int CRC_BYTES = 4;
 
     private AcceptorStateCodec() {}
 
     /** Encodes a state. Equal states have equal encodings. */
     public static byte[] encode(AcceptorState state) {
-        ByteBuffer out = ByteBuffer.allocate(length(state)).put(VERSION);
+        ByteSink out = new ByteSink(4096).raw(VERSION);
         Decision newest = state.newest();
-        out.put((byte) (newest == null ? 0 : 1));
+        out.raw(newest == null ? 0 : 1);
         if (newest != null) {
             RegisterBytes.putDecision(out, newest);
         }
-        out.put((byte) state.open().size());
+        out.raw(state.open().size());
         for (Map.Entry<RegisterId, Part> entry : state.open().entrySet()) {
             RegisterBytes.putId(out, entry.getKey());
             RegisterBytes.putBallot(out, entry.getValue().promised());
             RegisterBytes.putVote(out, entry.getValue().accepted());
         }
-        return out.putInt(crc(out.array(), out.position())).array();
+        return out.fixed32(crc(out.toByteArray(), out.size())).toByteArray();
     }
 
     /**
@@ -51,21 +52,15 @@ public final class AcceptorStateCodec {
         if (ByteBuffer.wrap(bytes).getInt(end) != crc(bytes, end)) {
             throw new IllegalArgumentException("checksum of the acceptor state does not match");
         }
-        ByteBuffer in = ByteBuffer.wrap(bytes, 1, end - 1);
-        try {
-            AcceptorState state = state(in);
-            if (in.hasRemaining()) {
-                throw new IllegalArgumentException(in.remaining() + " trailing bytes after the acceptor state");
-            }
-            return state;
-        } catch (BufferUnderflowException tooShort) {
-            throw new IllegalArgumentException("truncated acceptor state", tooShort);
-        }
+        ByteReader<IllegalArgumentException> in = new ByteReader<>(bytes, 1, end, IllegalArgumentException::new);
+        AcceptorState state = state(in);
+        in.end();
+        return state;
     }
 
-    private static AcceptorState state(ByteBuffer in) {
+    private static AcceptorState state(ByteReader<IllegalArgumentException> in) {
         Decision newest = RegisterBytes.present(in) ? RegisterBytes.decision(in) : null;
-        int count = in.get();
+        int count = in.raw();
         SortedMap<RegisterId, Part> open = new TreeMap<>();
         for (int i = 0; i < count; i++) {
             RegisterId id = RegisterBytes.id(in);
@@ -75,16 +70,6 @@ public final class AcceptorStateCodec {
             throw new IllegalArgumentException("bad count of open registers: " + count);
         }
         return new AcceptorState(newest, open);
-    }
-
-    private static int length(AcceptorState state) {
-        int length = 3 + CRC_BYTES;
-        Decision newest = state.newest();
-        length += newest == null ? 0 : RegisterBytes.bytes(newest);
-        for (Part part : state.open().values()) {
-            length += RegisterBytes.ID_BYTES + RegisterBytes.BALLOT_BYTES + RegisterBytes.bytes(part.accepted());
-        }
-        return length;
     }
 
     private static int crc(byte[] bytes, int end) {

@@ -1,8 +1,8 @@
 package io.gramme.node.cluster.register;
 
+import io.gramme.common.bytes.ByteReader;
+import io.gramme.common.bytes.ByteSink;
 import io.gramme.node.cluster.register.Reply.Reason;
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -15,52 +15,48 @@ public final class MessageCodec {
     public static final int MAX_BYTES =
             1 + 2 * RegisterBytes.ID_BYTES + 2 * RegisterBytes.BALLOT_BYTES + 5 + Value.MAX_BYTES;
 
-    private static final byte PREPARE = 1;
-    private static final byte ACCEPT = 2;
-    private static final byte LEARN = 3;
-    private static final byte PROMISED = 4;
-    private static final byte ACCEPTED = 5;
-    private static final byte OUTBID = 6;
-    private static final byte SETTLED = 7;
-    private static final byte ABSTAINED = 8;
+    private static final int USUAL_BYTES = 128;
+
+    private static final int PREPARE = 1;
+    private static final int ACCEPT = 2;
+    private static final int LEARN = 3;
+    private static final int PROMISED = 4;
+    private static final int ACCEPTED = 5;
+    private static final int OUTBID = 6;
+    private static final int SETTLED = 7;
+    private static final int ABSTAINED = 8;
 
     private MessageCodec() {}
 
     public static byte[] encode(Request request) {
         if (request instanceof Request.Prepare prepare) {
-            return message(PREPARE, prepare.id(), prepare.ballot(), 0, out -> {});
+            return message(PREPARE, prepare.id(), prepare.ballot(), out -> {});
         }
         if (request instanceof Request.Accept accept) {
-            Value value = accept.value();
-            int length = RegisterBytes.bytes(value);
-            return message(ACCEPT, accept.id(), accept.ballot(), length, out -> RegisterBytes.putValue(out, value));
+            return message(ACCEPT, accept.id(), accept.ballot(), out -> RegisterBytes.putValue(out, accept.value()));
         }
-        Decision decision = ((Request.Learn) request).decision();
-        byte[] bytes = new byte[1 + RegisterBytes.bytes(decision)];
-        RegisterBytes.putDecision(ByteBuffer.wrap(bytes).put(LEARN), decision);
-        return bytes;
+        ByteSink out = new ByteSink(USUAL_BYTES).raw(LEARN);
+        RegisterBytes.putDecision(out, ((Request.Learn) request).decision());
+        return out.toByteArray();
     }
 
     public static byte[] encode(Reply reply) {
         RegisterId id = reply.id();
         Ballot ballot = reply.ballot();
         if (reply instanceof Reply.Promised promised) {
-            int length = RegisterBytes.bytes(promised.accepted());
-            return message(PROMISED, id, ballot, length, out -> RegisterBytes.putVote(out, promised.accepted()));
+            return message(PROMISED, id, ballot, out -> RegisterBytes.putVote(out, promised.accepted()));
         }
         if (reply instanceof Reply.Accepted) {
-            return message(ACCEPTED, id, ballot, 0, out -> {});
+            return message(ACCEPTED, id, ballot, out -> {});
         }
         if (reply instanceof Reply.Outbid outbid) {
-            int length = RegisterBytes.BALLOT_BYTES;
-            return message(OUTBID, id, ballot, length, out -> RegisterBytes.putBallot(out, outbid.promised()));
+            return message(OUTBID, id, ballot, out -> RegisterBytes.putBallot(out, outbid.promised()));
         }
         if (reply instanceof Reply.Settled settled) {
-            int length = RegisterBytes.bytes(settled.decision());
-            return message(SETTLED, id, ballot, length, out -> RegisterBytes.putDecision(out, settled.decision()));
+            return message(SETTLED, id, ballot, out -> RegisterBytes.putDecision(out, settled.decision()));
         }
         Reason reason = ((Reply.Abstained) reply).reason();
-        return message(ABSTAINED, id, ballot, 1, out -> out.put((byte) reason.code()));
+        return message(ABSTAINED, id, ballot, out -> out.raw(reason.code()));
     }
 
     /**
@@ -81,8 +77,8 @@ public final class MessageCodec {
         return whole(bytes, MessageCodec::reply);
     }
 
-    private static Request request(ByteBuffer in) {
-        byte kind = in.get();
+    private static Request request(ByteReader<IllegalArgumentException> in) {
+        int kind = in.raw();
         if (kind == LEARN) {
             return new Request.Learn(RegisterBytes.decision(in));
         }
@@ -95,8 +91,8 @@ public final class MessageCodec {
         };
     }
 
-    private static Reply reply(ByteBuffer in) {
-        byte kind = in.get();
+    private static Reply reply(ByteReader<IllegalArgumentException> in) {
+        int kind = in.raw();
         RegisterId id = RegisterBytes.id(in);
         Ballot ballot = RegisterBytes.ballot(in);
         return switch (kind) {
@@ -104,30 +100,23 @@ public final class MessageCodec {
             case ACCEPTED -> new Reply.Accepted(id, ballot);
             case OUTBID -> new Reply.Outbid(id, ballot, RegisterBytes.ballot(in));
             case SETTLED -> new Reply.Settled(id, ballot, RegisterBytes.decision(in));
-            case ABSTAINED -> new Reply.Abstained(id, ballot, Reason.of(in.get()));
+            case ABSTAINED -> new Reply.Abstained(id, ballot, Reason.of(in.raw()));
             default -> throw new IllegalArgumentException("unknown reply kind " + kind);
         };
     }
 
-    private static <T> T whole(byte[] bytes, Function<ByteBuffer, T> read) {
-        ByteBuffer in = ByteBuffer.wrap(bytes);
-        try {
-            T message = read.apply(in);
-            if (in.hasRemaining()) {
-                throw new IllegalArgumentException(in.remaining() + " trailing bytes after the message");
-            }
-            return message;
-        } catch (BufferUnderflowException tooShort) {
-            throw new IllegalArgumentException("truncated message", tooShort);
-        }
+    private static <T> T whole(byte[] bytes, Function<ByteReader<IllegalArgumentException>, T> read) {
+        ByteReader<IllegalArgumentException> in = new ByteReader<>(bytes, IllegalArgumentException::new);
+        T message = read.apply(in);
+        in.end();
+        return message;
     }
 
-    private static byte[] message(byte kind, RegisterId id, Ballot ballot, int more, Consumer<ByteBuffer> tail) {
-        byte[] bytes = new byte[1 + RegisterBytes.ID_BYTES + RegisterBytes.BALLOT_BYTES + more];
-        ByteBuffer out = ByteBuffer.wrap(bytes).put(kind);
+    private static byte[] message(int kind, RegisterId id, Ballot ballot, Consumer<ByteSink> tail) {
+        ByteSink out = new ByteSink(USUAL_BYTES).raw(kind);
         RegisterBytes.putId(out, id);
         RegisterBytes.putBallot(out, ballot);
         tail.accept(out);
-        return bytes;
+        return out.toByteArray();
     }
 }

@@ -1,8 +1,8 @@
 package io.gramme.node.replication.handoff;
 
+import io.gramme.common.bytes.ByteSink;
 import io.gramme.node.replication.coordinator.shard.HintStore;
 import io.gramme.node.replication.coordinator.shard.HintStore.Obligation;
-import io.gramme.node.store.causality.ByteSink;
 import io.gramme.node.store.causality.ByteSource;
 import io.gramme.node.store.causality.MalformedRecordException;
 

@@ -1,6 +1,6 @@
 package io.gramme.node.replication.handoff;
 
-import io.gramme.node.store.causality.ByteSink;
+import io.gramme.common.bytes.ByteSink;
 import io.gramme.node.store.causality.ByteSource;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;

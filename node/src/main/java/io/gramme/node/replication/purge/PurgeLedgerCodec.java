@@ -1,6 +1,6 @@
 package io.gramme.node.replication.purge;
 
-import io.gramme.node.store.causality.ByteSink;
+import io.gramme.common.bytes.ByteSink;
 import io.gramme.node.store.causality.ByteSource;
 import io.gramme.node.store.causality.ContextCodec;
 import io.gramme.node.store.causality.LedgerEntry;

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.restore;
 
+import io.gramme.common.bytes.ByteSink;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.base.metrics.PurgeMetrics;
@@ -12,7 +13,6 @@ import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckRequest;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckResult;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.replication.purge.PurgePeers;
-import io.gramme.node.store.causality.ByteSink;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.ContextCodec;
 import io.gramme.node.store.causality.KeyRecord;

@@ -1,12 +1,12 @@
 package io.gramme.node.replication.restore;
 
+import io.gramme.common.bytes.ByteSink;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.DurableCell;
 import io.gramme.node.base.runtime.FatalHandler;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.Keyed;
-import io.gramme.node.store.causality.ByteSink;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;

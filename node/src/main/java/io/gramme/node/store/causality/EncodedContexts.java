@@ -1,5 +1,6 @@
 package io.gramme.node.store.causality;
 
+import io.gramme.common.bytes.ByteSink;
 import io.gramme.ring.Key;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.gramme.node.store.causality;
 
+import io.gramme.common.bytes.ByteSink;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

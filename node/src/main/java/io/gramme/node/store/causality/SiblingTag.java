@@ -1,5 +1,6 @@
 package io.gramme.node.store.causality;
 
+import io.gramme.common.bytes.ByteSink;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes a dot for clients ({@code ?sibling=} and the tags in a siblings document) as canonical base64url. */

@@ -1,9 +1,9 @@
 package io.gramme.node.replication.coordinator.replica;
 
+import io.gramme.common.bytes.ByteSink;
 import io.gramme.node.replication.coordinator.KeyReplicaState;
 import io.gramme.node.replication.coordinator.KeyReplicaState.Copy;
 import io.gramme.node.replication.coordinator.KeyReplicaState.Version;
-import io.gramme.node.store.causality.ByteSink;
 import io.gramme.node.store.causality.ByteSource;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.ContextCodec;

@@ -1,8 +1,8 @@
 package io.gramme.node.replication.coordinator.write;
 
+import io.gramme.common.bytes.ByteSink;
 import io.gramme.node.base.requests.Phases;
 import io.gramme.node.replication.coordinator.WriteRequest;
-import io.gramme.node.store.causality.ByteSink;
 import io.gramme.node.store.causality.ByteSource;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Content;

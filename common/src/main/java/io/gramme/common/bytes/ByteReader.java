@@ -1,0 +1,154 @@
+package io.gramme.common.bytes;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.function.Function;
+
+/**
+ * Strictly decodes the output of {@link ByteSink} from untrusted input. It checks every length before it allocates, and
+ * rejects overlong varints and invalid UTF-8.
+ *
+ * @param <X> the exception by which the caller's format reports malformed input
+ */
+public class ByteReader<X extends Exception> {
+    private final byte[] bytes;
+    private final int end;
+    private final Function<String, X> malformed;
+    private int at;
+
+    /** Reads a whole array; {@code malformed} creates the exception from a description of the problem. */
+    public ByteReader(byte[] bytes, Function<String, X> malformed) {
+        this(bytes, 0, bytes.length, malformed);
+    }
+
+    /** Reads from offset {@code from} up to, but not including, {@code end}. */
+    public ByteReader(byte[] bytes, int from, int end, Function<String, X> malformed) {
+        this.bytes = bytes;
+        this.at = from;
+        this.end = end;
+        this.malformed = malformed;
+    }
+
+    public final int remaining() {
+        return end - at;
+    }
+
+    /** Reads one unsigned byte. */
+    public final int raw() throws X {
+        need(1);
+        return bytes[at++] & 0xff;
+    }
+
+    public final long varint() throws X {
+        return varint(Long.MAX_VALUE);
+    }
+
+    /** Reads a varint and rejects values above {@code most}. */
+    public final long varint(long most) throws X {
+        long value = 0;
+        int start = at;
+        for (int shift = 0; shift < 63; shift += 7) {
+            int next = raw();
+            value |= (long) (next & 0x7f) << shift;
+            if (next < 0x80) {
+                if (next == 0 && shift > 0) {
+                    throw malformed.apply("overlong number at byte " + start);
+                }
+                if (value > most) {
+                    throw malformed.apply("number " + value + " at byte " + start + ", at most " + most);
+                }
+                return value;
+            }
+        }
+        throw malformed.apply("number of more than 63 bits at byte " + start);
+    }
+
+    /** Reads a varint of at most {@code most}, as an int. */
+    public final int upTo(int most) throws X {
+        return (int) varint(most);
+    }
+
+    /** Reads a count of elements of at least {@code bytesEach} bytes, and checks that they fit in the rest. */
+    public final int count(int bytesEach) throws X {
+        return upTo(remaining() / bytesEach);
+    }
+
+    /** As {@link #count(int)}, for at most {@code most} elements. */
+    public final int count(int most, int bytesEach) throws X {
+        return upTo(Math.min(most, remaining() / bytesEach));
+    }
+
+    /** Reads two bytes as an unsigned number. */
+    public final int fixed16() throws X {
+        return raw() << 8 | raw();
+    }
+
+    public final int fixed32() throws X {
+        return fixed16() << 16 | fixed16();
+    }
+
+    public final long fixed64() throws X {
+        need(8);
+        long value = 0;
+        for (int i = 0; i < 8; i++) {
+            value = value << 8 | (bytes[at++] & 0xff);
+        }
+        return value;
+    }
+
+    /** Skips bytes and returns the array offset of the first, so that the caller can use them without a copy. */
+    public final int skip(int length) throws X {
+        if (length < 0) {
+            throw malformed.apply("negative length " + length + " before byte " + at);
+        }
+        need(length);
+        at += length;
+        return at - length;
+    }
+
+    /** Reads a copy of the next bytes. */
+    public final byte[] array(int length) throws X {
+        int start = skip(length);
+        return Arrays.copyOfRange(bytes, start, at);
+    }
+
+    /** Reads a varint length, then that many bytes of UTF-8. */
+    public final String text(int mostBytes) throws X {
+        return utf8(count(mostBytes, 1));
+    }
+
+    /** Reads {@code length} bytes of UTF-8. */
+    public final String utf8(int length) throws X {
+        int start = skip(length);
+        String text = new String(bytes, start, length, StandardCharsets.UTF_8);
+        // This fast decoder turns invalid input into U+FFFD, so only text with that character needs the strict one.
+        if (text.indexOf('\ufffd') >= 0) {
+            try {
+                StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes, start, length));
+            } catch (CharacterCodingException notText) {
+                throw malformed.apply("text at byte " + start + " is not UTF-8");
+            }
+        }
+        return text;
+    }
+
+    /** Checks that all input has been read. */
+    public final void end() throws X {
+        if (at != end) {
+            throw malformed.apply(remaining() + " bytes after the end at byte " + at);
+        }
+    }
+
+    private void need(int count) throws X {
+        if (count > end - at) {
+            throw cutOff(count);
+        }
+    }
+
+    /** Separate from {@link #need}, which must stay small enough to be inlined. */
+    private X cutOff(int count) {
+        return malformed.apply("cut off at byte " + at + ": " + count + " more needed, " + remaining() + " left");
+    }
+}

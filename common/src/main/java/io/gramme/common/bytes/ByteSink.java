@@ -1,0 +1,91 @@
+package io.gramme.common.bytes;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/**
+ * A growable byte buffer for encoders; {@link ByteReader} decodes its output. Fixed-width numbers are big-endian.
+ * Varints are unsigned, at most 63 bits, and written in their shortest form as little-endian groups of seven bits.
+ */
+public final class ByteSink {
+    private byte[] bytes;
+    private int size;
+
+    public ByteSink(int expected) {
+        bytes = new byte[Math.max(16, expected)];
+    }
+
+    /** Writes the low byte of the value. */
+    public ByteSink raw(int value) {
+        room(1);
+        bytes[size++] = (byte) value;
+        return this;
+    }
+
+    public ByteSink varint(long value) {
+        if (value < 0) {
+            throw new IllegalArgumentException("negative varint " + value);
+        }
+        room(9);
+        long rest = value;
+        while (rest >= 0x80) {
+            bytes[size++] = (byte) (rest | 0x80);
+            rest >>>= 7;
+        }
+        bytes[size++] = (byte) rest;
+        return this;
+    }
+
+    public ByteSink fixed16(int value) {
+        return raw(value >>> 8).raw(value);
+    }
+
+    public ByteSink fixed32(int value) {
+        return fixed16(value >>> 16).fixed16(value);
+    }
+
+    public ByteSink fixed64(long value) {
+        room(8);
+        for (int shift = 56; shift >= 0; shift -= 8) {
+            bytes[size++] = (byte) (value >>> shift);
+        }
+        return this;
+    }
+
+    /** Writes the bytes without their length. */
+    public ByteSink array(byte[] array) {
+        return slice(array, 0, array.length);
+    }
+
+    public ByteSink slice(byte[] array, int offset, int length) {
+        room(length);
+        System.arraycopy(array, offset, bytes, size, length);
+        size += length;
+        return this;
+    }
+
+    /** Writes the length as a varint, then the bytes. */
+    public ByteSink bytes(byte[] array) {
+        return varint(array.length).array(array);
+    }
+
+    /** Writes the length as a varint, then the text in UTF-8. */
+    public ByteSink text(String text) {
+        return bytes(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    public int size() {
+        return size;
+    }
+
+    /** Returns the bytes written so far. The array is the sink's own buffer if that is exactly full. */
+    public byte[] toByteArray() {
+        return size == bytes.length ? bytes : Arrays.copyOf(bytes, size);
+    }
+
+    private void room(int more) {
+        if (bytes.length - size < more) {
+            bytes = Arrays.copyOf(bytes, Math.max(size + more, bytes.length + (bytes.length >> 1)));
+        }
+    }
+}
