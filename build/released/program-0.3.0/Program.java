@@ -18,7 +18,7 @@ public final class Program implements ClientTracer, ClientTracer.RequestSpan, Cl
     public static void main(String[] endpoints) {
         Program tracer = new Program();
         try (GrammeClient gramme = GrammeClient.builder()
-                .endpoints(String.join(",", endpoints))
+                .endpoint(endpoints[0])
                 .requestTimeout(Duration.ofSeconds(30))
                 .tracer(tracer)
                 .build()) {
