@@ -44,11 +44,12 @@ public final class AckCheck {
         AchievedQuorum achieved = written.achieved();
         int w = options.w() == null ? 1 : options.w();
         int pw = options.pw() == null ? 0 : options.pw();
-        boolean short1 = achieved.replies() < w || (durable && achieved.durable() < w) || achieved.owners() < pw;
-        boolean long1 = achieved.replies() > cluster.machines().size()
-                || achieved.owners() + achieved.hinted() > achieved.replies() + achieved.hinted()
+        boolean tooFew = achieved.replies() < w || (durable && achieved.durable() < w) || achieved.owners() < pw;
+        // Each reply comes from either an owner or a fallback with a hint, never from both.
+        boolean impossible = achieved.replies() > cluster.machines().size()
+                || achieved.owners() + achieved.hinted() > achieved.replies()
                 || achieved.durable() > achieved.replies();
-        if (short1 || long1) {
+        if (tooFew || impossible) {
             oracle.problem(write + " with w=" + w + " pw=" + pw + " was acknowledged with " + achieved);
         }
         checkOwners(write.key(), written, before, write);
