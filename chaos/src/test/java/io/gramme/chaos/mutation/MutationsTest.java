@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.chaos.mutation.UnifiedDiff.DoesNotApply;
 import io.gramme.chaos.run.Scenarios;
+import io.gramme.chaos.sim.Scenario;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +16,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The patches of {@code chaos/mutations/} do not rot: each still fits the sources. */
+/** Checks that the patches in {@code chaos/mutations/} and their documentation still match the sources. */
 class MutationsTest {
     private static final Path ROOT = Path.of("..");
 
@@ -24,18 +25,19 @@ class MutationsTest {
     }
 
     @Test
-    void thereAreEnough() throws IOException, DoesNotApply {
+    void hasAtLeastTwentyMutations() throws IOException, DoesNotApply {
         assertThat(mutations()).hasSizeGreaterThanOrEqualTo(20);
     }
 
     @Test
-    void eachIsHuntedByAScenarioThatExists() throws IOException, DoesNotApply {
+    void everyListedScenarioAndTestExists() throws IOException, DoesNotApply {
+        Map<String, Scenario> scenarios = Scenarios.all();
         for (Mutation mutation : mutations()) {
-            for (Detector hunt : mutation.hunts()) {
-                if (hunt.kind() == Detector.Kind.SCENARIO) {
-                    assertThat(Scenarios.all()).as(mutation.name()).containsKey(hunt.what());
+            for (Detector detector : mutation.hunts()) {
+                if (detector.kind() == Detector.Kind.SCENARIO) {
+                    assertThat(scenarios).as(mutation.name()).containsKey(detector.what());
                 } else {
-                    assertThat(ROOT.resolve(hunt.sourceOfTest()))
+                    assertThat(ROOT.resolve(detector.sourceOfTest()))
                             .as(mutation.name())
                             .exists();
                 }
@@ -43,10 +45,10 @@ class MutationsTest {
         }
     }
 
-    /** As many as change different files are compiled at once. */
+    /** To save time, patches that change different files are compiled together. */
     @Test
-    void eachStillFitsTheSourcesAndCompiles(@TempDir Path scratch) throws IOException, DoesNotApply {
-        MutationHarness bench = new MutationHarness(ROOT, scratch, TestClassPath.get(), 1);
+    void everyPatchAppliesAndCompiles(@TempDir Path scratch) throws IOException, DoesNotApply {
+        MutationHarness harness = new MutationHarness(ROOT, scratch, TestClassPath.get(), 1);
         List<Map<String, List<String>>> batches = new ArrayList<>();
         for (Mutation mutation : mutations()) {
             Map<String, List<String>> files = mutation.apply(ROOT);
@@ -54,7 +56,7 @@ class MutationsTest {
             batchFor(files, batches).putAll(files);
         }
         for (int i = 0; i < batches.size(); i++) {
-            assertThat(bench.compile("batch" + i, batches.get(i)).changed())
+            assertThat(harness.compile("batch" + i, batches.get(i)).changed())
                     .hasSize(batches.get(i).size());
         }
     }
@@ -66,17 +68,17 @@ class MutationsTest {
                 return batch;
             }
         }
-        Map<String, List<String>> another = new TreeMap<>();
-        batches.add(another);
-        return another;
+        Map<String, List<String>> newBatch = new TreeMap<>();
+        batches.add(newBatch);
+        return newBatch;
     }
 
     @Test
-    void theTableSaysWhatTheHuntsSaid() throws IOException, DoesNotApply {
+    void theDocumentedTableMatchesTheRecordedResults() throws IOException, DoesNotApply {
         List<String> document = Files.readAllLines(ROOT.resolve(Table.DOCUMENT));
         Results results = Results.open(ROOT.resolve(MutationsMain.RESULTS));
         assertThat(document)
-                .as("renew it: ./chaos/run mutations --table")
+                .as("to regenerate the table: ./chaos/run mutations --table")
                 .isEqualTo(Table.renew(document, mutations(), results));
     }
 }

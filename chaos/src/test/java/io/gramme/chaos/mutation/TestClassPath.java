@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a process needs that runs the classes of this one, whoever loaded them. */
+/** The class path with which a child process can load the same classes as this JVM. */
 final class TestClassPath {
     private TestClassPath() {}
 

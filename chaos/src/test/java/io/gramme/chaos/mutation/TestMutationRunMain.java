@@ -11,11 +11,11 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/** The child process of a hunt by a module's own test class: runs it once and prints a {@link MutationRunResult} line. */
+/** The child process that runs one JUnit test class or method against a mutant and prints a {@link MutationRunResult}. */
 public final class TestMutationRunMain {
     private TestMutationRunMain() {}
 
-    /** Arguments: the module, a slash and the full name of the test class, and of one of its tests after a #. */
+    /** Takes one argument: {@code MODULE/CLASS}, with a fully qualified class and an optional {@code #method}. */
     public static void main(String[] arguments) {
         String test = arguments[0].substring(arguments[0].indexOf('/') + 1);
         LauncherDiscoveryRequest request = LauncherDiscoveryRequestBuilder.request()
@@ -25,12 +25,12 @@ public final class TestMutationRunMain {
         Launcher launcher = LauncherFactory.create();
         launcher.execute(request, listener);
         TestExecutionSummary summary = listener.getSummary();
-        System.out.println(toCatch(summary).toLine());
+        System.out.println(toResult(summary).toLine());
         System.out.flush();
         Runtime.getRuntime().halt(0);
     }
 
-    private static MutationRunResult toCatch(TestExecutionSummary summary) {
+    private static MutationRunResult toResult(TestExecutionSummary summary) {
         if (summary.getTestsFoundCount() == 0) {
             throw new IllegalStateException("no test was found");
         }
@@ -39,8 +39,8 @@ public final class TestMutationRunMain {
             return MutationRunResult.green(summary.getTestsFoundCount());
         }
         TestExecutionSummary.Failure first = failures.get(0);
-        String said = first.getTestIdentifier().getDisplayName() + " "
+        String message = first.getTestIdentifier().getDisplayName() + " "
                 + String.valueOf(first.getException().getMessage()).strip();
-        return MutationRunResult.red(summary.getTestsFoundCount(), 0, said);
+        return MutationRunResult.red(summary.getTestsFoundCount(), 0, message);
     }
 }

@@ -13,34 +13,37 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
-/** Every play, on a few seeds. {@code -Dgramme.plays=NAME} plays one, {@code -Dgramme.plays.seeds=20} more seeds. */
+/**
+ * Runs every scripted scenario. {@code -Dgramme.plays=NAME} selects one scenario, and {@code -Dgramme.plays.seeds=20}
+ * raises the number of seeds in the slow tier.
+ */
 class NamedScenariosTest {
-    private static final long SEEDS = Long.getLong("gramme.plays.seeds", 2);
-    private static final String ONLY = System.getProperty("gramme.plays", "");
+    private static final long LAST_SEED = Long.getLong("gramme.plays.seeds", 2);
+    private static final String SELECTED = System.getProperty("gramme.plays", "");
 
     @TestFactory
-    Stream<DynamicTest> plays() {
-        return onSeeds(1, 1);
+    Stream<DynamicTest> passesOnTheFirstSeed() {
+        return testsForSeeds(1, 1);
     }
 
     @TestFactory
     @Tag("slow")
-    Stream<DynamicTest> playsOnFurtherSeeds() {
-        return onSeeds(2, SEEDS);
+    Stream<DynamicTest> passesOnFurtherSeeds() {
+        return testsForSeeds(2, LAST_SEED);
     }
 
-    private static Stream<DynamicTest> onSeeds(long first, long last) {
+    private static Stream<DynamicTest> testsForSeeds(long first, long last) {
         return NamedScenarios.all(new BootstrappedDisks()).stream()
-                .filter(scenario -> ONLY.isEmpty() || scenario.name().equals(ONLY))
-                .map(scenario ->
-                        dynamicTest(Objects.requireNonNull(scenario.name()), () -> play(scenario, first, last)));
+                .filter(scenario -> SELECTED.isEmpty() || scenario.name().equals(SELECTED))
+                .map(scenario -> dynamicTest(
+                        Objects.requireNonNull(scenario.name()), () -> assertSeedsPass(scenario, first, last)));
     }
 
-    private static void play(Scenario scenario, long first, long last) {
+    private static void assertSeedsPass(Scenario scenario, long first, long last) {
         LongStream.rangeClosed(first, last)
                 .forEach(seed -> assertThat(
                                 scenario.run(seed, 0, Trace.hashOnly()).problems())
-                        .as("repeat: ./chaos/run sim --scenario %s --seed %d --trace", scenario.name(), seed)
+                        .as("to reproduce: ./chaos/run sim --scenario %s --seed %d --trace", scenario.name(), seed)
                         .isEmpty());
     }
 }

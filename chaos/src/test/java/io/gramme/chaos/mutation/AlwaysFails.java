@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.replication.coordinator.Outcome;
 import org.junit.jupiter.api.Test;
 
-/** A test that no code passes; its name keeps it out of the build. */
-class AlwaysRed {
+/** A failing test for {@link CampaignIT}. The build skips it because its name ends in neither Test nor IT. */
+class AlwaysFails {
     @Test
-    void isRed() {
+    void fails() {
         assertThat(Outcome.values()).isEmpty();
     }
 }

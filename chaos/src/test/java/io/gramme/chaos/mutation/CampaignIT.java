@@ -1,0 +1,131 @@
+package io.gramme.chaos.mutation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.chaos.mutation.UnifiedDiff.DoesNotApply;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs sample mutations in child processes and checks that each is reported as detected, survived or inconclusive. */
+@Tag("slow")
+class CampaignIT {
+    private static final Path ROOT = Path.of("..");
+    private static final String TALLY =
+            "node/src/main/java/io/gramme/node/replication/coordinator/quorum/SlotTally.java";
+    private static final String OUTCOME = "node/src/main/java/io/gramme/node/replication/coordinator/Outcome.java";
+    private static final String ROUND = "node/src/main/java/io/gramme/node/replication/purge/PurgeRound.java";
+
+    @TempDir
+    private Path scratch;
+
+    private Campaign campaign;
+
+    @BeforeEach
+    void open() {
+        MutationHarness harness = new MutationHarness(ROOT, scratch, TestClassPath.get(), 5);
+        campaign = new Campaign(harness, new MutationHarness.Seeds(1, 1, 20), "this");
+    }
+
+    private static Mutation mutation(String detectors, String file, String... hunk) throws DoesNotApply {
+        List<String> lines = new ArrayList<>(List.of(
+                "Rule: r", "Written: w", "Removed: x", "Seen by: " + detectors, "", "--- a/" + file, "+++ b/" + file));
+        lines.addAll(List.of(hunk));
+        return Mutation.parse("sample", lines);
+    }
+
+    private static Mutation named(String name) throws IOException, DoesNotApply {
+        return Mutation.readAll(ROOT.resolve(MutationsMain.DIRECTORY)).stream()
+                .filter(mutation -> mutation.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static Mutation withDetectors(Mutation mutation, String... detectors) throws DoesNotApply {
+        List<Detector> parsed = new ArrayList<>();
+        for (String detector : detectors) {
+            parsed.add(Detector.parse(detector));
+        }
+        return new Mutation(
+                mutation.name(),
+                mutation.rule(),
+                mutation.written(),
+                mutation.removed(),
+                parsed,
+                mutation.diff(),
+                mutation.fingerprint());
+    }
+
+    @Test
+    void reportsAMutationThatAScenarioDetects() throws Exception {
+        Mutation mutation = named("fallback-counts-as-owner");
+        MutationResult result =
+                campaign.hunt(withDetectors(mutation, "scenario owners-not-found", "scenario a-hint-is-a-vote"));
+        assertThat(result.state()).as(result.progress()).isEqualTo(MutationResult.State.NOTICED);
+        assertThat(result.hunt()).isEqualTo("a-hint-is-a-vote");
+        assertThat(result.caught().seed()).isEqualTo(1);
+        assertThat(result.said()).startsWith("a-hint-is-a-vote: ");
+        assertThat(MutationResult.ofLine(result.toLine()).toLine()).isEqualTo(result.toLine());
+    }
+
+    @Test
+    void reportsAMutationThatATestDetects() throws Exception {
+        Mutation mutation = named("proposal-passes-over-a-vote");
+        MutationResult result =
+                campaign.hunt(withDetectors(mutation, "test chaos/io.gramme.chaos.linear.RingRegisterSimTest"));
+        assertThat(result.state()).as(result.progress()).isEqualTo(MutationResult.State.NOTICED);
+        assertThat(result.hunt()).isEqualTo("RingRegisterSimTest");
+    }
+
+    @Test
+    void reportsThatAHarmlessPatchSurvives() throws Exception {
+        MutationResult result = campaign.hunt(mutation(
+                "scenario owners-not-found",
+                TALLY,
+                "@@ -1,1 +1,1 @@",
+                "-        count = 0;",
+                "+        count = 1 - 1;"));
+        assertThat(result.state()).as(result.progress()).isEqualTo(MutationResult.State.SURVIVED);
+    }
+
+    @Test
+    void isInconclusiveIfThePatchedClassIsNeverLoaded() throws Exception {
+        MutationResult result = campaign.hunt(mutation(
+                "scenario owners-not-found",
+                ROUND,
+                "@@ -1,1 +1,1 @@",
+                "-        open.set(0, items.size());",
+                "+        open.set(0, items.size() + 0);"));
+        assertThat(result.state()).isEqualTo(MutationResult.State.BROKEN);
+        assertThat(result.said()).contains("did not load [io.gramme.node.replication.purge.PurgeRound]");
+    }
+
+    @Test
+    void isInconclusiveIfThePatchDoesNotCompile() throws Exception {
+        MutationResult result = campaign.hunt(mutation(
+                "scenario owners-not-found",
+                TALLY,
+                "@@ -1,1 +1,1 @@",
+                "-        count = 0;",
+                "+        count = none;"));
+        assertThat(result.state()).isEqualTo(MutationResult.State.BROKEN);
+        assertThat(result.said()).contains("does not compile");
+    }
+
+    @Test
+    void isInconclusiveIfTheUnpatchedCodeFailsToo() throws Exception {
+        MutationResult result = campaign.hunt(mutation(
+                "test chaos/io.gramme.chaos.mutation.AlwaysFails",
+                OUTCOME,
+                "@@ -1,1 +1,1 @@",
+                " package io.gramme.node.replication.coordinator;",
+                "+// the same"));
+        assertThat(result.state()).isEqualTo(MutationResult.State.BROKEN);
+        assertThat(result.said()).contains("also fails without the mutation");
+    }
+}
