@@ -5,6 +5,7 @@ import io.gramme.chaos.sim.Simulation;
 import io.gramme.node.app.NodeMetrics;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.cluster.transport.Message;
+import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.WriteRequest;
@@ -214,7 +215,13 @@ public final class Cluster {
         return node(machine)
                 .write(
                         new WriteRequest(
-                                key, content, context, null, WriteRequest.Options.DEFAULT, BUDGET_MILLIS, "write"),
+                                key,
+                                Mutation.of(content, false),
+                                context,
+                                null,
+                                WriteRequest.Options.DEFAULT,
+                                BUDGET_MILLIS,
+                                "write"),
                         result -> {});
     }
 
@@ -224,7 +231,13 @@ public final class Cluster {
         return node(machine)
                 .write(
                         new WriteRequest(
-                                key, content, context, null, WriteRequest.Options.DEFAULT, BUDGET_MILLIS, "delete"),
+                                key,
+                                Mutation.of(content, false),
+                                context,
+                                null,
+                                WriteRequest.Options.DEFAULT,
+                                BUDGET_MILLIS,
+                                "delete"),
                         result -> {});
     }
 

@@ -105,7 +105,7 @@ public final class RunningNode {
     public Call<WriteResult> write(WriteRequest request, Consumer<WriteResult> then) {
         Call<WriteResult> call = new Call<>(machine, time.nowNanos(), request.budgetMillis());
         loops.get(0)
-                .execute(() -> node.coordinator(0).write(request, result -> {
+                .execute(() -> node.coordinator(0).execute(request, result -> {
                     call.end(result, time.nowNanos());
                     then.accept(result);
                 }));
@@ -116,7 +116,7 @@ public final class RunningNode {
     public Call<ReadResult> read(ReadRequest request, Consumer<ReadResult> then) {
         Call<ReadResult> call = new Call<>(machine, time.nowNanos(), request.budgetMillis());
         loops.get(0)
-                .execute(() -> node.coordinator(0).read(request, result -> {
+                .execute(() -> node.coordinator(0).execute(request, result -> {
                     call.end(result, time.nowNanos());
                     then.accept(result);
                 }));

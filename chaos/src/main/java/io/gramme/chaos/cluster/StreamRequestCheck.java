@@ -8,6 +8,7 @@ import io.gramme.node.api.http.exchange.KvPath;
 import io.gramme.node.api.http.exchange.PercentEncoding;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.replication.coordinator.AchievedQuorum;
+import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
@@ -50,12 +51,12 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
     /** @param name the idempotency key from which the request id was derived, or {@code null} */
     static StreamRequestCheck of(WriteRequest request, @Nullable String name, EncodedContexts tokens) {
         Key key = request.key();
-        Content content = request.content();
+        Content content = request.mutation().content();
         WriteRequest.Options options = request.options();
         StringBuilder target = target(key, request.budgetMillis());
         number(target, "w", options.w());
         number(target, "pw", options.pw());
-        if (options.rejectSiblings()) {
+        if (options.preconditions().rejectSiblings()) {
             target.append("&siblings=reject");
         }
         if (options.returnBody()) {
@@ -73,7 +74,7 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
         if (name != null) {
             fields.add("idempotency-key", name);
         }
-        if (options.ifNoneMatchAny()) {
+        if (options.preconditions().ifNoneMatchAny()) {
             fields.add("if-none-match", "*");
         }
         CausalContext context = request.context();
@@ -176,14 +177,27 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
         WriteRequest sent = (WriteRequest) request;
         return asked instanceof WriteRequest came
                 && sent.key().equals(came.key())
-                && sent.content().tombstone() == came.content().tombstone()
-                && sent.content().value().equals(came.content().value())
-                && sent.content().contentType().equals(came.content().contentType())
-                && (sent.content().expiryMillis() == 0) == (came.content().expiryMillis() == 0)
+                && sent.mutation().content().tombstone()
+                        == came.mutation().content().tombstone()
+                && sent.mutation()
+                        .content()
+                        .value()
+                        .equals(came.mutation().content().value())
+                && sent.mutation()
+                        .content()
+                        .contentType()
+                        .equals(came.mutation().content().contentType())
+                && (sent.mutation().content().expiryMillis() == 0)
+                        == (came.mutation().content().expiryMillis() == 0)
+                && isForced(sent) == isForced(came)
                 && Objects.equals(sent.id(), came.id())
                 && sent.options().equals(came.options())
                 && sent.budgetMillis() == came.budgetMillis()
                 && isSame(sent.context(), came.context());
+    }
+
+    private static boolean isForced(WriteRequest request) {
+        return request.mutation() instanceof Mutation.Delete delete && delete.force();
     }
 
     private static boolean isSame(@Nullable CausalContext one, @Nullable CausalContext other) {

@@ -17,12 +17,9 @@ import io.gramme.node.app.NodePorts;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.replication.coordinator.Coordinator;
 import io.gramme.node.replication.coordinator.Explanation;
+import io.gramme.node.replication.coordinator.KeyRequest;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListResult;
-import io.gramme.node.replication.coordinator.ReadRequest;
-import io.gramme.node.replication.coordinator.ReadResult;
-import io.gramme.node.replication.coordinator.WriteRequest;
-import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.EncodedContexts;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
@@ -91,22 +88,12 @@ final class StreamService {
             this.real = real;
         }
 
-        private void note(String id, Object request, Object result) {
-            heard.put(id, new ObservedRequest(request, result, ports.clock().wallMillis()));
-        }
-
         @Override
-        public void read(ReadRequest request, Consumer<ReadResult> onResult) {
-            real.read(request, result -> {
-                note(request.requestId(), request, result);
-                onResult.accept(result);
-            });
-        }
-
-        @Override
-        public void write(WriteRequest request, Consumer<WriteResult> onResult) {
-            real.write(request, result -> {
-                note(request.requestId(), request, result);
+        public <R> void execute(KeyRequest<R> request, Consumer<R> onResult) {
+            real.execute(request, result -> {
+                heard.put(
+                        request.requestId(),
+                        new ObservedRequest(request, result, ports.clock().wallMillis()));
                 onResult.accept(result);
             });
         }

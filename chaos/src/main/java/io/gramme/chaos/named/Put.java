@@ -2,6 +2,8 @@ package io.gramme.chaos.named;
 
 import io.gramme.chaos.cluster.Call;
 import io.gramme.chaos.cluster.Cluster;
+import io.gramme.node.replication.coordinator.Mutation;
+import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
@@ -11,7 +13,6 @@ import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.RequestId;
 import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.ring.Key;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Builds and executes a scenario's write. By default it has no context and uses the default options. */
@@ -80,11 +81,13 @@ final class Put {
         Content content =
                 value == null ? Content.deletion(now) : Content.value(ValueBytes.of(value), "text/plain", now);
         Content whole = ttlMillis == 0 ? content : content.expiringAt(now + ttlMillis);
-        WriteRequest.Options options =
-                new WriteRequest.Options(w, pw, List.of(), false, false, returnBody, value == null && context == null);
+        WriteRequest.Options options = new WriteRequest.Options(w, pw, Preconditions.NONE, returnBody);
         return stage.cluster()
                 .node(machine)
-                .write(new WriteRequest(key, whole, context, id, options, budgetMillis, "play"), result -> {});
+                .write(
+                        new WriteRequest(
+                                key, Mutation.of(whole, context == null), context, id, options, budgetMillis, "play"),
+                        result -> {});
     }
 
     WriteResult ask() {

@@ -13,6 +13,8 @@ import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.cluster.transport.WireLimits;
+import io.gramme.node.replication.coordinator.Mutation;
+import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.WriteRequest;
@@ -205,7 +207,7 @@ final class Workload {
             @Nullable CausalContext context,
             @Nullable RequestId id,
             WriteRequest.Options options) {
-        boolean judged = options.ifNoneMatchAny() || options.rejectSiblings();
+        boolean judged = !options.preconditions().isEmpty();
         return new LogicalWrite.WriteSpec(turn.key, content, turn.way.carried(turn.key, context), id, judged);
     }
 
@@ -236,7 +238,13 @@ final class Workload {
     private void send(
             Turn turn, LogicalWrite write, int machine, WriteRequest.Options options, Consumer<WriteResult> then) {
         WriteRequest request = new WriteRequest(
-                write.key(), write.content(), write.context(), write.id(), options, budget(turn), "write");
+                write.key(),
+                Mutation.of(write.content(), false),
+                write.context(),
+                write.id(),
+                options,
+                budget(turn),
+                "write");
         LogicalWrite.Try one = oracle.send(write, now(), request.budgetMillis());
         AckCheck.Before before = acks.before();
         Call<WriteResult> call = turn.way.write(machine, request, result -> {
@@ -269,11 +277,8 @@ final class Workload {
         return new WriteRequest.Options(
                 w == 0 ? null : w,
                 primary ? Math.max(1, Math.min(w, 2)) : null,
-                List.of(),
-                random.nextInt(20) == 0,
-                random.nextInt(20) == 0 && whole,
-                random.nextInt(8) == 0 && whole,
-                false);
+                new Preconditions(List.of(), random.nextInt(20) == 0, random.nextInt(20) == 0 && whole),
+                random.nextInt(8) == 0 && whole);
     }
 
     /** Returns a random quorum size, or 0 (the default) half of the time. */

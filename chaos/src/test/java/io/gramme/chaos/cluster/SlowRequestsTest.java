@@ -7,6 +7,8 @@ import io.gramme.chaos.sim.Simulation;
 import io.gramme.chaos.sim.Trace;
 import io.gramme.node.base.requests.SlowRequest;
 import io.gramme.node.base.requests.SlowSyncs;
+import io.gramme.node.replication.coordinator.Mutation;
+import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.Content;
@@ -19,8 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** What a node's list of slow requests says about a cluster in trouble. */
 class SlowRequestsTest {
-    private static final WriteRequest.Options ALL_THREE =
-            new WriteRequest.Options(3, null, List.of(), false, false, false, false);
+    private static final WriteRequest.Options ALL_THREE = new WriteRequest.Options(3, null, Preconditions.NONE, false);
 
     @Test
     void aReplicaWithASlowDiskIsNamed() throws Exception {
@@ -31,7 +32,8 @@ class SlowRequestsTest {
         for (int i = 0; i < 5; i++) {
             Content content = Content.value(ValueBytes.of("v"), "text/plain", 1);
             Key key = Key.of("cart", "key" + i);
-            WriteRequest put = new WriteRequest(key, content, null, null, ALL_THREE, Cluster.BUDGET_MILLIS, "put");
+            WriteRequest put = new WriteRequest(
+                    key, Mutation.of(content, false), null, null, ALL_THREE, Cluster.BUDGET_MILLIS, "put");
             assertThat(cluster.await(clients.write(0, put, result -> {}))).isInstanceOf(WriteResult.Written.class);
         }
         List<SlowRequest> slow = new ArrayList<>();

@@ -8,6 +8,7 @@ import io.gramme.node.app.SimCluster.Spec;
 import io.gramme.node.cluster.buckets.BucketEditor;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.membership.Condition;
+import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -154,10 +155,10 @@ class FullDiskSimTest {
         Content content = delete
                 ? Content.deletion(at.clock.wallMillis())
                 : Content.value(ValueBytes.of(new byte[] {1}), "text/plain", at.clock.wallMillis());
-        WriteRequest.Options options = new WriteRequest.Options(null, null, List.of(), false, false, false, delete);
-        WriteRequest request = new WriteRequest(key, content, null, null, options, 2_000, "put");
+        WriteRequest request = new WriteRequest(
+                key, Mutation.of(content, delete), null, null, WriteRequest.Options.DEFAULT, 2_000, "put");
         List<WriteResult> results = new ArrayList<>();
-        at.node.control().execute(() -> at.node.coordinator(0).write(request, results::add));
+        at.node.control().execute(() -> at.node.coordinator(0).execute(request, results::add));
         cluster.runUntil("a write", () -> !results.isEmpty());
         return results.get(0);
     }
@@ -165,7 +166,7 @@ class FullDiskSimTest {
     private ReadResult read(Process at, Key key) {
         List<ReadResult> results = new ArrayList<>();
         ReadRequest request = new ReadRequest(key, null, null, 2_000, false, null, "get");
-        at.node.control().execute(() -> at.node.coordinator(0).read(request, results::add));
+        at.node.control().execute(() -> at.node.coordinator(0).execute(request, results::add));
         cluster.runUntil("a read", () -> !results.isEmpty());
         return results.get(0);
     }

@@ -2,6 +2,7 @@ package io.gramme.node.app;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.base.runtime.Files;
+import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.Content;
@@ -89,11 +90,11 @@ final class PurgeResidue {
         Process at = scene.nodes.get(number % 3);
         long now = at.clock.wallMillis();
         Content content = delete ? Content.deletion(now) : Content.value(ValueBytes.of(value), "text/plain", now);
-        WriteRequest.Options options = new WriteRequest.Options(null, null, List.of(), false, false, false, delete);
-        WriteRequest request = new WriteRequest(key(number), content, null, null, options, 20_000, "write");
+        WriteRequest request = new WriteRequest(
+                key(number), Mutation.of(content, delete), null, null, WriteRequest.Options.DEFAULT, 20_000, "write");
         at.node
                 .control()
-                .execute(() -> at.node.coordinator(0).write(request, result -> {
+                .execute(() -> at.node.coordinator(0).execute(request, result -> {
                     if (!(result instanceof WriteResult.Written)) {
                         throw new AssertionError(result.toString());
                     }

@@ -9,6 +9,7 @@ import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.cluster.transport.ReplicaSetVersion;
 import io.gramme.node.cluster.transport.Request;
+import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.WriteRequest;
@@ -82,26 +83,25 @@ public final class PurgeScene {
     }
 
     void put(int at, Key key, String value, @Nullable CausalContext context) {
-        write(at, key, Content.value(bytes(value), "text/plain", now(at)), context, WriteRequest.Options.DEFAULT);
+        write(at, key, new Mutation.Put(Content.value(bytes(value), "text/plain", now(at))), context);
     }
 
     void putExpiring(int at, Key key, String value, Duration ttl) {
         Content content = Content.value(bytes(value), "text/plain", now(at)).expiringAt(now(at) + ttl.toMillis());
-        write(at, key, content, null, WriteRequest.Options.DEFAULT);
+        write(at, key, new Mutation.Put(content), null);
     }
 
     /** Deletes what a quorum shows. */
     void delete(int at, Key key) {
-        WriteRequest.Options force = new WriteRequest.Options(null, null, List.of(), false, false, false, true);
-        write(at, key, Content.deletion(now(at)), null, force);
+        write(at, key, new Mutation.Delete(now(at), true), null);
     }
 
-    private void write(
-            int at, Key key, Content content, @Nullable CausalContext context, WriteRequest.Options options) {
-        WriteRequest request = new WriteRequest(key, content, context, null, options, 2_000, "write");
+    private void write(int at, Key key, Mutation mutation, @Nullable CausalContext context) {
+        WriteRequest request =
+                new WriteRequest(key, mutation, context, null, WriteRequest.Options.DEFAULT, 2_000, "write");
         List<WriteResult> results = new ArrayList<>();
         Node node = nodes.get(at).node;
-        node.control().execute(() -> node.coordinator(0).write(request, results::add));
+        node.control().execute(() -> node.coordinator(0).execute(request, results::add));
         cluster.runUntil("an answer", () -> !results.isEmpty());
         assertThat(results.get(0)).isInstanceOf(WriteResult.Written.class);
     }
@@ -130,7 +130,7 @@ public final class PurgeScene {
         List<ReadResult> results = new ArrayList<>();
         Node node = nodes.get(at).node;
         ReadRequest request = new ReadRequest(key, r, null, 2_000, false, null, "get");
-        node.control().execute(() -> node.coordinator(0).read(request, results::add));
+        node.control().execute(() -> node.coordinator(0).execute(request, results::add));
         cluster.runUntil("an answer", () -> !results.isEmpty());
         return results.get(0);
     }

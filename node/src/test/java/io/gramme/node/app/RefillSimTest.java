@@ -50,7 +50,7 @@ class RefillSimTest {
 
     private static void ask(Node node, List<ReadResult> results) {
         ReadRequest request = new ReadRequest(KEY, 1, null, 1_000, false, null, "get");
-        node.control().execute(() -> node.coordinator(0).read(request, results::add));
+        node.control().execute(() -> node.coordinator(0).execute(request, results::add));
     }
 
     private static SimFiles withoutRecords(SimFiles files) throws IOException {

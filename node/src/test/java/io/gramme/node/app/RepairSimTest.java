@@ -180,7 +180,7 @@ class RepairSimTest {
     private static ReadResult read(SimCluster cluster, Process at, Key key, int r) {
         ReadRequest request = new ReadRequest(key, r, null, 1_000, false, null, "get");
         List<ReadResult> results = new ArrayList<>();
-        at.node.control().execute(() -> at.node.coordinator(0).read(request, results::add));
+        at.node.control().execute(() -> at.node.coordinator(0).execute(request, results::add));
         cluster.runUntil("an answer", () -> !results.isEmpty());
         return results.get(0);
     }

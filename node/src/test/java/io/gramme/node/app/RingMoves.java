@@ -3,6 +3,8 @@ package io.gramme.node.app;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
 import io.gramme.node.cluster.topology.ProposalResult;
+import io.gramme.node.replication.coordinator.Mutation;
+import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.WriteRequest;
@@ -134,10 +136,10 @@ public final class RingMoves {
     static WriteResult put(SimCluster cluster, Process at, Key key, String value, int w) {
         Content content = Content.value(
                 ValueBytes.of(value.getBytes(StandardCharsets.UTF_8)), "text/plain", at.clock.wallMillis());
-        WriteRequest.Options options = new WriteRequest.Options(w, null, List.of(), false, false, false, false);
-        WriteRequest request = new WriteRequest(key, content, null, null, options, 2_000, "put");
+        WriteRequest.Options options = new WriteRequest.Options(w, null, Preconditions.NONE, false);
+        WriteRequest request = new WriteRequest(key, Mutation.of(content, false), null, null, options, 2_000, "put");
         List<WriteResult> results = new ArrayList<>();
-        at.node.control().execute(() -> at.node.coordinator(0).write(request, results::add));
+        at.node.control().execute(() -> at.node.coordinator(0).execute(request, results::add));
         cluster.runUntil("an answer", () -> !results.isEmpty());
         return results.get(0);
     }
@@ -146,7 +148,7 @@ public final class RingMoves {
     static ReadResult get(SimCluster cluster, Process at, Key key, @Nullable Integer r) {
         ReadRequest request = new ReadRequest(key, r, null, 2_000, false, null, "get");
         List<ReadResult> results = new ArrayList<>();
-        at.node.control().execute(() -> at.node.coordinator(0).read(request, results::add));
+        at.node.control().execute(() -> at.node.coordinator(0).execute(request, results::add));
         cluster.runUntil("an answer", () -> !results.isEmpty());
         return results.get(0);
     }

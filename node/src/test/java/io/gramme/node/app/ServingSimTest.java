@@ -6,6 +6,7 @@ import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.membership.Liveness;
+import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.WriteRequest;
@@ -49,9 +50,10 @@ class ServingSimTest {
     private static WriteResult put(SimCluster cluster, Process at, Key key, String value) {
         Content content = Content.value(
                 ValueBytes.of(value.getBytes(StandardCharsets.UTF_8)), "text/plain", at.clock.wallMillis());
-        WriteRequest request = new WriteRequest(key, content, null, null, WriteRequest.Options.DEFAULT, 2_000, "put");
+        WriteRequest request = new WriteRequest(
+                key, Mutation.of(content, false), null, null, WriteRequest.Options.DEFAULT, 2_000, "put");
         List<WriteResult> results = new ArrayList<>();
-        at.node.control().execute(() -> at.node.coordinator(0).write(request, results::add));
+        at.node.control().execute(() -> at.node.coordinator(0).execute(request, results::add));
         cluster.runUntil("an answer", () -> !results.isEmpty());
         return results.get(0);
     }
@@ -59,7 +61,7 @@ class ServingSimTest {
     private static ReadResult get(SimCluster cluster, Process at, Key key) {
         ReadRequest request = new ReadRequest(key, null, null, 2_000, false, null, "get");
         List<ReadResult> results = new ArrayList<>();
-        at.node.control().execute(() -> at.node.coordinator(0).read(request, results::add));
+        at.node.control().execute(() -> at.node.coordinator(0).execute(request, results::add));
         cluster.runUntil("an answer", () -> !results.isEmpty());
         return results.get(0);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.SeededRandomness;
+import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -106,11 +107,17 @@ final class SimLoad {
                 "text/plain",
                 at.clock.wallMillis());
         WriteRequest request = new WriteRequest(
-                writer.key, content, writer.context, null, WriteRequest.Options.DEFAULT, BUDGET_MILLIS, "put");
+                writer.key,
+                Mutation.of(content, false),
+                writer.context,
+                null,
+                WriteRequest.Options.DEFAULT,
+                BUDGET_MILLIS,
+                "put");
         boolean[] told = {false};
         at.node
                 .control()
-                .execute(() -> at.node.coordinator(0).write(request, result -> {
+                .execute(() -> at.node.coordinator(0).execute(request, result -> {
                     told[0] = true;
                     onResult(writer, number, result);
                 }));
@@ -155,7 +162,7 @@ final class SimLoad {
     private String read(Process at, Key key) {
         ReadRequest request = new ReadRequest(key, null, null, BUDGET_MILLIS, false, null, "get");
         List<ReadResult> results = new ArrayList<>();
-        at.node.control().execute(() -> at.node.coordinator(0).read(request, results::add));
+        at.node.control().execute(() -> at.node.coordinator(0).execute(request, results::add));
         cluster.runUntil("a read", () -> !results.isEmpty());
         ReadResult result = results.get(0);
         if (result instanceof ReadResult.NotFound) {

@@ -7,6 +7,7 @@ import io.gramme.node.app.SimCluster.Spec;
 import io.gramme.node.base.requests.Phases;
 import io.gramme.node.base.traces.OpenSpan;
 import io.gramme.node.base.traces.Span;
+import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.Content;
@@ -69,8 +70,15 @@ class TraceSimTest {
             OpenSpan span = at.node.shards.get(0).tracer().begin(traceparent);
             Content content = Content.value(ValueBytes.of("v"), "", at.clock.wallMillis());
             WriteRequest request = new WriteRequest(
-                    key, content, null, null, WriteRequest.Options.DEFAULT, 2_000, "r", new Phases(now, now, span));
-            at.node.coordinator(0).write(request, results::add);
+                    key,
+                    Mutation.of(content, false),
+                    null,
+                    null,
+                    WriteRequest.Options.DEFAULT,
+                    2_000,
+                    "r",
+                    new Phases(now, now, span));
+            at.node.coordinator(0).execute(request, results::add);
         });
         cluster.run(Duration.ofSeconds(1));
         assertThat(results).singleElement().isInstanceOf(WriteResult.Written.class);

@@ -9,9 +9,8 @@ import org.jspecify.annotations.Nullable;
  * same loop, exactly once, within the request's time budget. Expected failures are returned as results, not thrown.
  */
 public interface Coordinator {
-    void read(ReadRequest request, Consumer<ReadResult> onResult);
-
-    void write(WriteRequest request, Consumer<WriteResult> onResult);
+    /** Executes a request for one key, such as a {@link ReadRequest} or a {@link WriteRequest}. */
+    <R> void execute(KeyRequest<R> request, Consumer<R> onResult);
 
     /** Lists one page of a bucket's keys. */
     void list(ListRequest request, Consumer<ListResult> onResult);

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator;
 
+import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.requests.Phases;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.ring.Key;
@@ -25,7 +26,8 @@ public record ReadRequest(
         boolean consistent,
         @Nullable CausalContext readAfter,
         String requestId,
-        Phases phases) {
+        Phases phases)
+        implements KeyRequest<ReadResult> {
     /** Creates a request whose timings are discarded. */
     public ReadRequest(
             Key key,
@@ -36,6 +38,16 @@ public record ReadRequest(
             @Nullable CausalContext readAfter,
             String requestId) {
         this(key, r, pr, budgetMillis, consistent, readAfter, requestId, new Phases());
+    }
+
+    @Override
+    public Operation operation() {
+        return Operation.GET;
+    }
+
+    @Override
+    public ReadResult failed(RequestFailure failure) {
+        return failure;
     }
 
     /** Returns a copy of this read that records its timings separately. */

@@ -99,7 +99,7 @@ class CoordinationSimTest {
         assertThat(second.failed())
                 .extracting(RequestFailure.FailedNode::reason)
                 .containsOnly("unreachable");
-        WriteRequest.Options one = new WriteRequest.Options(1, null, List.of(), false, false, false, false);
+        WriteRequest.Options one = new WriteRequest.Options(1, null, Preconditions.NONE, false);
         written(writer.put(TestCluster.request(KEY, "w", null, null, one)));
     }
 

@@ -6,7 +6,6 @@ import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.TestCluster.TestNode;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.ring.Key;
-import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
@@ -128,7 +127,7 @@ class DynamoPaperTest {
         TestCluster cluster = new TestCluster(3);
         cluster.kill(cluster.owner(KEY, 1));
         cluster.kill(cluster.owner(KEY, 2));
-        WriteRequest.Options one = new WriteRequest.Options(1, null, List.of(), false, false, false, false);
+        WriteRequest.Options one = new WriteRequest.Options(1, null, Preconditions.NONE, false);
         WriteRequest request = TestCluster.request(KEY, "v", null, null, one);
         CoordinationSimTest.written(cluster.owner(KEY, 0).put(request));
     }

@@ -94,13 +94,7 @@ class ExplainSimTest {
         CausalContext context =
                 CoordinationSimTest.written(node.put(KEY, "v", null)).context();
         WriteRequest delete = new WriteRequest(
-                KEY,
-                io.gramme.node.store.causality.Content.deletion(1),
-                context,
-                null,
-                WriteRequest.Options.DEFAULT,
-                2_000,
-                "d");
+                KEY, new Mutation.Delete(1, false), context, null, WriteRequest.Options.DEFAULT, 2_000, "d");
         CoordinationSimTest.written(node.put(delete));
         KeyReplicaState.Copy copy =
                 Objects.requireNonNull(owners(explain(node)).get(0).in(Space.LIVE));

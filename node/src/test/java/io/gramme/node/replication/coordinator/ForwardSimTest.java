@@ -13,7 +13,6 @@ import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.ring.Key;
-import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
@@ -72,8 +71,8 @@ class ForwardSimTest {
             mute(slot);
         }
         Content deletion = Content.deletion(SimClock.START_MILLIS);
-        RequestFailure failed = failure(
-                forwarder.put(new WriteRequest(KEY, deletion, null, null, WriteRequest.Options.DEFAULT, 2_000, "d")));
+        RequestFailure failed = failure(forwarder.put(new WriteRequest(
+                KEY, Mutation.of(deletion, false), null, null, WriteRequest.Options.DEFAULT, 2_000, "d")));
         assertThat(failed.reason()).isEqualTo(RequestFailure.Reason.CONTEXT_REQUIRED);
         assertThat(failed.outcome()).isEqualTo(Outcome.NONE);
     }
@@ -136,7 +135,7 @@ class ForwardSimTest {
         three.kill(three.owner(KEY, 2));
         ahead.peersMillis = ahead.clock.wallMillis();
         ahead.clock.stepWall(HOUR_MILLIS);
-        WriteRequest.Options one = new WriteRequest.Options(1, null, List.of(), false, false, false, false);
+        WriteRequest.Options one = new WriteRequest.Options(1, null, Preconditions.NONE, false);
         for (int i = 0; i < 2; i++) {
             RequestFailure failed = failure(ahead.put(TestCluster.request(KEY, "v", null, null, one)));
             assertThat(failed.reason()).isEqualTo(RequestFailure.Reason.NOT_ENOUGH_REPLICAS);

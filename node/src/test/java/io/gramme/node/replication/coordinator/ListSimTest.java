@@ -7,7 +7,6 @@ import io.gramme.node.replication.coordinator.ListResult.Listed;
 import io.gramme.node.replication.coordinator.ListResult.Page;
 import io.gramme.node.replication.coordinator.TestCluster.TestNode;
 import io.gramme.node.replication.coordinator.list.ScanPage;
-import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.ring.Key;
 import java.nio.charset.StandardCharsets;
@@ -64,8 +63,8 @@ class ListSimTest {
             Key key = Key.of(random.nextInt(4) == 0 ? "other" : "cart", "k" + random.nextInt(60));
             TestNode node = cluster.node(random.nextInt(cluster.nodes.size()));
             if (random.nextInt(3) == 0) {
-                WriteRequest.Options force = new WriteRequest.Options(null, null, List.of(), false, false, false, true);
-                node.put(new WriteRequest(key, Content.deletion(1), null, null, force, 2_000, "d"));
+                Mutation delete = new Mutation.Delete(1, true);
+                node.put(new WriteRequest(key, delete, null, null, WriteRequest.Options.DEFAULT, 2_000, "d"));
             } else {
                 node.put(key, "v" + i, null);
             }
@@ -114,10 +113,10 @@ class ListSimTest {
         cluster.runFor(100);
         cluster.kill(cluster.node(2));
         for (int i = 0; i < 30; i += 2) {
-            WriteRequest.Options force = new WriteRequest.Options(null, null, List.of(), false, false, false, true);
+            Mutation delete = new Mutation.Delete(1, true);
             CoordinationSimTest.written(cluster.node(0)
                     .put(new WriteRequest(
-                            Key.of("cart", "k" + i), Content.deletion(1), null, null, force, 2_000, "d")));
+                            Key.of("cart", "k" + i), delete, null, null, WriteRequest.Options.DEFAULT, 2_000, "d")));
         }
         assertThat(listAll(cluster, cluster.node(0), "", 7).names())
                 .as("one owner away")

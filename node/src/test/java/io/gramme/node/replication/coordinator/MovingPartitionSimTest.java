@@ -106,7 +106,7 @@ class MovingPartitionSimTest {
         for (int slot = 0; slot < current.size(); slot++) {
             cluster.kill(cluster.owner(KEY, slot));
         }
-        WriteRequest.Options one = new WriteRequest.Options(1, null, List.of(), false, false, false, false);
+        WriteRequest.Options one = new WriteRequest.Options(1, null, Preconditions.NONE, false);
         CoordinationSimTest.written(writer.put(TestCluster.request(KEY, "v", null, null, one)));
         assertThat(leaver.hints.lookup(KEY)).isEqualTo(HintStore.Missing.MISSING);
         assertThat(writer.hints.lookup(KEY)).isInstanceOf(HintStore.Held.class);
@@ -119,7 +119,7 @@ class MovingPartitionSimTest {
         cluster.kill(cluster.owner(KEY, 1));
         cluster.kill(cluster.owner(KEY, 2));
         TestNode writer = cluster.owner(KEY, 0);
-        WriteRequest.Options two = new WriteRequest.Options(2, null, List.of(), false, false, false, false);
+        WriteRequest.Options two = new WriteRequest.Options(2, null, Preconditions.NONE, false);
         writer.put(TestCluster.request(KEY, "v", null, null, two));
         cluster.runFor(3_000);
         assertThat(leaver.hints.lookup(KEY)).isEqualTo(HintStore.Missing.MISSING);
@@ -140,7 +140,8 @@ class MovingPartitionSimTest {
         TestNode writer = cluster.node(current.owner(0));
         cluster.nodes.stream().filter(node -> node != writer).forEach(node -> node.publish(after));
         AtomicReference<WriteResult> result = new AtomicReference<>();
-        writer.coordinator.write(TestCluster.request(KEY, "v", null, null, WriteRequest.Options.DEFAULT), result::set);
+        writer.coordinator.execute(
+                TestCluster.request(KEY, "v", null, null, WriteRequest.Options.DEFAULT), result::set);
         cluster.runFor(50);
         assertThat(writer.wanted).contains(after.epoch());
         assertThat(result.get()).isNull();
@@ -161,7 +162,8 @@ class MovingPartitionSimTest {
         writer.hints.full = true;
         cluster.nodes.stream().filter(node -> node != writer).forEach(node -> node.publish(last));
         AtomicReference<WriteResult> result = new AtomicReference<>();
-        writer.coordinator.write(TestCluster.request(KEY, "v", null, null, WriteRequest.Options.DEFAULT), result::set);
+        writer.coordinator.execute(
+                TestCluster.request(KEY, "v", null, null, WriteRequest.Options.DEFAULT), result::set);
         cluster.runFor(50);
         writer.publish(next);
         cluster.runFor(50);
@@ -197,7 +199,7 @@ class MovingPartitionSimTest {
         cluster.nodes.stream().filter(node -> node != reader).forEach(node -> node.publish(after));
         cluster.node(others[0]).put(KEY, "v", null);
         AtomicReference<ReadResult> result = new AtomicReference<>();
-        reader.coordinator.read(new ReadRequest(KEY, null, null, 2_000, false, null, "r"), result::set);
+        reader.coordinator.execute(new ReadRequest(KEY, null, null, 2_000, false, null, "r"), result::set);
         cluster.runFor(50);
         assertThat(result.get()).isNull();
         cluster.publish(after);
@@ -252,7 +254,8 @@ class MovingPartitionSimTest {
         TestNode writer = cluster.owner(KEY, 0);
         Ring after = elsewhere(before.epoch().term() + 1);
         writer.publish(after);
-        writer.coordinator.write(TestCluster.request(KEY, "v", null, null, WriteRequest.Options.DEFAULT), result -> {});
+        writer.coordinator.execute(
+                TestCluster.request(KEY, "v", null, null, WriteRequest.Options.DEFAULT), result -> {});
         cluster.runFor(20);
         assertThat(cluster.owner(KEY, 1).held(KEY)).isNull();
         assertThat(cluster.owner(KEY, 1).wanted).contains(after.epoch());
@@ -270,7 +273,8 @@ class MovingPartitionSimTest {
         TestNode fallback = cluster.node(others[0]);
         Ring after = elsewhere(before.epoch().term());
         writer.publish(after);
-        writer.coordinator.write(TestCluster.request(KEY, "v", null, null, WriteRequest.Options.DEFAULT), result -> {});
+        writer.coordinator.execute(
+                TestCluster.request(KEY, "v", null, null, WriteRequest.Options.DEFAULT), result -> {});
         cluster.runFor(50);
         assertThat(fallback.hints.lookup(KEY)).isEqualTo(HintStore.Missing.MISSING);
         assertThat(fallback.wanted).contains(after.epoch());

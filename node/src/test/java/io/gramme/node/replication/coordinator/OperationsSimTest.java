@@ -10,7 +10,6 @@ import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.TestCluster.TestNode;
 import io.gramme.node.replication.coordinator.WriteRequest.Options;
 import io.gramme.node.store.causality.CausalContext;
-import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.RequestId;
 import io.gramme.node.store.storage.Header;
@@ -38,9 +37,8 @@ class OperationsSimTest {
     }
 
     private static WriteResult delete(TestNode node, @Nullable CausalContext context, boolean force) {
-        Options options = new Options(null, null, List.of(), false, false, false, force);
-        Content content = Content.deletion(SimClock.START_MILLIS);
-        return node.put(new WriteRequest(KEY, content, context, null, options, 2_000, "d"));
+        Mutation delete = new Mutation.Delete(SimClock.START_MILLIS, force);
+        return node.put(new WriteRequest(KEY, delete, context, null, Options.DEFAULT, 2_000, "d"));
     }
 
     private CausalContext write(TestNode node, String value, @Nullable CausalContext context) {
@@ -61,7 +59,7 @@ class OperationsSimTest {
     /** Its quorum read shows the node what others wrote since, and the client nothing of it. */
     @Test
     void aRetryOfAConditionalWriteIsAnsweredWithItsOwnVersionAlone() {
-        Options ifNone = new Options(null, null, List.of(), true, false, false, false);
+        Options ifNone = new Options(null, null, new Preconditions(List.of(), true, false), false);
         WriteRequest request = TestCluster.request(KEY, "v", null, ID, ifNone);
         WriteResult.Written one = CoordinationSimTest.written(first.put(request));
         WriteResult.Written other = CoordinationSimTest.written(second.put(KEY, "w", null));
@@ -76,9 +74,9 @@ class OperationsSimTest {
     void aRetryThatFailsWhereTheFirstTryIsStoredDoesNotDenyIt() {
         cluster.kill(second);
         cluster.kill(third);
-        Options alone = new Options(1, null, List.of(), false, false, false, false);
+        Options alone = new Options(1, null, Preconditions.NONE, false);
         CoordinationSimTest.written(first.put(TestCluster.request(KEY, "v", null, ID, alone)));
-        Options two = new Options(2, null, List.of(), false, false, false, false);
+        Options two = new Options(2, null, Preconditions.NONE, false);
         RequestFailure failure = CoordinationSimTest.failure(first.put(TestCluster.request(KEY, "v", null, ID, two)));
         assertThat(failure.reason()).isEqualTo(Reason.NOT_ENOUGH_REPLICAS);
         assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
@@ -157,7 +155,7 @@ class OperationsSimTest {
         long began = cluster.loop.nowNanos();
         WriteRequest request = new WriteRequest(
                 KEY,
-                TestCluster.request(KEY, "v", null, null, Options.DEFAULT).content(),
+                TestCluster.request(KEY, "v", null, null, Options.DEFAULT).mutation(),
                 null,
                 null,
                 Options.DEFAULT,
@@ -195,13 +193,13 @@ class OperationsSimTest {
 
     @Test
     void preconditionsAreJudgedByAQuorum() {
-        Options ifNew = new Options(null, null, List.of(), true, false, false, false);
+        Options ifNew = new Options(null, null, new Preconditions(List.of(), true, false), false);
         String etag = CoordinationSimTest.written(put(first, "v", null, ifNew)).etag();
         RequestFailure exists = CoordinationSimTest.failure(put(second, "w", null, ifNew));
         assertThat(exists.reason()).isEqualTo(Reason.PRECONDITION_FAILED);
         assertThat(exists.etag()).isEqualTo(etag);
         assertThat(exists.outcome()).isEqualTo(Outcome.NONE);
-        Options ifSame = new Options(null, null, List.of(etag), false, false, false, false);
+        Options ifSame = new Options(null, null, new Preconditions(List.of(etag), false, false), false);
         CoordinationSimTest.written(put(third, "w", null, ifSame));
         assertThat(CoordinationSimTest.values(first.get(KEY))).containsExactly("w");
         assertThat(CoordinationSimTest.failure(put(first, "x", null, ifSame)).reason())
@@ -210,7 +208,7 @@ class OperationsSimTest {
 
     @Test
     void aWriteThatRejectsSiblingsIsToldTheContext() {
-        Options reject = new Options(null, null, List.of(), false, true, false, false);
+        Options reject = new Options(null, null, new Preconditions(List.of(), false, true), false);
         CausalContext context =
                 CoordinationSimTest.written(put(first, "v", null, reject)).context();
         RequestFailure conflict = CoordinationSimTest.failure(put(second, "w", null, reject));
@@ -223,7 +221,7 @@ class OperationsSimTest {
     void returnBodyShowsTheMergedRecordAndItsContext() {
         CausalContext one = write(first, "a", null);
         cluster.runFor(50);
-        Options body = new Options(null, null, List.of(), false, false, true, false);
+        Options body = new Options(null, null, Preconditions.NONE, true);
         WriteResult.Written both = CoordinationSimTest.written(put(second, "b", null, body));
         assertThat(Objects.requireNonNull(both.view()).siblings()).hasSize(2);
         assertThat(both.context().covers(one)).isTrue();
@@ -274,7 +272,7 @@ class OperationsSimTest {
         breakCopy(second);
         cluster.kill(first);
         cluster.kill(third);
-        Options one = new Options(1, null, List.of(), false, false, false, false);
+        Options one = new Options(1, null, Preconditions.NONE, false);
         RequestFailure refused = CoordinationSimTest.failure(put(second, "c", null, one));
         assertThat(refused.outcome()).isEqualTo(Outcome.NONE);
     }
@@ -370,7 +368,7 @@ class OperationsSimTest {
         six.kill(six.owner(KEY, 2));
         TestNode writer = six.owner(KEY, 0);
         writer.put(KEY, "v", null);
-        Options twoPrimaries = new Options(null, 2, List.of(), false, false, false, false);
+        Options twoPrimaries = new Options(null, 2, Preconditions.NONE, false);
         RequestFailure failure = CoordinationSimTest.failure(put(writer, "w", null, twoPrimaries));
         assertThat(failure.reason()).isEqualTo(Reason.PRIMARIES_UNAVAILABLE);
         assertThat(failure.needed()).isEqualTo(2);
@@ -379,12 +377,12 @@ class OperationsSimTest {
 
     @Test
     void parametersOutOfRangeAndQuorumsAboveTheRowAreToldApart() {
-        Options four = new Options(4, null, List.of(), false, false, false, false);
+        Options four = new Options(4, null, Preconditions.NONE, false);
         assertThat(CoordinationSimTest.failure(put(first, "v", null, four)).reason())
                 .isEqualTo(Reason.INVALID_PARAMETER);
         TestCluster two = new TestCluster(2);
         assertThat(two.row(KEY).size()).isEqualTo(2);
-        Options three = new Options(3, null, List.of(), false, false, false, false);
+        Options three = new Options(3, null, Preconditions.NONE, false);
         RequestFailure tooFew = CoordinationSimTest.failure(put(two.node(0), "v", null, three));
         assertThat(tooFew.reason()).isEqualTo(Reason.NOT_ENOUGH_REPLICAS);
         CoordinationSimTest.written(two.node(0).put(KEY, "v", null));

@@ -62,7 +62,7 @@ class PausedNodeSimTest {
         TestNode awake = cluster.node((number + 1) % cluster.nodes.size());
         WriteRequest twice = request("twice" + round, round);
         pause(cluster, paused);
-        paused.executor.execute(() -> paused.coordinator.write(twice, result -> {}));
+        paused.executor.execute(() -> paused.coordinator.execute(twice, result -> {}));
         written(awake.put(twice));
         String last = "twice" + round;
         cluster.runFor(1_001 + random.nextInt(5_000));
@@ -85,10 +85,11 @@ class PausedNodeSimTest {
         TestCluster cluster = new TestCluster(3);
         cluster.bucket = LWW;
         TestNode node = cluster.node(0);
-        WriteRequest.Options absent = new WriteRequest.Options(null, null, List.of(), true, false, false, false);
+        WriteRequest.Options absent =
+                new WriteRequest.Options(null, null, new Preconditions(List.of(), true, false), false);
         WriteRequest conditional = TestCluster.request(KEY, "v", null, new RequestId(1, 1), absent);
         RequestFailure refused = failure(cluster.<WriteResult>await(onResult -> {
-            node.coordinator.write(conditional, onResult);
+            node.coordinator.execute(conditional, onResult);
             node.clock.stepWall(1_500);
         }));
         assertThat(refused.reason()).isEqualTo(RequestFailure.Reason.OVERLOADED);

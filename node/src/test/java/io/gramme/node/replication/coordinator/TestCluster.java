@@ -279,7 +279,7 @@ public final class TestCluster {
         }
 
         WriteResult put(WriteRequest request) {
-            return await(callback -> coordinator.write(request, callback));
+            return await(callback -> coordinator.execute(request, callback));
         }
 
         ReadResult get(Key key) {
@@ -287,7 +287,7 @@ public final class TestCluster {
         }
 
         ReadResult get(ReadRequest request) {
-            return await(callback -> coordinator.read(request, callback));
+            return await(callback -> coordinator.execute(request, callback));
         }
     }
 
@@ -317,6 +317,6 @@ public final class TestCluster {
             @Nullable RequestId id,
             WriteRequest.Options options) {
         Content content = Content.value(ValueBytes.of(value), "text/plain", SimClock.START_MILLIS);
-        return new WriteRequest(key, content, context, id, options, 2_000, "w");
+        return new WriteRequest(key, Mutation.of(content, false), context, id, options, 2_000, "w");
     }
 }

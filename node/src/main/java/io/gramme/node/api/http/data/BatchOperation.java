@@ -12,6 +12,8 @@ import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.base.requests.Phases;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.access.Grant;
+import io.gramme.node.replication.coordinator.Mutation;
+import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Content;
@@ -37,7 +39,7 @@ record BatchOperation(
         String name,
         @Nullable Key key,
         @Nullable Integer quorum,
-        @Nullable Content content,
+        @Nullable Mutation mutation,
         @Nullable CausalContext context,
         @Nullable RequestId id,
         WriteRequest.Options options,
@@ -129,14 +131,12 @@ record BatchOperation(
         WriteRequest.Options options = new WriteRequest.Options(
                 number(json, "w", 1),
                 number(json, "pw", 0),
-                conditions.ifMatch(),
-                conditions.ifNoneMatchAny(),
-                rejects(json),
-                false,
-                force);
+                new Preconditions(conditions.ifMatch(), conditions.ifNoneMatchAny(), rejects(json)),
+                false);
         Content content = name.equals("put") ? content(json, terms.nowMillis) : Content.deletion(terms.nowMillis);
         RequestId id = json.has("idempotencyKey") ? RequestIds.ofName(text(json, "idempotencyKey")) : null;
-        return new BatchOperation(name, key, options.w(), content, context.context(), id, options, null);
+        return new BatchOperation(
+                name, key, options.w(), Mutation.of(content, force), context.context(), id, options, null);
     }
 
     private static boolean rejects(JsonNode json) throws Refused {
@@ -246,7 +246,7 @@ record BatchOperation(
     }
 
     int valueBytes() {
-        return content == null ? 0 : content.value().length();
+        return mutation == null ? 0 : mutation.content().value().length();
     }
 
     /** Returns the key of a valid operation. */
@@ -255,7 +255,7 @@ record BatchOperation(
     }
 
     WriteRequest write(int budgetMillis, String requestId, Phases phases) {
-        Content written = Invariants.present(content, "a valid write must have content");
+        Mutation written = Invariants.present(mutation, "a valid write must have a mutation");
         return new WriteRequest(present(), written, context, id, options, budgetMillis, requestId, phases);
     }
 }

@@ -227,7 +227,8 @@ public final class BatchRoutes {
             }
             ReadRequest request = new ReadRequest(
                     key, operation.quorum(), null, left(), false, null, exchange.requestId(), phases[at]);
-            services.coordinator().read(request, exchange.safely(result -> end(at, key, read(operation, key, result))));
+            services.coordinator()
+                    .execute(request, exchange.safely(result -> end(at, key, read(operation, key, result))));
         }
 
         private ObjectNode read(BatchOperation operation, Key key, ReadResult result) {
@@ -256,7 +257,7 @@ public final class BatchRoutes {
         private void write(int at, BatchOperation operation) {
             Key key = operation.present();
             services.coordinator()
-                    .write(
+                    .execute(
                             operation.write(left(), exchange.requestId(), phases[at]),
                             exchange.safely(result -> end(at, key, written(operation, result))));
         }

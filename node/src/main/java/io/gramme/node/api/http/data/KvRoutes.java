@@ -126,7 +126,7 @@ public final class KvRoutes {
         int seconds = knows ? Watches.seconds(exchange.header("Prefer")) : 0;
         Watches.Watch watch = seconds > 0 ? watches.enter(exchange, seconds) : null;
         if (watch == null) {
-            services.coordinator().read(request, exchange.safely(result -> answer(exchange, key, sibling, result)));
+            services.coordinator().execute(request, exchange.safely(result -> answer(exchange, key, sibling, result)));
         } else {
             watch(exchange, request, watch);
         }
@@ -138,7 +138,7 @@ public final class KvRoutes {
 
     /** Repeats the read until the client's ETag is no longer current or the wait expires. */
     private void watch(HttpExchange exchange, ReadRequest request, Watches.Watch watch) {
-        services.coordinator().read(request, exchange.safely(result -> {
+        services.coordinator().execute(request, exchange.safely(result -> {
             boolean same = (result instanceof ReadResult.Found found && unchanged(exchange, found.view()))
                     || (result instanceof ReadResult.NotFound && isKnownAbsent(exchange));
             if (!same

@@ -10,6 +10,8 @@ import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
 import io.gramme.node.api.http.exchange.RequestIds;
 import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.replication.coordinator.Mutation;
+import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
@@ -43,6 +45,7 @@ final class KvWrites {
     /** The options parsed from a write's headers and query. */
     private record Head(
             WriteRequest.Options options,
+            boolean force,
             ContextHeader context,
             @Nullable RequestId id,
             long expiryMillis,
@@ -111,7 +114,7 @@ final class KvWrites {
     private static WriteRequest request(HttpExchange exchange, Key key, Content content, Head head) {
         return new WriteRequest(
                 key,
-                content,
+                Mutation.of(content, head.force),
                 head.context.context(),
                 head.id,
                 head.options,
@@ -121,7 +124,7 @@ final class KvWrites {
     }
 
     private void send(HttpExchange exchange, WriteRequest request, boolean created) {
-        services.coordinator().write(request, exchange.safely(result -> {
+        services.coordinator().execute(request, exchange.safely(result -> {
             if (result instanceof RequestFailure failure) {
                 services.fail(exchange, request.key(), failure);
             } else {
@@ -167,11 +170,8 @@ final class KvWrites {
         WriteRequest.Options options = new WriteRequest.Options(
                 w,
                 pw,
-                conditions.ifMatch(),
-                conditions.ifNoneMatchAny(),
-                reject,
-                query.flag("returnbody"),
-                query.flag("force"));
+                new Preconditions(conditions.ifMatch(), conditions.ifNoneMatchAny(), reject),
+                query.flag("returnbody"));
         ContextHeader context = ContextHeader.of(services.shown().tokens(), key, exchange.header(Headers.CONTEXT));
         if (context.problem() == null && conditions.problem() != null) {
             context = new ContextHeader(null, conditions.problem());
@@ -182,7 +182,7 @@ final class KvWrites {
         }
         long expiry = ttl == null ? 0 : services.clock().wallMillis() + ttl;
         int budget = timeout == null ? services.settings().requestTimeoutMillis() : timeout.intValue();
-        return new Head(options, context, requestId(exchange), expiry, budget);
+        return new Head(options, query.flag("force"), context, requestId(exchange), expiry, budget);
     }
 
     private static @Nullable RequestId requestId(HttpExchange exchange) {

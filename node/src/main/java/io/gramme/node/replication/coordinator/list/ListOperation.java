@@ -262,7 +262,7 @@ public final class ListOperation {
             reading++;
             ReadRequest read =
                     new ReadRequest(listed.key(), request.r(), null, (int) left, false, null, request.requestId());
-            neighbours.coordinator().read(read, result -> {
+            neighbours.coordinator().execute(read, result -> {
                 reading--;
                 onRead(at, result);
                 turn();

@@ -50,7 +50,8 @@ public final class Quorums {
         return request != null ? request : bucket;
     }
 
-    private static boolean sloppy(BucketSettings bucket, CoordinatorSettings settings) {
+    /** Whether fallbacks count towards the quorums of a bucket. */
+    public static boolean sloppy(BucketSettings bucket, CoordinatorSettings settings) {
         Boolean sloppy = bucket.sloppy();
         return sloppy != null ? sloppy : settings.sloppy();
     }

@@ -6,12 +6,9 @@ import io.gramme.node.cluster.transport.AdminMessage.Scan;
 import io.gramme.node.cluster.transport.Shards;
 import io.gramme.node.replication.coordinator.Coordinator;
 import io.gramme.node.replication.coordinator.Explanation;
+import io.gramme.node.replication.coordinator.KeyRequest;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListResult;
-import io.gramme.node.replication.coordinator.ReadRequest;
-import io.gramme.node.replication.coordinator.ReadResult;
-import io.gramme.node.replication.coordinator.WriteRequest;
-import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.replication.coordinator.list.OtherShards;
 import io.gramme.node.replication.coordinator.list.ScanPage;
 import io.gramme.ring.Key;
@@ -52,33 +49,13 @@ public final class Coordinators implements Coordinator {
     }
 
     @Override
-    public void read(ReadRequest request, Consumer<ReadResult> onResult) {
-        int shard = shardOf(request.key());
-        if (shard == home) {
-            shards.get(home).read(request, onResult);
-        } else {
-            loops.get(shard).execute(() -> shards.get(shard).read(request, back(onResult)));
-        }
-    }
-
-    @Override
-    public void write(WriteRequest request, Consumer<WriteResult> onResult) {
-        int shard = shardOf(request.key());
-        if (shard == home) {
-            shards.get(home).write(request, onResult);
-        } else {
-            loops.get(shard).execute(() -> shards.get(shard).write(request, back(onResult)));
-        }
+    public <R> void execute(KeyRequest<R> request, Consumer<R> onResult) {
+        onShard(shardOf(request.key()), ShardCoordinator::execute, request, onResult);
     }
 
     @Override
     public void explain(Key key, int budgetMillis, Consumer<@Nullable Explanation> onExplained) {
-        int shard = shardOf(key);
-        if (shard == home) {
-            shards.get(home).explain(key, budgetMillis, onExplained);
-        } else {
-            loops.get(shard).execute(() -> shards.get(shard).explain(key, budgetMillis, back(onExplained)));
-        }
+        onShard(shardOf(key), (shard, named, done) -> shard.explain(named, budgetMillis, done), key, onExplained);
     }
 
     @Override
@@ -94,17 +71,26 @@ public final class Coordinators implements Coordinator {
 
         @Override
         public void scan(Scan scan, Consumer<@Nullable ScanPage> onPage) {
-            int shard = division.of(scan.partition());
-            if (shard == home) {
-                onPage.accept(shards.get(home).scan(scan));
-            } else {
-                Consumer<@Nullable ScanPage> answer = back(onPage);
-                loops.get(shard).execute(() -> answer.accept(shards.get(shard).scan(scan)));
-            }
+            onShard(
+                    division.of(scan.partition()),
+                    (shard, range, done) -> done.accept(shard.scan(range)),
+                    scan,
+                    onPage);
         }
     }
 
-    private <R extends @Nullable Object> Consumer<R> back(Consumer<R> onResult) {
-        return result -> loops.get(home).execute(() -> onResult.accept(result));
+    /** A call to a shard's coordinator. It takes the request as an argument, so that it need not capture it. */
+    private interface Call<Q, R extends @Nullable Object> {
+        void run(ShardCoordinator shard, Q request, Consumer<R> onResult);
+    }
+
+    /** Runs a call on a shard's event loop, and its callback on the home loop. */
+    private <Q, R extends @Nullable Object> void onShard(int shard, Call<Q, R> call, Q request, Consumer<R> onResult) {
+        if (shard == home) {
+            call.run(shards.get(home), request, onResult);
+        } else {
+            Consumer<R> back = result -> loops.get(home).execute(() -> onResult.accept(result));
+            loops.get(shard).execute(() -> call.run(shards.get(shard), request, back));
+        }
     }
 }

@@ -17,6 +17,7 @@ import io.gramme.node.cluster.transport.WireLimits;
 import io.gramme.node.replication.coordinator.CoordinatorSettings;
 import io.gramme.node.replication.coordinator.quorum.FallbackOrder;
 import io.gramme.node.replication.coordinator.quorum.PreferenceList;
+import io.gramme.node.replication.coordinator.quorum.Quorums;
 import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.KeyRecord;
@@ -152,6 +153,11 @@ public final class Shard {
      */
     boolean isUsable(int node) {
         return ports.views().current().peer(node).reachable() || !failures.failedLately(node, nowNanos());
+    }
+
+    /** Whether a fallback may coordinate writes of the key. */
+    public boolean isSloppy(Key key) {
+        return Quorums.sloppy(ports.buckets().settings(key.bucket()), settings);
     }
 
     /** Whether this node may issue dots: writes are not blocked, and its clock is not far ahead of its peers. */

@@ -2,6 +2,8 @@ package io.gramme.node.replication.coordinator.write;
 
 import io.gramme.common.bytes.ByteSink;
 import io.gramme.node.base.requests.Phases;
+import io.gramme.node.replication.coordinator.Mutation;
+import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.store.causality.ByteSource;
 import io.gramme.node.store.causality.CausalContext;
@@ -38,19 +40,20 @@ public final class ForwardCodec {
     private ForwardCodec() {}
 
     static byte[] encode(WriteRequest request, RequestId id) {
-        Content content = request.content();
+        Content content = request.mutation().content();
         CausalContext context = request.context();
         WriteRequest.Options options = request.options();
+        Preconditions required = options.preconditions();
         ByteSink sink = new ByteSink(256 + content.value().length());
         sink.raw(VERSION);
         sink.bytes(request.key().bucket());
         sink.bytes(request.key().name());
         sink.raw((content.tombstone() ? TOMBSTONE : 0)
                 | (context != null ? CONTEXT : 0)
-                | (options.ifNoneMatchAny() ? IF_NONE_MATCH_ANY : 0)
-                | (options.rejectSiblings() ? REJECT_SIBLINGS : 0)
+                | (required.ifNoneMatchAny() ? IF_NONE_MATCH_ANY : 0)
+                | (required.rejectSiblings() ? REJECT_SIBLINGS : 0)
                 | (options.returnBody() ? RETURN_BODY : 0)
-                | (options.force() ? FORCE : 0));
+                | (request.mutation() instanceof Mutation.Delete delete && delete.force() ? FORCE : 0));
         if (context != null) {
             ContextCodec.write(context, sink);
         }
@@ -58,8 +61,8 @@ public final class ForwardCodec {
         sink.fixed64(id.low());
         optional(options.w(), sink);
         optional(options.pw(), sink);
-        sink.varint(options.ifMatch().size());
-        options.ifMatch().forEach(sink::text);
+        sink.varint(required.ifMatch().size());
+        required.ifMatch().forEach(sink::text);
         sink.text(request.requestId());
         ContentCodec.write(content, 0, sink);
         return sink.toByteArray();
@@ -89,15 +92,10 @@ public final class ForwardCodec {
         String requestId = source.text(MAX_TAG_BYTES);
         Content content = ContentCodec.read(has(flags, TOMBSTONE), 0, source);
         source.end();
-        WriteRequest.Options options = new WriteRequest.Options(
-                w,
-                pw,
-                tags,
-                has(flags, IF_NONE_MATCH_ANY),
-                has(flags, REJECT_SIBLINGS),
-                has(flags, RETURN_BODY),
-                has(flags, FORCE));
-        return new WriteRequest(key, content, context, id, options, budgetMillis, requestId, phases);
+        Mutation mutation = Mutation.of(content, has(flags, FORCE));
+        Preconditions required = new Preconditions(tags, has(flags, IF_NONE_MATCH_ANY), has(flags, REJECT_SIBLINGS));
+        WriteRequest.Options options = new WriteRequest.Options(w, pw, required, has(flags, RETURN_BODY));
+        return new WriteRequest(key, mutation, context, id, options, budgetMillis, requestId, phases);
     }
 
     private static boolean has(int flags, int flag) {

@@ -7,6 +7,7 @@ import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.transport.ForwardMessage.Forward;
 import io.gramme.node.cluster.transport.ForwardMessage.Forwarded;
 import io.gramme.node.cluster.transport.Reply;
+import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.FailedNode;
@@ -46,7 +47,6 @@ public final class ForwardOperation {
     private final Route route;
     private final WriteRequest request;
     private final RequestId id;
-    private final boolean sloppy;
     private final Consumer<WriteResult> onResult;
     private final long deadlineNanos;
     private final List<Integer> candidates = new ArrayList<>();
@@ -60,19 +60,12 @@ public final class ForwardOperation {
     private boolean done;
     private byte @Nullable [] body;
 
-    /** @param sloppy whether a fallback may coordinate */
-    public ForwardOperation(
-            Shard shard, Route route, WriteRequest request, boolean sloppy, Consumer<WriteResult> onResult) {
-        this(shard, route, request, sloppy, shard.nowNanos() + request.budgetMillis() * 1_000_000L, onResult);
+    public ForwardOperation(Shard shard, Route route, WriteRequest request, Consumer<WriteResult> onResult) {
+        this(shard, route, request, shard.nowNanos() + request.budgetMillis() * 1_000_000L, onResult);
     }
 
     private ForwardOperation(
-            Shard shard,
-            Route route,
-            WriteRequest request,
-            boolean sloppy,
-            long deadlineNanos,
-            Consumer<WriteResult> onResult) {
+            Shard shard, Route route, WriteRequest request, long deadlineNanos, Consumer<WriteResult> onResult) {
         this.shard = shard;
         this.route = route;
         this.request = request;
@@ -82,7 +75,6 @@ public final class ForwardOperation {
                 : new RequestId(
                         shard.ports.randomness().nextLong(),
                         shard.ports.randomness().nextLong());
-        this.sloppy = sloppy;
         this.onResult = onResult;
         this.deadlineNanos = deadlineNanos;
     }
@@ -92,14 +84,13 @@ public final class ForwardOperation {
      * applied, the write is forwarded to another node.
      */
     public static Consumer<WriteResult> elsewhereIfFull(
-            Shard shard, Route route, WriteRequest request, boolean sloppy, Consumer<WriteResult> onResult) {
+            Shard shard, Route route, WriteRequest request, Consumer<WriteResult> onResult) {
         long deadlineNanos = shard.nowNanos() + request.budgetMillis() * 1_000_000L;
         return result -> {
             if (result instanceof RequestFailure failure
                     && failure.reason() == Reason.DISK_FULL
                     && failure.outcome() == Outcome.NONE) {
-                ForwardOperation elsewhere =
-                        new ForwardOperation(shard, route, request, sloppy, deadlineNanos, onResult);
+                ForwardOperation elsewhere = new ForwardOperation(shard, route, request, deadlineNanos, onResult);
                 elsewhere.refused(route.preferences().self(), failure);
                 elsewhere.start();
             } else {
@@ -130,7 +121,7 @@ public final class ForwardOperation {
         candidates.sort(Comparator.comparing(this::isSuspectOrDead)
                 .thenComparing(this::saysItIsFull)
                 .thenComparingInt(shard::outstanding));
-        for (int fallback : sloppy ? preferences.fallbacks() : new int[0]) {
+        for (int fallback : shard.isSloppy(request.key()) ? preferences.fallbacks() : new int[0]) {
             if (preferences.isUsable(fallback)) {
                 (isInReach(fallback) ? candidates : outOfReach).add(fallback);
             }
@@ -271,7 +262,7 @@ public final class ForwardOperation {
         }
         WriteRequest named = new WriteRequest(
                 request.key(),
-                request.content(),
+                request.mutation(),
                 request.context(),
                 id,
                 request.options(),
@@ -320,7 +311,7 @@ public final class ForwardOperation {
             return Failures.clockAhead(failed, route);
         }
         if (!unknown && full) {
-            return Failures.diskFull(failed, route, request.content().tombstone());
+            return Failures.diskFull(failed, route, request.mutation() instanceof Mutation.Delete);
         }
         Reason reason = unknown || late ? Reason.QUORUM_TIMEOUT : Reason.NOT_ENOUGH_REPLICAS;
         QuorumResult result = new QuorumResult(reason, 1, 0, unknown ? Outcome.UNKNOWN : Outcome.NONE);

@@ -2,6 +2,7 @@ package io.gramme.node.replication.coordinator.write;
 
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
@@ -29,8 +30,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates a write's new version: checks the preconditions against the coordinator's copy, reserves space and issues the
- * dot. Everything from the lookup to the store runs in one event loop task, so no other operation on the key can
+ * Creates a write's new version: applies its {@link Mutation} to the coordinator's copy, checks the preconditions, reserves space and issues the dot. Everything from the lookup to the store runs in one event loop task, so no other operation on the key can
  * interleave.
  */
 final class VersionAssigner {
@@ -72,7 +72,7 @@ final class VersionAssigner {
     /** Whether the record contains this write from an earlier attempt. */
     boolean knows(StoredRecord base) {
         Write write =
-                write(base.record(), CausalContext.EMPTY, shard.ports.clock().wallMillis());
+                apply(base.record(), CausalContext.EMPTY, shard.ports.clock().wallMillis());
         return Coordination.retryOf(base.record(), write) != null;
     }
 
@@ -86,11 +86,11 @@ final class VersionAssigner {
         long wall = shard.ports.clock().wallMillis();
         KeyRecord local = base.record();
         CausalContext context = request.context() != null ? request.context() : shown;
-        Write write = write(local, context == null ? CausalContext.EMPTY : context, wall);
+        Write write = apply(local, context == null ? CausalContext.EMPTY : context, wall);
         // Check retries with the client's own context: the retry's quorum read may differ from the first attempt's.
         CausalContext own = request.context();
         CausalContext given = own == null ? CausalContext.EMPTY : own;
-        WriteOutcome.Known retry = Coordination.retryOf(local, write(local, given, wall));
+        WriteOutcome.Known retry = Coordination.retryOf(local, apply(local, given, wall));
         if (retry != null) {
             return new Repeated(retry);
         }
@@ -116,7 +116,7 @@ final class VersionAssigner {
                 + RecordCodec.sizeBound(write.content())
                 + 28L * write.context().size()
                 + RETIRED_BYTES;
-        Storage.WriteKind kind = request.content().tombstone() ? Storage.WriteKind.RELIEF : Storage.WriteKind.ORDINARY;
+        Storage.WriteKind kind = write.content().tombstone() ? Storage.WriteKind.RELIEF : Storage.WriteKind.ORDINARY;
         LocalCopy.Room room = copy.reserve(kind, (int) Math.min(bytes, Integer.MAX_VALUE));
         Reservation reservation = room.reservation();
         return reservation == null
@@ -154,10 +154,12 @@ final class VersionAssigner {
                 route.epoch()));
     }
 
-    private Write write(KeyRecord local, CausalContext context, long wall) {
-        Content content = request.content();
+    /** Applies the request's mutation to the current record, and returns the version to add. Stores nothing. */
+    private Write apply(KeyRecord local, CausalContext context, long wall) {
+        Mutation mutation = request.mutation();
+        Content content = mutation.content();
         Long ttl = bucket.ttlMillis();
-        if (ttl != null && ttl > 0 && !content.tombstone() && content.expiryMillis() == 0) {
+        if (mutation instanceof Mutation.Put && ttl != null && ttl > 0 && content.expiryMillis() == 0) {
             content = content.expiringAt(wall + ttl);
         }
         RequestId id = request.id();

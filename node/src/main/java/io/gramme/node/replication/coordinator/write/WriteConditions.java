@@ -1,6 +1,8 @@
 package io.gramme.node.replication.coordinator.write;
 
+import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Outcome;
+import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.WriteRequest;
@@ -21,8 +23,7 @@ final class WriteConditions {
 
     /** Rejects a delete that has neither a context nor force. Returns {@code null} for any other write. */
     static @Nullable RequestFailure lackOfContext(WriteRequest request, Route route) {
-        boolean blind = request.content().tombstone() && request.context() == null;
-        if (!blind || request.options().force()) {
+        if (request.context() != null || !(request.mutation() instanceof Mutation.Delete delete) || delete.force()) {
             return null;
         }
         String detail = "a delete needs the Gramme-Context from a read of the key; use force=true to delete the"
@@ -32,21 +33,20 @@ final class WriteConditions {
 
     /** Whether the write needs a quorum read first. */
     static boolean needRead(WriteRequest request) {
-        WriteRequest.Options options = request.options();
-        boolean blindDelete = request.content().tombstone() && request.context() == null && options.force();
-        return !options.ifMatch().isEmpty() || options.ifNoneMatchAny() || options.rejectSiblings() || blindDelete;
+        boolean forced = request.mutation() instanceof Mutation.Delete delete && delete.force();
+        return !request.options().preconditions().isEmpty() || (forced && request.context() == null);
     }
 
     /** Returns the failure if a precondition does not hold for the view, otherwise {@code null}. */
     static @Nullable RequestFailure judge(WriteRequest request, LiveView view, Route route) {
-        WriteRequest.Options options = request.options();
-        if (options.ifNoneMatchAny() && !view.isNotFound()) {
+        Preconditions required = request.options().preconditions();
+        if (required.ifNoneMatchAny() && !view.isNotFound()) {
             return failed(Reason.PRECONDITION_FAILED, "the key exists", view, route);
         }
-        if (!options.ifMatch().isEmpty() && !matches(options.ifMatch(), view)) {
+        if (!required.ifMatch().isEmpty() && !matches(required.ifMatch(), view)) {
             return failed(Reason.PRECONDITION_FAILED, "the key has a different ETag", view, route);
         }
-        if (options.rejectSiblings() && leavesSiblings(request, view)) {
+        if (required.rejectSiblings() && leavesSiblings(request, view)) {
             return failed(
                     Reason.CONFLICT,
                     "the write would create a sibling, because its context does not cover all current versions",

@@ -33,12 +33,11 @@ import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.replication.coordinator.AchievedQuorum;
 import io.gramme.node.replication.coordinator.Coordinator;
 import io.gramme.node.replication.coordinator.Explanation;
+import io.gramme.node.replication.coordinator.KeyRequest;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListResult;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
-import io.gramme.node.replication.coordinator.WriteRequest;
-import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.EncodedContexts;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
@@ -220,13 +219,12 @@ final class StreamBench implements Coordinator {
     }
 
     @Override
-    public void read(ReadRequest request, Consumer<ReadResult> onResult) {
-        reads.add(onResult);
-    }
-
-    @Override
-    public void write(WriteRequest request, Consumer<WriteResult> onResult) {
-        throw new UnsupportedOperationException("no test writes");
+    @SuppressWarnings("unchecked") // the request is a read, so R is ReadResult
+    public <R> void execute(KeyRequest<R> request, Consumer<R> onResult) {
+        if (!(request instanceof ReadRequest)) {
+            throw new UnsupportedOperationException("no test writes");
+        }
+        reads.add((Consumer<ReadResult>) onResult);
     }
 
     @Override

@@ -1,0 +1,25 @@
+package io.gramme.node.replication.coordinator;
+
+import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
+import io.gramme.node.base.requests.Phases;
+import io.gramme.ring.Key;
+
+/**
+ * A client's request for one key, with result type {@code R}. A {@link Coordinator} needs no more than this to
+ * move the request to its key's shard, admit it, route it and measure it.
+ */
+public interface KeyRequest<R> {
+    Key key();
+
+    /** The label under which the request is counted in metrics. */
+    Operation operation();
+
+    /** Identifies the request in logs. */
+    String requestId();
+
+    /** Records the request's timings. */
+    Phases phases();
+
+    /** Returns the failure as a result of this request. */
+    R failed(RequestFailure failure);
+}

@@ -1,0 +1,74 @@
+package io.gramme.node.replication.coordinator.service;
+
+import io.gramme.node.base.metrics.AdmissionMetrics.Kind;
+import io.gramme.node.base.metrics.CoordinatorMetrics.Result;
+import io.gramme.node.replication.coordinator.KeyRequest;
+import io.gramme.node.replication.coordinator.Outcome;
+import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.RequestFailure.Reason;
+import io.gramme.node.replication.coordinator.shard.Shard;
+import io.gramme.ring.Epoch;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Admits a shard's client requests and records their results in metrics. Confined to the shard's event loop. */
+final class Admission {
+    private static final int STARTING_MILLIS = 500;
+
+    private final Shard shard;
+
+    Admission(Shard shard) {
+        this.shard = shard;
+    }
+
+    /** Admits a request. Returns the callback for its result, or {@code null} if it is rejected. */
+    <R> @Nullable Consumer<R> admit(KeyRequest<R> request, Consumer<R> onResult) {
+        if (!shard.ports.gate().enter(Kind.CLIENT)) {
+            return null;
+        }
+        long began = shard.nowNanos();
+        request.phases().begun(began);
+        return result -> {
+            long now = shard.nowNanos();
+            request.phases().reached(now);
+            shard.ports.gate().leave(Kind.CLIENT);
+            shard.ports.metrics().finished(request.operation(), kindOf(result), now - began);
+            onResult.accept(result);
+        };
+    }
+
+    static Result kindOf(Object result) {
+        if (result instanceof ReadResult.NotFound) {
+            return Result.NOT_FOUND;
+        }
+        if (!(result instanceof RequestFailure failure)) {
+            return Result.OK;
+        }
+        return switch (failure.reason()) {
+            case CONFLICT, PRECONDITION_FAILED, TOO_MANY_SIBLINGS -> Result.CONFLICT;
+            case NOT_ENOUGH_REPLICAS, QUORUM_FAILED, PRIMARIES_UNAVAILABLE, STALE -> Result.QUORUM_FAILED;
+            case QUORUM_TIMEOUT -> Result.TIMED_OUT;
+            case OVERLOADED -> Result.OVERLOADED;
+            default -> Result.REFUSED;
+        };
+    }
+
+    /** Returns the failure for a request that was not admitted. */
+    RequestFailure rejected() {
+        int retry = shard.ports.gate().retryAfterMillis();
+        return shard.ports.gate().isDraining()
+                ? failure(Reason.DRAINING, "this node is drained or stopping", retry)
+                : failure(Reason.OVERLOADED, "too many requests are in flight on this node", retry);
+    }
+
+    /** Returns the failure for a request that arrives before the ring is known. */
+    static RequestFailure starting() {
+        return failure(Reason.STARTING, "this node does not know the ring yet", STARTING_MILLIS);
+    }
+
+    private static RequestFailure failure(Reason reason, String detail, int retryMillis) {
+        return new RequestFailure(reason, 0, 0, List.of(), Outcome.NONE, detail, null, null, retryMillis, Epoch.NONE);
+    }
+}

@@ -1,0 +1,73 @@
+package io.gramme.node.replication.coordinator.service;
+
+import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.replication.coordinator.ReadRequest;
+import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
+import io.gramme.node.replication.coordinator.quorum.Quorums;
+import io.gramme.node.replication.coordinator.quorum.Route;
+import io.gramme.node.replication.coordinator.read.QuorumRead;
+import io.gramme.node.replication.coordinator.read.ReadCore;
+import io.gramme.node.replication.coordinator.read.ReadOperation;
+import io.gramme.node.replication.coordinator.shard.Shard;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.LiveView;
+import io.gramme.node.store.causality.Sibling;
+import java.util.function.Consumer;
+
+/** Coordinates reads. Any node can do so, because a read creates no dot. Confined to the shard's event loop. */
+final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
+    private final Shard shard;
+
+    ReadHandler(Shard shard) {
+        this.shard = shard;
+    }
+
+    @Override
+    public void start(ReadRequest request, Route route, Consumer<ReadResult> onResult) {
+        BucketSettings bucket = shard.ports.buckets().settings(request.key().bucket());
+        Quorums.Result quorum = Quorums.read(request, bucket, shard.settings, route);
+        ConsistencyLevel level = quorum.level();
+        if (level == null) {
+            onResult.accept(Invariants.present(quorum.failure(), "a quorum without level and failure"));
+            return;
+        }
+        ReadCore.Options options = new ReadCore.Options(request.consistent(), request.readAfter(), true);
+        ReadOperation.Query query =
+                new ReadOperation.Query(request.key(), level, options, request.budgetMillis(), request.phases());
+        new ReadOperation(shard, route, query, outcome -> {
+                    ReadResult result = resultOf(outcome, bucket);
+                    long bytes = result instanceof ReadResult.Found found ? bytes(found) : 0;
+                    shard.ports
+                            .recent()
+                            .asked(request.key(), false, bytes, request.phases().begunNanos());
+                    onResult.accept(result);
+                })
+                .start();
+    }
+
+    private static long bytes(ReadResult.Found found) {
+        long bytes = 0;
+        for (Sibling sibling : found.view().siblings()) {
+            bytes += sibling.content().value().length();
+        }
+        return bytes;
+    }
+
+    private ReadResult resultOf(QuorumRead outcome, BucketSettings bucket) {
+        if (outcome instanceof QuorumRead.Missed missed) {
+            return missed.failure();
+        }
+        QuorumRead.Merged read = (QuorumRead.Merged) outcome;
+        KeyRecord merged = read.merged();
+        if (merged == null) {
+            return new ReadResult.NotFound(null, read.achieved());
+        }
+        LiveView view = shard.view(merged, bucket);
+        shard.ports.metrics().siblings(view.siblings().size());
+        return view.isNotFound()
+                ? new ReadResult.NotFound(view.context(), read.achieved())
+                : new ReadResult.Found(view, read.achieved());
+    }
+}

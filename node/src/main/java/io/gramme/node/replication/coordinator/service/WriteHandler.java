@@ -1,0 +1,121 @@
+package io.gramme.node.replication.coordinator.service;
+
+import io.gramme.node.base.metrics.CoordinatorMetrics.Result;
+import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.SlowRequest;
+import io.gramme.node.base.requests.SpanNames;
+import io.gramme.node.base.traces.OpenSpan;
+import io.gramme.node.cluster.transport.ForwardMessage.Forward;
+import io.gramme.node.cluster.transport.ForwardMessage.Forwarded;
+import io.gramme.node.cluster.transport.Refusal;
+import io.gramme.node.cluster.transport.Refusal.NotServed;
+import io.gramme.node.cluster.transport.Transport.Responder;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.replication.coordinator.quorum.Route;
+import io.gramme.node.replication.coordinator.shard.Shard;
+import io.gramme.node.replication.coordinator.shard.ShardStore;
+import io.gramme.node.replication.coordinator.write.ForwardCodec;
+import io.gramme.node.replication.coordinator.write.ForwardOperation;
+import io.gramme.node.replication.coordinator.write.ForwardedCodec;
+import io.gramme.node.replication.coordinator.write.WriteOperation;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.ring.Key;
+import io.gramme.ring.Member;
+import io.gramme.ring.NodeId;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Coordinates or forwards writes. A write is coordinated by an owner, or by a fallback if no owner is reachable; any
+ * other node forwards it once. Confined to the shard's event loop.
+ */
+final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
+    private final Shard shard;
+    private final Admission admission;
+
+    WriteHandler(Shard shard, Admission admission) {
+        this.shard = shard;
+        this.admission = admission;
+    }
+
+    @Override
+    public void start(WriteRequest request, Route route, Consumer<WriteResult> onResult) {
+        long bytes = request.mutation().content().value().length();
+        shard.ports.recent().asked(request.key(), true, bytes, request.phases().begunNanos());
+        ShardStore store = shard.store();
+        if (store != null && route.preferences().selfIsOwner() && shard.mayIssueDots(route)) {
+            Consumer<WriteResult> end = ForwardOperation.elsewhereIfFull(shard, route, request, onResult);
+            new WriteOperation(shard, store, route, request, end).start();
+        } else {
+            new ForwardOperation(shard, route, request, onResult).start();
+        }
+    }
+
+    /** Coordinates a write that another node forwarded. It is never forwarded again. */
+    void onForward(Forward forward, @Nullable OpenSpan span, Responder responder) {
+        long now = shard.nowNanos();
+        long left = (responder.deadlineNanos() - now) / 1_000_000;
+        if (left <= 0) {
+            responder.refuse(new NotServed(Refusal.Reason.EXPIRED));
+            return;
+        }
+        WriteRequest request;
+        try {
+            request = ForwardCodec.decode(forward.body(), (int) left, new Phases(now, now, span));
+        } catch (MalformedRecordException malformed) {
+            responder.refuse(new NotServed(Refusal.Reason.MALFORMED));
+            return;
+        }
+        ShardStore store = shard.store();
+        Route route = shard.route(request.key());
+        if (store == null || route == null || !mayServe(route, request)) {
+            responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
+            return;
+        }
+        Consumer<WriteResult> finish = admission.admit(request, result -> {
+            responder.reply(new Forwarded(ForwardedCodec.encode(result)));
+            boolean failed = result instanceof RequestFailure && Admission.kindOf(result) != Result.CONFLICT;
+            String failure = failed ? ((RequestFailure) result).detail() : null;
+            SpanNames.coordinated(
+                    request.phases(), request.operation().text(), request.key().bucket(), failure);
+            remember(request, route, responder.from());
+        });
+        if (finish == null) {
+            responder.refuse(
+                    new NotServed(Refusal.Reason.OVERLOADED, shard.ports.gate().retryAfterMillis()));
+            return;
+        }
+        new WriteOperation(shard, store, route, request, finish).start();
+    }
+
+    /** Records a slow forwarded write here, because the forwarding node cannot see why it was slow. */
+    private void remember(WriteRequest request, Route route, NodeId from) {
+        long now = shard.nowNanos();
+        if (shard.ports.recent().isSlow(now - request.phases().givenNanos(), now)) {
+            Key key = request.key();
+            OpenSpan span = request.phases().span();
+            shard.ports
+                    .recent()
+                    .add(new SlowRequest(
+                            request.requestId(),
+                            request.operation().text(),
+                            key.bucket(),
+                            key.name(),
+                            0,
+                            request.mutation().content().value().length(),
+                            route.ring().members().byId(from).map(Member::name).orElseGet(from::toString),
+                            true,
+                            span == null ? null : span.context().trace(),
+                            shard.ports.clock().wallMillis(),
+                            now,
+                            request.phases()));
+        }
+    }
+
+    private boolean mayServe(Route route, WriteRequest request) {
+        boolean actsAsFallback = shard.isSloppy(request.key()) && shard.mayActAsFallback();
+        return shard.mayIssueDots(route) && (route.preferences().selfIsOwner() || actsAsFallback);
+    }
+}

@@ -1,0 +1,73 @@
+package io.gramme.node.replication.coordinator.write;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.replication.coordinator.Mutation;
+import io.gramme.node.replication.coordinator.Preconditions;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.WriteRequest.Options;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.Content;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.RequestId;
+import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.ring.Key;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Pins the bytes of forwarded writes, which nodes of different releases exchange during a rolling upgrade. */
+class ForwardCodecTest {
+    private static final RequestId ID = new RequestId(1, 2);
+    private static final Mutation PUT = new Mutation.Put(Content.value(ValueBytes.of("v"), "text/plain", 1_000)
+            .withMetadata(Map.of("a", "b"))
+            .expiringAt(2_000));
+
+    @Test
+    void encodesABlindPut() throws MalformedRecordException {
+        check(
+                PUT,
+                null,
+                Options.DEFAULT,
+                "010162016b00000000000000000100000000000000020000000172d00fd00f0401016101620176");
+    }
+
+    @Test
+    void encodesAConditionalPut() throws MalformedRecordException {
+        Options options = new Options(2, 1, new Preconditions(List.of("e"), false, true), true);
+        check(
+                PUT,
+                CausalContext.EMPTY,
+                options,
+                "010162016b1a0000000000000000000001000000000000000203020101650172d00fd00f0401016101620176");
+    }
+
+    @Test
+    void encodesADeleteWithAContext() throws MalformedRecordException {
+        check(
+                new Mutation.Delete(1_000, false),
+                CausalContext.EMPTY,
+                Options.DEFAULT,
+                "010162016b03000000000000000000000100000000000000020000000172d00f");
+    }
+
+    @Test
+    void encodesAForcedDelete() throws MalformedRecordException {
+        Options options = new Options(null, 0, new Preconditions(List.of(), true, false), false);
+        check(
+                new Mutation.Delete(1_000, true),
+                null,
+                options,
+                "010162016b25000000000000000100000000000000020001000172d00f");
+    }
+
+    private static void check(Mutation mutation, @Nullable CausalContext context, Options options, String hex)
+            throws MalformedRecordException {
+        WriteRequest request = new WriteRequest(Key.of("b", "k"), mutation, context, ID, options, 500, "r");
+        assertThat(HexFormat.of().formatHex(ForwardCodec.encode(request, ID))).isEqualTo(hex);
+        assertThat(ForwardCodec.decode(HexFormat.of().parseHex(hex), 500, request.phases()))
+                .isEqualTo(request);
+    }
+}
