@@ -55,7 +55,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes with real coordinators over memory storage, on one virtual loop. */
+/**
+ * Real coordinators over memory storage, on virtual time. Unlike in {@code SimCluster}, there is no membership: the test
+ * sets each node's ring and its view of its peers, and injects faults for individual links.
+ */
 public final class TestCluster {
     public static final SipHash TREE_KEY = SipHash.withKey(1, 2);
 
@@ -75,6 +78,14 @@ public final class TestCluster {
     }
 
     public TestCluster(int size, int replicas, int partitions) {
+        ring = initialRing(size, replicas, partitions);
+        for (int i = 0; i < size; i++) {
+            nodes.add(new TestNode(i));
+        }
+    }
+
+    /** Returns the first ring of a cluster in one zone. Member {@code i} has the id {@code NodeId(0, i)}. */
+    public static Ring initialRing(int size, int replicas, int partitions) {
         List<JoiningNode> initialMembers = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             String address = "127.0.0.1:" + (7070 + i);
@@ -82,10 +93,7 @@ public final class TestCluster {
                     new JoiningNode(new NodeId(0, i), "n" + i, "z", 1, new Addresses(address, address, address)));
         }
         Change change = InitialRing.found(RingShape.of(new ClusterId(1, 1), partitions, replicas), initialMembers);
-        ring = ((Change.Changed) change).next();
-        for (int i = 0; i < size; i++) {
-            nodes.add(new TestNode(i));
-        }
+        return ((Change.Changed) change).next();
     }
 
     public Ring ring() {
@@ -114,12 +122,12 @@ public final class TestCluster {
         return node(row(key).owner(slot));
     }
 
-    /** Nodes that do not own the key, in the order of fallbacks. */
+    /** Returns the key's fallback with the given zero-based rank. */
     public TestNode fallback(Key key, int rank) {
         return node(ring.fallbacks(ring.partition(key))[rank]);
     }
 
-    /** Cuts a node off from all others, as a killed process is. */
+    /** Makes a node unreachable, as if its process had been killed. */
     public void kill(TestNode dead) {
         link(dead, FakeNetwork.Fault.UNREACHABLE);
     }
@@ -214,25 +222,25 @@ public final class TestCluster {
             listeners.forEach(listener -> listener.onView(before, view));
         }
 
-        /** Keeps its records elsewhere from now on. */
+        /** Switches the coordinator to another record store. */
         public void seat(RecordStore other) {
             ShardActorNumbers epochs = new ShardActorNumbers();
             epochs.refill(new CounterRangeAllocator.Granted(0, 1_000_000));
             coordinator.open(new ShardStore(other, hints, epochs, TargetMisses.NONE));
         }
 
-        /** Epochs it asked for. */
+        /** The epochs whose rings this node has requested. */
         public List<Epoch> wanted() {
             return wanted;
         }
 
-        /** What this node's failure detector says of another that it still asks. */
+        /** Sets this node's view of a peer's liveness; the peer remains reachable. */
         void believes(TestNode other, Liveness liveness) {
             peers.put(other.index, new ClusterView.PeerView(liveness, true));
             publish(known);
         }
 
-        /** What this node's failure detector says of another. */
+        /** Sets whether this node considers a peer alive and reachable. */
         public void believes(TestNode other, boolean reachable) {
             peers.put(other.index, new ClusterView.PeerView(reachable ? Liveness.ALIVE : Liveness.DEAD, reachable));
             publish(known);
@@ -253,7 +261,7 @@ public final class TestCluster {
             wanted.add(epoch);
         }
 
-        /** As membership does: a failure counts until something arrives again. */
+        /** Like membership, treats a peer as unreachable from a failure until its next message. */
         @Override
         public void peerOutcome(NodeId peer, boolean arrived) {
             for (TestNode other : nodes) {
@@ -291,7 +299,7 @@ public final class TestCluster {
         }
     }
 
-    /** Runs until the result is there, at most five virtual seconds; it must come exactly once. */
+    /** Runs for at most five virtual seconds until an action completes, which it must do exactly once. */
     public <R> R await(Consumer<Consumer<R>> action) {
         AtomicReference<@Nullable R> result = new AtomicReference<>();
         action.accept(value -> {

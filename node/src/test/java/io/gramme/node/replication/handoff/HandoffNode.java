@@ -16,6 +16,7 @@ import io.gramme.node.cluster.transport.ReplicaMessage.WriteAck;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteStatus;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.cluster.transport.Transport;
+import io.gramme.node.replication.coordinator.TestCluster;
 import io.gramme.node.replication.coordinator.shard.HintStore;
 import io.gramme.node.store.causality.Actor;
 import io.gramme.node.store.causality.ActorIdentity;
@@ -32,18 +33,12 @@ import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.memory.MemoryStorage;
-import io.gramme.ring.Addresses;
-import io.gramme.ring.ClusterId;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Ownership;
 import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
-import io.gramme.ring.RingShape;
-import io.gramme.ring.change.Change;
-import io.gramme.ring.change.InitialRing;
-import io.gramme.ring.plan.JoiningNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,7 +49,10 @@ import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** One shard that keeps hints, on virtual time; the rest of the cluster is a map of what it was sent. */
+/**
+ * The hint store and hint delivery of one shard, on virtual time. There are no other nodes: the test scripts their
+ * responses, and a map holds the records that they have received.
+ */
 final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
     static final HandoffSettings SETTINGS = new HandoffSettings(1 << 20, 600_000, true);
     static final int SELF = 5;
@@ -70,7 +68,7 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
     final List<Integer> due = new ArrayList<>();
     final List<Epoch> wanted = new ArrayList<>();
     private final List<Listener> listeners = new ArrayList<>();
-    /** How a node answers; by default it stores. */
+    /** Produces a peer's response; by default, the peer stores the record. */
     BiFunction<Integer, ReplicaWrite, Outcome> answers = this::store;
 
     long pending;
@@ -81,12 +79,12 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
     int inFlight;
     int mostInFlight;
 
-    Ring ring = found();
+    Ring ring = TestCluster.initialRing(NODES, 3, 16);
     MemoryStorage storage;
     RecordStore records;
     Hints hints;
     HintDelivery delivery;
-    /** Where delivery asks for room; everything is granted when there is none. */
+    /** The background budget for hint delivery; {@code null} means unlimited. */
     @Nullable
     Background background;
 
@@ -127,7 +125,7 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
         hints.start();
     }
 
-    /** Another process over what was durable. */
+    /** Restarts the shard with only its durable state. */
     void restart() {
         executor.end();
         executor = new SimExecutor(loop, "shard");
@@ -139,18 +137,7 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
         boot(SETTINGS);
     }
 
-    private static Ring found() {
-        List<JoiningNode> initialMembers = new ArrayList<>();
-        for (int i = 0; i < NODES; i++) {
-            String address = "127.0.0.1:" + (7070 + i);
-            initialMembers.add(
-                    new JoiningNode(new NodeId(0, i), "n" + i, "z", 1, new Addresses(address, address, address)));
-        }
-        Change change = InitialRing.found(RingShape.of(new ClusterId(1, 1), 16, 3), initialMembers);
-        return ((Change.Changed) change).next();
-    }
-
-    /** The rows of a key's partition from the next epoch on. */
+    /** Publishes a new ring version with the given replica sets for a key's partition. */
     void rows(Key key, ReplicaSet current, ReplicaSet target) {
         Epoch next = ring.epoch().next();
         Ownership ownership =
@@ -181,12 +168,12 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
         return new ClusterView(ring, new NodeId(0, SELF), new HashMap<>(peers), true);
     }
 
-    /** A key whose row does not hold this node. */
+    /** Returns a key that this node does not own. */
     Key foreignKey(int which) {
         return key(which, false);
     }
 
-    /** A key whose row holds this node. */
+    /** Returns a key that this node owns. */
     Key ownKey(int which) {
         return key(which, true);
     }
@@ -316,7 +303,7 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
         refused++;
     }
 
-    /** What lies in the hint space, by reading all of it. */
+    /** Counts the stored hints by scanning the hint space. */
     long scanned() {
         long found = 0;
         for (int p = 0; p < ring.shape().partitions().count(); p++) {
