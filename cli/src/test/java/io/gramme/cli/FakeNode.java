@@ -7,10 +7,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -23,12 +23,17 @@ public final class FakeNode implements AutoCloseable {
 
     private record Reply(int status, Map<String, String> headers, String body) {}
 
+    static {
+        // The JDK's server writes headers and body separately, so Nagle's algorithm would delay each response by 40 ms.
+        System.setProperty("sun.net.httpserver.nodelay", "true");
+    }
+
     private final HttpServer server;
     private volatile boolean older;
     private volatile String cutFrom = "nobody";
     private final Map<String, Reply> replies = new TreeMap<>();
     private final Map<String, Reply> later = new TreeMap<>();
-    public final List<Request> requests = new ArrayList<>();
+    public final List<Request> requests = new CopyOnWriteArrayList<>();
 
     public FakeNode() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

@@ -70,6 +70,7 @@ class TerminalIT {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
                 "-Dgramme.terminal=" + terminal,
                 "-Dgramme.errTerminal=" + terminal,
                 "-Dgramme.dir=" + folder,
@@ -119,12 +120,12 @@ class TerminalIT {
     @EnabledOnOs({OS.LINUX, OS.MAC})
     void bashCompletesByThePrintedScript() throws Exception {
         Path script = folder.resolve("completion");
-        Files.writeString(script, run(Map.of(), false, "completion", "bash").out(), StandardCharsets.UTF_8);
+        Files.writeString(script, InProcess.run(List.of("completion", "bash")).out(), StandardCharsets.UTF_8);
         String probe =
                 "source " + script + "; COMP_WORDS=(gramme clu); COMP_CWORD=1; COMP_LINE='gramme clu'; COMP_POINT=10;"
                         + " _complete_gramme gramme clu gramme; echo \"${COMPREPLY[@]}\"";
         Ran completed = ran(List.of("bash", "-c", probe), Map.of());
         assertThat(completed.out().strip()).as(completed.err()).isEqualTo("cluster");
-        assertThat(run(Map.of(), false, "completion", "zsh").out()).startsWith("autoload -U +X compinit");
+        assertThat(InProcess.run(List.of("completion", "zsh")).out()).startsWith("autoload -U +X compinit");
     }
 }

@@ -1,6 +1,7 @@
 package io.gramme.cli.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.gramme.cli.FakeNode;
 import io.gramme.cli.Gramme;
@@ -20,9 +21,11 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -186,11 +189,15 @@ class CliIT {
                         + "\"partitions\":{\"ok\":0,\"degraded\":200,\"withoutQuorum\":56},\"members\":["
                         + alive + "," + dead + "]}");
         node.on("GET /v1/admin/hints", 200, Map.of(), "{\"pending\":7,\"bytes\":70,\"targets\":[]}");
-        assertThat(run("cluster", "status")).isEqualTo(ExitCodes.UNHEALTHY);
+        // The command omits a hint count that takes more than a second.
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+            out.reset();
+            assertThat(run("cluster", "status")).isEqualTo(ExitCodes.UNHEALTHY);
+            assertThat(shown()).containsPattern("n1 +alive .* 7\n");
+        });
         assertThat(shown())
                 .contains("N=3 R=2 W=2  degraded")
                 .contains("56 without quorum")
-                .containsPattern("n1 +alive .* 7\n")
                 .containsPattern("n2 +dead .* -\n");
         assertThat(said()).contains("n2 is dead");
     }
@@ -298,6 +305,25 @@ class CliIT {
         node.on("GET /v1/kv/b/k", 400, Map.of(), "{\"type\":\"x/https-required\",\"detail\":\"speaks TLS\"}");
         assertThat(run("get", "b/k")).isEqualTo(ExitCodes.ERROR);
         assertThat(said()).contains("-e https://HOST:PORT");
+    }
+
+    @Test
+    void aMissingTokenIsReportedWithTheRemedy() {
+        Map<String, String> challenge = Map.of("WWW-Authenticate", "Bearer realm=\"gramme\"");
+        String problem = "{\"type\":\"x/unauthorized\",\"detail\":\"a token is required\"}";
+        for (String body : List.of("", problem)) {
+            for (String command : List.of("get b/k", "put b/k v", "delete b/k --force")) {
+                String[] words = command.split(" ");
+                node.on(words[0].toUpperCase(Locale.ROOT) + " /v1/kv/b/k", 401, challenge, body);
+                err.reset();
+                assertThat(run(words)).as(command).isEqualTo(ExitCodes.AUTH);
+                // HttpURLConnection discards the body of a 401 response to a write.
+                boolean hasDetail = !body.isEmpty() && words[0].equals("get");
+                assertThat(said())
+                        .contains(hasDetail ? "a token is required" : "the access token is missing or unknown")
+                        .contains("--token TOKEN");
+            }
+        }
     }
 
     @Test

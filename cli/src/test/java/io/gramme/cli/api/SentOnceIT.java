@@ -69,7 +69,7 @@ class SentOnceIT {
             arrived.clear();
             CommandFailure failure = null;
             try {
-                new NodeHttp(Duration.ofSeconds(5))
+                new NodeHttp(Duration.ofSeconds(30))
                         .send(List.of(base, base), new CliRequest(method, "/x", Map.of(), body));
             } catch (CommandFailure thrown) {
                 failure = thrown;

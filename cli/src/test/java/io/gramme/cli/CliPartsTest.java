@@ -3,7 +3,6 @@ package io.gramme.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.cli.api.CliContext;
-import io.gramme.cli.api.Credentials;
 import io.gramme.cli.api.TargetCluster;
 import io.gramme.cli.bench.BenchMeter;
 import io.gramme.cli.bench.BenchSchedule;
@@ -33,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The pure parts that commands are made of. */
-class CliPartsIT {
+class CliPartsTest {
     @Test
     void unionsHoldEverythingInEitherOrder() throws IOException {
         var one = Json.read("{\"items\":[1,2],\"by\":{\"a\":1}}");
@@ -191,34 +190,10 @@ class CliPartsIT {
         return all;
     }
 
-    private static Shell.TreeCompleter completer(Supplier<TargetCluster> target) {
+    static Shell.TreeCompleter completer(Supplier<TargetCluster> target) {
         PrintStream nowhere = new PrintStream(PrintStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         return new Shell.TreeCompleter(
                 Commands.all(new CliContext(nowhere, nowhere)).getCommandSpec(), new NameCompletions(target));
-    }
-
-    @Test
-    void theShellCompletesBucketsAndKeysThatTheClusterHas() throws IOException {
-        try (FakeNode node = new FakeNode()) {
-            node.on(
-                    "GET /v1/buckets",
-                    200,
-                    Map.of(),
-                    "{\"buckets\":[{\"bucket\":\"cart\"},{\"bucketBase64\":\"/w==\"}]}");
-            node.on("GET /v1/kv/cart", 200, Map.of(), """
-                    {"keys":[{"key":"bob"},{"key":"alice"},{"keyBase64":"/w=="},{"key":"two words"}],"cursor":null}
-                    """);
-            Shell.TreeCompleter completer = completer(
-                    () -> new TargetCluster(List.of(TargetCluster.base(node.address())), null, Credentials.NONE));
-            assertThat(completer.candidates(List.of("get"), "ca")).containsExactly("cart/");
-            assertThat(completer.candidates(List.of("get"), "cart/")).containsExactly("cart/alice", "cart/bob");
-            assertThat(node.requests.get(1).line()).isEqualTo("GET /v1/kv/cart?prefix=&limit=50&timeout=400ms");
-            assertThat(completer.candidates(List.of("list"), "")).containsExactly("cart");
-            assertThat(completer.candidates(List.of("bucket", "show"), "c")).containsExactly("cart");
-            assertThat(completer.candidates(List.of("put", "cart/alice"), "c"))
-                    .as("a value is nobody's name")
-                    .isEmpty();
-        }
     }
 
     @Test

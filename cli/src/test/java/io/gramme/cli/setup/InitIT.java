@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code gramme init} and {@code join} write and refuse. Three machines are three loopback addresses, each with a home. */
-class InitTest {
+class InitIT {
     private static final List<String> HOSTS = List.of("127.0.0.1", "127.0.0.2", "127.0.0.3");
     private static final String PORT = "26370";
 

@@ -1,0 +1,36 @@
+package io.gramme.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.cli.api.Credentials;
+import io.gramme.cli.api.TargetCluster;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class NameCompletionsIT {
+    @Test
+    void completesBucketsAndKeysFromTheCluster() throws IOException {
+        try (FakeNode node = new FakeNode()) {
+            node.on(
+                    "GET /v1/buckets",
+                    200,
+                    Map.of(),
+                    "{\"buckets\":[{\"bucket\":\"cart\"},{\"bucketBase64\":\"/w==\"}]}");
+            node.on("GET /v1/kv/cart", 200, Map.of(), """
+                    {"keys":[{"key":"bob"},{"key":"alice"},{"keyBase64":"/w=="},{"key":"two words"}],"cursor":null}
+                    """);
+            Shell.TreeCompleter completer = CliPartsTest.completer(
+                    () -> new TargetCluster(List.of(TargetCluster.base(node.address())), null, Credentials.NONE));
+            assertThat(completer.candidates(List.of("get"), "ca")).containsExactly("cart/");
+            assertThat(completer.candidates(List.of("get"), "cart/")).containsExactly("cart/alice", "cart/bob");
+            assertThat(node.requests.get(1).line()).isEqualTo("GET /v1/kv/cart?prefix=&limit=50&timeout=400ms");
+            assertThat(completer.candidates(List.of("list"), "")).containsExactly("cart");
+            assertThat(completer.candidates(List.of("bucket", "show"), "c")).containsExactly("cart");
+            assertThat(completer.candidates(List.of("put", "cart/alice"), "c"))
+                    .as("values are not completed")
+                    .isEmpty();
+        }
+    }
+}

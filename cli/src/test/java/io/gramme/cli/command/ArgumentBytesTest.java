@@ -1,0 +1,131 @@
+package io.gramme.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gramme.cli.InProcess;
+import io.gramme.cli.Shell;
+import io.gramme.cli.ShellWords;
+import io.gramme.cli.data.BucketCommand;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How command-line arguments and shell lines are parsed. */
+class ArgumentBytesTest {
+    @TempDir
+    Path folder;
+
+    @Test
+    void aValueThatLooksLikeAnOptionIsToldHowToBeWritten() {
+        InProcess.Ran ran = InProcess.run(List.of("put", "u/o", "-x"));
+        assertThat(ran.code()).isEqualTo(ExitCodes.USAGE);
+        assertThat(ran.err()).contains("unknown option '-x'").contains("gramme put ... -- -x");
+    }
+
+    @Test
+    void everyByteStaysItself() {
+        Random random = new Random(19);
+        for (int i = 0; i < 10_000; i++) {
+            byte[] bytes = new byte[random.nextInt(12)];
+            random.nextBytes(bytes);
+            assertThat(ArgumentBytes.bytes(ArgumentBytes.text(ByteBuffer.wrap(bytes))))
+                    .isEqualTo(bytes);
+        }
+        byte[] good = "caf\u00e9 \ud83d\ude00".getBytes(StandardCharsets.UTF_8);
+        assertThat(ArgumentBytes.text(ByteBuffer.wrap(good))).isEqualTo("caf\u00e9 \ud83d\ude00");
+        assertThat(ArgumentBytes.bytes("caf\u00e9 \ud83d\ude00")).isEqualTo(good);
+    }
+
+    @Test
+    void whatJavaCouldNotReadComesFromTheKernel() throws IOException {
+        Path commandLine = folder.resolve("cmdline");
+        Files.write(commandLine, "java\0-jar\0x\0put\0t/caf\u00e9\0\0".getBytes(StandardCharsets.UTF_8));
+        assertThat(ArgumentBytes.fromSystem(new String[] {"put", "t/caf\ufffd\ufffd", ""}, commandLine))
+                .containsExactly("put", "t/caf\u00e9", "");
+        assertThatThrownBy(() -> ArgumentBytes.fromSystem(new String[] {"t/caf\ufffd"}, folder.resolve("none")))
+                .isInstanceOf(CommandFailure.class)
+                .hasMessageContaining("UTF-8");
+        assertThat(ArgumentBytes.words("put", "t/k")).containsExactly("put", "t/k");
+    }
+
+    @Test
+    void aTimeWithoutItsUnitIsToldOf() {
+        InProcess.Ran ran = InProcess.run(List.of("get", "u/o", "--timeout", "5"));
+        assertThat(ran.code()).isEqualTo(ExitCodes.USAGE);
+        assertThat(ran.err())
+                .contains("'--timeout'")
+                .contains("'5' is not a valid duration, such as 500ms, 2s or 1m: the unit is missing");
+    }
+
+    @Test
+    void secondsMayBeBareAndInParts() {
+        AmountConverters.Seconds seconds = new AmountConverters.Seconds();
+        assertThat(List.of(seconds.convert("0.5"), seconds.convert("10"), seconds.convert("1 min")))
+                .containsExactly(0.5, 10.0, 60.0);
+    }
+
+    /** What is shown can be typed in again. */
+    @Test
+    void settingsOfABucketAreTakenAsPeopleWriteThem() {
+        assertThat(BucketCommand.document(
+                        List.of("r= 2", "w=-", "pw=", "sloppy=Yes", "siblings=LWW", "ttl=1.5 h", "maxValueBytes=64KB")))
+                .hasToString("{\"r\":2,\"w\":null,\"pw\":null,\"sloppy\":true,\"siblings\":\"lww\","
+                        + "\"ttl\":\"90m\",\"maxValueBytes\":65536}");
+    }
+
+    /** Lines of the shell, and the words that come of them, each in its own brackets. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "put t/k ''                 |[put][t/k][]",
+                "put t/k \"\"               |[put][t/k][]",
+                "put t/k 'two  words'       |[put][t/k][two  words]",
+                "put t/k \"{\\n}\"          |[put][t/k][{\\n}]",
+                "put t/k {\"a\":\"b\"}      |[put][t/k][{\"a\":\"b\"}]",
+                "put t/k '{\"a\": \"b c\"}' |[put][t/k][{\"a\": \"b c\"}]",
+                "put t/k it's               |[put][t/k][it's]",
+                "put t/k 'it'\"'\"'s'       |[put][t/k][it's]",
+                "put t/k 'a'\"b\"           |[put][t/k][ab]",
+                "put t/k C:\\temp\\         |[put][t/k][C:\\temp\\]",
+                "put t/k #5 !! $x @y        |[put][t/k][#5][!!][$x][@y]",
+                "put t/k --file=\"my file\" |[put][t/k][--file=my file]",
+                "put t/k a=\"b\"            |[put][t/k][a=\"b\"]",
+                "  put\tt/k  v              |[put][t/k][v]"
+            })
+    void aLineOfTheShellIsCutWherePeopleMeanIt(String row) {
+        String[] both = row.split(" *\\|", 2);
+        assertThat(ShellWords.of(both[0]))
+                .isEqualTo(
+                        Arrays.asList(both[1].substring(1, both[1].length() - 1).split("\\]\\[", -1)));
+    }
+
+    @Test
+    void anOpenQuoteIsAFault() {
+        assertThatThrownBy(() -> ShellWords.of("put t/k 'open"))
+                .isInstanceOf(CommandFailure.class)
+                .hasMessageContaining("'open is not closed");
+    }
+
+    @Test
+    void whatTheShellWasToldStandsBeforeTheCommandAndGivesWay() {
+        List<String> words = List.of("put", "t/k", "--", "-e");
+        assertThat(Shell.with(words, "URL", "-e", "--endpoints"))
+                .containsExactly("-e", "URL", "put", "t/k", "--", "-e");
+        assertThat(Shell.with(words, "", "-e", "--endpoints")).isEqualTo(words);
+        assertThat(Shell.with(words, null, "-e", "--endpoints")).isEqualTo(words);
+        for (String own : List.of("-e", "-eURL", "--endpoints", "--endpoints=URL")) {
+            List<String> chosen = List.of("get", "t/k", own);
+            assertThat(Shell.with(chosen, "URL", "-e", "--endpoints")).isEqualTo(chosen);
+        }
+    }
+}
