@@ -91,8 +91,8 @@ class SnapshotCommandIT {
     private static int data(int node, String method, String path, String body) throws Exception {
         Map<String, String> headers =
                 method.equals("PUT") ? Map.of("Content-Type", "text/plain", "Gramme-Meta-Colour", "blue") : Map.of();
-        return send(cluster.dataPort(node), method, "/v1/kv/" + path, body, headers)
-                .statusCode();
+        String target = "/v1/kv/" + path + (path.contains("?") ? "&" : "?") + "timeout=30s";
+        return send(cluster.dataPort(node), method, target, body, headers).statusCode();
     }
 
     private int run(String... arguments) {

@@ -31,10 +31,10 @@ class SnapshotOfLastWriterIT {
     void anExportHasTheValueThatAReadHas() throws Exception {
         try (LiveCluster cluster = LiveCluster.start(1, Map.of())) {
             int data = cluster.dataPort(0);
-            send(data, "PUT", "/v1/kv/flags/k", "the older");
-            send(data, "PUT", "/v1/kv/flags/k", "newer");
+            send(data, "PUT", "/v1/kv/flags/k?timeout=30s", "the older");
+            send(data, "PUT", "/v1/kv/flags/k?timeout=30s", "newer");
             send(data, "PUT", "/v1/buckets/flags", "{\"siblings\":\"lww\"}");
-            assertThat(send(data, "GET", "/v1/kv/flags/k", "")).isEqualTo("newer");
+            assertThat(send(data, "GET", "/v1/kv/flags/k?timeout=30s", "")).isEqualTo("newer");
 
             send(cluster.adminPort(0), "POST", "/v1/admin/snapshot", "{\"name\":\"one\"}");
             String folder = Awaiting.until(

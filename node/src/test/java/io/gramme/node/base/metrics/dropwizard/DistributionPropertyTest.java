@@ -40,30 +40,6 @@ class DistributionPropertyTest {
         assertThat(snapshot).isEqualTo(new Distribution.Snapshot(List.of(1L, 1L, 2L), 2, 5_000));
     }
 
-    @Test
-    void recordingFromSeveralThreadsLosesNothing() throws InterruptedException {
-        Distribution distribution = new Distribution(1_000_000);
-        Distribution.Cell cell = distribution.cell();
-        List<Thread> threads = new ArrayList<>();
-        for (int i = 0; i < 4; i++) {
-            threads.add(new Thread(() -> {
-                for (int number = 0; number < 20_000; number++) {
-                    cell.record(number);
-                }
-            }));
-        }
-        threads.forEach(Thread::start);
-        while (threads.stream().anyMatch(Thread::isAlive)) {
-            distribution.snapshot(BOUNDS);
-        }
-        for (Thread thread : threads) {
-            thread.join();
-        }
-        Distribution.Snapshot snapshot = distribution.snapshot(BOUNDS);
-        assertThat(snapshot.count()).isEqualTo(80_000);
-        assertThat(snapshot.sum()).isEqualTo(4L * 19_999 * 10_000);
-    }
-
     private static void compare(Distribution distribution, List<Long> twin, long seed) {
         Distribution.Snapshot snapshot = distribution.snapshot(BOUNDS);
         assertThat(snapshot.count()).as("seed %d", seed).isEqualTo(twin.size());

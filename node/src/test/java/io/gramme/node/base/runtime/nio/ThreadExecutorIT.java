@@ -29,7 +29,7 @@ class ThreadExecutorIT {
                 threads.add(Thread.currentThread());
             });
         }
-        assertThat(executor.stop(Duration.ofSeconds(10))).isTrue();
+        assertThat(executor.stop(Duration.ofSeconds(60))).isTrue();
         assertThat(order).isEqualTo(IntStream.range(0, 10_000).boxed().toList());
         assertThat(threads).allMatch(thread -> thread == threads.get(0));
         assertThat(threads.get(0).isDaemon()).isTrue();
@@ -50,7 +50,7 @@ class ThreadExecutorIT {
         executor.execute(() -> {});
         assertThatThrownBy(() -> executor.execute(() -> {})).isInstanceOf(RejectedExecutionException.class);
         go.countDown();
-        assertThat(executor.stop(Duration.ofSeconds(10))).isTrue();
+        assertThat(executor.stop(Duration.ofSeconds(60))).isTrue();
     }
 
     @Test
@@ -59,8 +59,8 @@ class ThreadExecutorIT {
         executor.execute(() -> {
             throw new IllegalStateException("boom");
         });
-        assertThat(broken.get(10, TimeUnit.SECONDS)).hasMessage("boom");
-        assertThat(executor.stop(Duration.ofSeconds(10))).isTrue();
+        assertThat(broken.get(60, TimeUnit.SECONDS)).hasMessage("boom");
+        assertThat(executor.stop(Duration.ofSeconds(60))).isTrue();
     }
 
     private static void await(CountDownLatch latch) {

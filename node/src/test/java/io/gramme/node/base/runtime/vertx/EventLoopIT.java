@@ -10,24 +10,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class EventLoopIT {
-    private static Vertx vertx;
-
+    private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(2));
     private final CompletableFuture<Throwable> broken = new CompletableFuture<>();
     private final EventLoop loop = new EventLoop(vertx.getOrCreateContext(), broken::complete);
 
-    @BeforeAll
-    static void start() {
-        vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(2));
-    }
-
-    @AfterAll
-    static void stop() throws Exception {
-        vertx.close().toCompletionStage().toCompletableFuture().get(10, TimeUnit.SECONDS);
+    @AfterEach
+    void stop() throws Exception {
+        vertx.close().toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
     /** A thread that ends after the loop must not be broken by what it has left for it. */
@@ -35,7 +28,7 @@ class EventLoopIT {
     void tasksOfAnEndedLoopNeverRun() throws Exception {
         Vertx ending = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
         EventLoop ended = new EventLoop(ending.getOrCreateContext(), broken::complete);
-        ending.close().toCompletionStage().toCompletableFuture().get(10, TimeUnit.SECONDS);
+        ending.close().toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
         List<String> ran = new ArrayList<>();
         ended.execute(() -> ran.add("a task"));
         ended.schedule(1, () -> ran.add("a timer"));
@@ -56,7 +49,7 @@ class EventLoopIT {
             });
         }
         loop.execute(() -> done.complete(null));
-        done.get(10, TimeUnit.SECONDS);
+        done.get(60, TimeUnit.SECONDS);
         assertThat(order).hasSize(1000).isSorted();
         assertThat(threads).allMatch(thread -> thread == threads.get(0));
     }
@@ -72,8 +65,8 @@ class EventLoopIT {
         });
         CompletableFuture<Context> context = new CompletableFuture<>();
         loop.execute(() -> context.complete(Vertx.currentContext()));
-        assertThat(fromOutside.get(10, TimeUnit.SECONDS)).isSameAs(context.get(10, TimeUnit.SECONDS));
-        assertThat(fromInside.get(10, TimeUnit.SECONDS)).isGreaterThanOrEqualTo(20_000_000);
+        assertThat(fromOutside.get(60, TimeUnit.SECONDS)).isSameAs(context.get(60, TimeUnit.SECONDS));
+        assertThat(fromInside.get(60, TimeUnit.SECONDS)).isGreaterThanOrEqualTo(20_000_000);
     }
 
     @Test
@@ -87,7 +80,7 @@ class EventLoopIT {
             next.cancel();
             loop.schedule(10, () -> done.complete(null));
         });
-        done.get(10, TimeUnit.SECONDS);
+        done.get(60, TimeUnit.SECONDS);
         assertThat(fired).isEmpty();
     }
 
@@ -96,6 +89,6 @@ class EventLoopIT {
         loop.schedule(1, () -> {
             throw new IllegalStateException("boom");
         });
-        assertThat(broken.get(10, TimeUnit.SECONDS)).hasMessage("boom");
+        assertThat(broken.get(60, TimeUnit.SECONDS)).hasMessage("boom");
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.metrics.TransportMetrics;
 import io.gramme.node.cluster.transport.PeerAddress;
-import io.gramme.node.cluster.transport.wire.TransportConfig;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -37,7 +36,7 @@ class AddressesOnlyIT {
 
     @Test
     void onlyAnAddressIsDialed() throws IOException {
-        VertxSockets sockets = new VertxSockets(vertx, TransportConfig.DEFAULTS, TransportMetrics.NONE);
+        VertxSockets sockets = new VertxSockets(vertx, TestNode.CONFIG, TransportMetrics.NONE);
         try (ServerSocket peer = new ServerSocket(0, 2, HERE)) {
             assertThat(connects(sockets, "localhost", peer.getLocalPort()))
                     .succeedsWithin(PATIENCE)

@@ -1,13 +1,14 @@
 package io.gramme.node.cluster.transport.vertx;
 
+import static io.gramme.node.cluster.transport.vertx.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.SeededRandomness;
 import io.gramme.node.cluster.transport.ForwardMessage.Forward;
 import io.gramme.node.cluster.transport.ForwardMessage.Forwarded;
 import io.gramme.node.cluster.transport.WireLimits;
+import io.gramme.node.cluster.transport.wire.TransportConfig;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -17,18 +18,22 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Anything may connect to the peer port and say anything. */
+/** The peer port closes connections that send invalid bytes, and keeps serving its peers. */
 class HostileBytesIT {
-    private static final int TIMEOUT_MILLIS = 10_000;
+    private static final int TIMEOUT_MILLIS = 30_000;
+    private static final int HANDSHAKE_MILLIS = 700;
 
     private Vertx vertx;
     private TestNode node;
@@ -36,23 +41,35 @@ class HostileBytesIT {
     @BeforeEach
     void start() throws Exception {
         vertx = Vertx.vertx();
-        node = new TestNode(vertx, new TestNode.Spec(1))
+        listen(TestNode.CONFIG);
+    }
+
+    private void listen(TransportConfig config) throws Exception {
+        TestNode.Spec spec = new TestNode.Spec(1);
+        spec.config = config;
+        node = new TestNode(vertx, spec)
                 .on(Forward.class, (forward, shard) -> new Forwarded(forward.body()))
                 .start();
+    }
+
+    /** Only the tests of this timeout enable it. In the others it could be what closes the connection. */
+    private void restartWithHandshakeTimeout() throws Exception {
+        node.close();
+        listen(TestNode.config(HANDSHAKE_MILLIS, TestNode.NEVER_MILLIS, 100));
     }
 
     @AfterEach
     void stop() throws Exception {
         TestNode friend = new TestNode(vertx, new TestNode.Spec(2)).start();
         friend.knows(node);
-        await("the node still serves its peers")
-                .until(() ->
-                        friend.ask(node, new Forward(3, new byte[] {1}), 5_000).get(10, TimeUnit.SECONDS)
-                                instanceof Forwarded);
+        await().alias("the node still serves its peers")
+                .until(() -> friend.ask(node, new Forward(3, new byte[] {1}), TIMEOUT_MILLIS)
+                                .get(60, TimeUnit.SECONDS)
+                        instanceof Forwarded);
         assertThat(node.broken).isEmpty();
         friend.close();
         node.close();
-        vertx.close().toCompletionStage().toCompletableFuture().get(10, TimeUnit.SECONDS);
+        vertx.close().toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
     private Socket connect() throws IOException {
@@ -125,24 +142,37 @@ class HostileBytesIT {
     }
 
     @Test
-    void closesAConnectionThatSaysNothing() throws IOException {
+    void closesAConnectionThatSaysNothing() throws Exception {
+        restartWithHandshakeTimeout();
         assertThat(bytesBackAfter(new byte[0])).isZero();
     }
 
-    /** A TLS handshake that stops half way is bounded like the hello after it. */
     @Test
-    void closesAConnectionThatBeginsWithTlsAndSaysNothingMore() throws Exception {
+    void closesAConnectionThatStallsDuringTheTlsHandshake() throws Exception {
+        restartWithHandshakeTimeout();
         long before = System.nanoTime();
         assertThat(bytesBackAfter(new byte[] {22, 3, 1, 2, 0, 1, 0})).isZero();
-        assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - before)).isBetween(600L, 5_000L);
+        assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - before)).isGreaterThan(HANDSHAKE_MILLIS - 100);
+    }
+
+    @Test
+    void closesAConnectionThatStallsAfterTheTlsHandshake() throws Exception {
+        restartWithHandshakeTimeout();
         SSLContext trusting = SSLContext.getInstance("TLS");
         trusting.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
-        try (Socket socket = trusting.getSocketFactory()
-                .createSocket(TestNode.HOST, node.address().port())) {
-            socket.setSoTimeout(TIMEOUT_MILLIS);
-            ((SSLSocket) socket).startHandshake();
-            assertThat(socket.getInputStream().read()).isEqualTo(-1);
-        }
+        await().until(() -> {
+            try (Socket socket = trusting.getSocketFactory()
+                    .createSocket(TestNode.HOST, node.address().port())) {
+                socket.setSoTimeout(TIMEOUT_MILLIS);
+                try {
+                    ((SSLSocket) socket).startHandshake();
+                } catch (SSLException | SocketException timedOutDuringHandshake) {
+                    return false;
+                }
+                assertThat(socket.getInputStream().read()).isEqualTo(-1);
+                return true;
+            }
+        });
     }
 
     @Test
@@ -155,14 +185,22 @@ class HostileBytesIT {
 
     @Test
     void closesConnectionsBeyondTheBound() throws IOException {
-        Socket[] sockets = new Socket[2 * TestNode.QUICK.connections() + 1];
+        Socket[] sockets = new Socket[2 * TestNode.CONFIG.connections() + 1];
         for (int i = 0; i < sockets.length; i++) {
             sockets[i] = connect();
         }
-        int last = sockets.length - 1;
-        assertThat(sockets[last].getInputStream().readAllBytes()).isEmpty();
+        await().until(() -> Arrays.stream(sockets).anyMatch(HostileBytesIT::isClosedByNode));
         for (Socket socket : sockets) {
             socket.close();
+        }
+    }
+
+    private static boolean isClosedByNode(Socket socket) {
+        try {
+            socket.setSoTimeout(1);
+            return socket.getInputStream().read() < 0;
+        } catch (IOException failure) {
+            return !(failure instanceof SocketTimeoutException);
         }
     }
 

@@ -1,7 +1,7 @@
 package io.gramme.node.cluster.transport.vertx;
 
+import static io.gramme.node.cluster.transport.vertx.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -14,7 +14,6 @@ import io.gramme.node.cluster.transport.Outcome;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.cluster.transport.PeerDirectory;
 import io.gramme.node.cluster.transport.wire.FirstRelease;
-import io.gramme.node.cluster.transport.wire.TransportConfig;
 import io.vertx.core.Vertx;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -50,14 +49,12 @@ class PeerEncryptionIT {
             node.close();
             assertThat(node.broken).isEmpty();
         }
-        vertx.close().toCompletionStage().toCompletableFuture().get(10, TimeUnit.SECONDS);
+        vertx.close().toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
     private TestNode node(long id, ClusterSecret secret, boolean firstRelease) throws Exception {
         TestNode.Spec spec = new TestNode.Spec(id);
         spec.secret = secret;
-        // On a busy machine quick times would break connections that have to last.
-        spec.config = TransportConfig.DEFAULTS;
         TestNode node = new TestNode(vertx, spec).on(Forward.class, (forward, shard) -> new Forwarded(forward.body()));
         if (firstRelease) {
             FirstRelease.play(node.transport);
@@ -76,14 +73,19 @@ class PeerEncryptionIT {
 
     private static Outcome send(TestNode from, TestNode to) throws Exception {
         Forward message = new Forward(0, VALUE.getBytes(StandardCharsets.UTF_8));
-        CompletableFuture<Outcome> outcome = from.ask(to, message, 5_000);
-        return outcome.get(10, TimeUnit.SECONDS);
+        CompletableFuture<Outcome> outcome = from.ask(to, message, 30_000);
+        return outcome.get(60, TimeUnit.SECONDS);
     }
 
     private void awaitLogged(String text) {
-        await().untilAsserted(() -> assertThat(List.copyOf(log.list))
-                .extracting(ILoggingEvent::getFormattedMessage)
-                .anyMatch(line -> line.contains(text)));
+        await().untilAsserted(() -> {
+            // The appender adds events while it holds its own monitor.
+            synchronized (log) {
+                assertThat(log.list)
+                        .extracting(ILoggingEvent::getFormattedMessage)
+                        .anyMatch(line -> line.contains(text));
+            }
+        });
     }
 
     @Test
@@ -111,7 +113,7 @@ class PeerEncryptionIT {
         one.knows(two);
         assertThat(send(one, two)).isEqualTo(Failure.Unreachable.UNREACHABLE);
         awaitLogged("refused: wrong_secret, the two nodes have no cluster.secret in common");
-        awaitLogged("refuses us: wrong_secret");
+        awaitLogged("the peer refused the connection: wrong_secret");
     }
 
     @Test
@@ -123,12 +125,8 @@ class PeerEncryptionIT {
             one.transport.publish(
                     PeerDirectory.of(Map.of(two.spec.id, relay.address(), three.spec.id, three.address())));
             await().until(() -> send(one, three) instanceof Forwarded);
-            int opened = one.counts.opened.get();
-            // More than once: on a busy machine the relay's first handshake may take too long.
-            await().atMost(30, TimeUnit.SECONDS).untilAsserted(() -> {
-                assertThat(send(one, two)).isEqualTo(Failure.Unreachable.UNREACHABLE);
-                assertThat(one.counts.refusals).contains("wrong_proof");
-            });
+            assertThat(send(one, two)).isEqualTo(Failure.Unreachable.UNREACHABLE);
+            assertThat(one.counts.refusals).contains("wrong_proof");
             awaitLogged("refused: wrong_proof, the proof of the secret is not valid for this connection");
             assertThat(relay.seen()).contains("GRM1").doesNotContain(VALUE);
             assertThat(send(one, three)).isInstanceOf(Forwarded.class);

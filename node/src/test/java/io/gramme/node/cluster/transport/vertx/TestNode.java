@@ -32,14 +32,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 
 /** A node's transport on real sockets, without the node. */
 final class TestNode implements AutoCloseable {
     static final ClusterId CLUSTER = new ClusterId(11, 12);
     static final String HOST = "127.0.0.1";
-    static final TransportConfig QUICK = new TransportConfig(
-            64, 1 << 20, 36 << 20, 40 << 20, 32, new TransportConfig.Times(500, 700, 200, 900, 60_000, 20, 100));
+    /** A time that no test reaches. */
+    static final int NEVER_MILLIS = 3_600_000;
+
+    /** Small limits and short reconnect delays. No connection times out or is pinged, however slow the machine is. */
+    static final TransportConfig CONFIG = config(NEVER_MILLIS, NEVER_MILLIS, 100);
 
     /** What a node is made with; {@link #with} changes it. */
     static final class Spec {
@@ -52,7 +57,7 @@ final class TestNode implements AutoCloseable {
         ClusterSecret secret = ClusterSecret.of("a secret", null);
         HandshakePolicy policy = peer -> HandshakePolicy.Verdict.ACCEPTED;
         int port;
-        TransportConfig config = QUICK;
+        TransportConfig config = CONFIG;
 
         Spec(long id) {
             this.id = new NodeId(0, id);
@@ -151,6 +156,23 @@ final class TestNode implements AutoCloseable {
         transport = new WireTransport(ports, shards, sockets.datagrams(), hello(spec.cluster));
     }
 
+    static TransportConfig config(int handshakeMillis, int pingAfterMillis, int backoffMillis) {
+        TransportConfig.Times times = new TransportConfig.Times(
+                NEVER_MILLIS,
+                handshakeMillis,
+                pingAfterMillis,
+                NEVER_MILLIS,
+                NEVER_MILLIS,
+                backoffMillis,
+                backoffMillis);
+        return new TransportConfig(64, 1 << 20, 36 << 20, 40 << 20, 32, times);
+    }
+
+    /** Waits for a condition, with a limit that only a failing test reaches. */
+    static ConditionFactory await() {
+        return Awaitility.await().pollInterval(10, TimeUnit.MILLISECONDS).atMost(60, TimeUnit.SECONDS);
+    }
+
     Hello hello(@Nullable ClusterId cluster) {
         return new Hello(
                 cluster,
@@ -174,7 +196,7 @@ final class TestNode implements AutoCloseable {
         transport.start();
         address = sockets.listen(transport, contexts, new PeerAddress(HOST, Math.max(1, spec.port)), spec.port == 0)
                 .toCompletableFuture()
-                .get(10, TimeUnit.SECONDS);
+                .get(60, TimeUnit.SECONDS);
         return this;
     }
 
@@ -222,6 +244,6 @@ final class TestNode implements AutoCloseable {
     @Override
     public void close() throws Exception {
         transport.close();
-        sockets.close().toCompletableFuture().get(10, TimeUnit.SECONDS);
+        sockets.close().toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 }

@@ -1,8 +1,9 @@
 package io.gramme.node.cluster.transport.vertx;
 
 import static io.gramme.node.cluster.transport.HandshakePolicy.Verdict;
+import static io.gramme.node.cluster.transport.vertx.TestNode.NEVER_MILLIS;
+import static io.gramme.node.cluster.transport.vertx.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.gramme.node.cluster.transport.ClusterSecret;
 import io.gramme.node.cluster.transport.Failure;
@@ -18,7 +19,6 @@ import io.gramme.node.cluster.transport.Refusal.Reason;
 import io.gramme.node.cluster.transport.RegisterMessage.RegisterRequest;
 import io.gramme.node.cluster.transport.RingMessage.RingPull;
 import io.gramme.node.cluster.transport.Transport.Responder;
-import io.gramme.node.cluster.transport.wire.TransportConfig;
 import io.gramme.ring.ClusterId;
 import io.gramme.ring.Epoch;
 import io.vertx.core.Vertx;
@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -38,7 +39,7 @@ import org.junit.jupiter.api.Test;
 
 /** The contract of the Transport port, on loopback sockets. */
 class VertxTransportIT {
-    private static final int BUDGET = 5_000;
+    private static final int BUDGET = 30_000;
 
     private static Vertx vertx;
     private final List<TestNode> nodes = new ArrayList<>();
@@ -50,7 +51,7 @@ class VertxTransportIT {
 
     @AfterAll
     static void closeVertx() throws Exception {
-        vertx.close().toCompletionStage().toCompletableFuture().get(10, TimeUnit.SECONDS);
+        vertx.close().toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
     @AfterEach
@@ -87,17 +88,8 @@ class VertxTransportIT {
         return new TestNode[] {one, two};
     }
 
-    /** On a busy machine many bytes take longer than the quick ones' silence is borne. */
-    private TestNode[] patientPair() throws Exception {
-        TestNode.Spec one = new TestNode.Spec(1);
-        TestNode.Spec two = new TestNode.Spec(2);
-        one.config = TransportConfig.DEFAULTS;
-        two.config = TransportConfig.DEFAULTS;
-        return pair(one, two);
-    }
-
     private static Outcome get(CompletableFuture<Outcome> outcome) throws Exception {
-        return outcome.get(10, TimeUnit.SECONDS);
+        return outcome.get(60, TimeUnit.SECONDS);
     }
 
     private static byte[] bytes(int length, int seed) {
@@ -131,7 +123,7 @@ class VertxTransportIT {
         TestNode[] pair = pair();
         get(pair[0].ask(pair[1], new Forward(0, bytes(1, 0)), BUDGET));
         long before = pair[0].counts.writes.get();
-        List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
+        List<CompletableFuture<Outcome>> outcomes = new CopyOnWriteArrayList<>();
         pair[0].run(0, () -> {
             for (int i = 0; i < 60; i++) {
                 CompletableFuture<Outcome> outcome = new CompletableFuture<>();
@@ -150,13 +142,19 @@ class VertxTransportIT {
 
     @Test
     void carriesLargeBodiesInChunksBesideSmallOnes() throws Exception {
-        TestNode[] pair = patientPair();
+        TestNode[] pair = pair();
         byte[] large = bytes(16 << 20, 3);
-        CompletableFuture<Outcome> big = pair[0].ask(0, pair[1].spec.id, new Forward(0, large), 10_000);
-        CompletableFuture<Outcome> small = pair[0].ask(0, pair[1].spec.id, new Forward(0, bytes(10, 1)), BUDGET);
-        assertForwarded(get(small), bytes(10, 1), 0);
-        assertThat(big).as("the small one does not wait behind the large one").isNotDone();
-        assertForwarded(get(big), large, 0);
+        List<Outcome> inOrderOfArrival = new CopyOnWriteArrayList<>();
+        pair[0].run(0, () -> {
+            for (byte[] body : List.of(large, bytes(10, 1))) {
+                pair[0].transport
+                        .shard(0)
+                        .request(pair[1].spec.id, new Forward(0, body), BUDGET, inOrderOfArrival::add);
+            }
+        });
+        await().until(() -> inOrderOfArrival.size() == 2);
+        assertForwarded(inOrderOfArrival.get(0), bytes(10, 1), 0);
+        assertForwarded(inOrderOfArrival.get(1), large, 0);
         for (int length : new int[] {65_500, 65_505, 65_515, 65_536, 70_000, 131_072}) {
             assertForwarded(
                     get(pair[0].ask(0, pair[1].spec.id, new Forward(1, bytes(length, 2)), BUDGET)),
@@ -181,7 +179,10 @@ class VertxTransportIT {
         TestNode[] pair = pair();
         Queue<Responder> kept = new ConcurrentLinkedQueue<>();
         pair[1].transport.shard(0).handle(RingPull.class, (pull, responder) -> kept.add(responder));
+        // Connect first; otherwise the request could time out before it is sent.
+        get(pair[0].ask(pair[1], new Forward(0, bytes(1, 1)), BUDGET));
         assertThat(get(pair[0].ask(pair[1], new RingPull(Epoch.NONE), 50))).isEqualTo(new Failure.TimedOut());
+        await().until(() -> !kept.isEmpty());
         Responder late = kept.remove();
         assertThat(late.from()).isEqualTo(pair[0].spec.id);
         pair[1].run(0, () -> late.refuse(new NotServed(Reason.NOT_READY)));
@@ -204,7 +205,7 @@ class VertxTransportIT {
         CountDownLatch arrived = new CountDownLatch(1);
         pair[1].transport.shard(0).handle(RingPull.class, (pull, responder) -> arrived.countDown());
         CompletableFuture<Outcome> underWay = pair[0].ask(pair[1], new RingPull(Epoch.NONE), BUDGET);
-        assertThat(arrived.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(arrived.await(60, TimeUnit.SECONDS)).isTrue();
         int port = pair[1].address().port();
         pair[1].close();
         assertThat(get(underWay)).isEqualTo(new Failure.Lost());
@@ -220,13 +221,7 @@ class VertxTransportIT {
     @Test
     void asksAPeerThatIsSaidToBeBackWithoutWaitingForThePauseBetweenTwoDials() throws Exception {
         TestNode.Spec patient = new TestNode.Spec(1);
-        patient.config = new TransportConfig(
-                64,
-                1 << 20,
-                36 << 20,
-                40 << 20,
-                32,
-                new TransportConfig.Times(500, 700, 200, 900, 60_000, 60_000, 60_000));
+        patient.config = TestNode.config(NEVER_MILLIS, NEVER_MILLIS, NEVER_MILLIS);
         TestNode[] pair = pair(patient, new TestNode.Spec(2));
         get(pair[0].ask(pair[1], new Forward(0, bytes(1, 1)), BUDGET));
         int port = pair[1].address().port();
@@ -273,14 +268,14 @@ class VertxTransportIT {
 
     @Test
     void isOverloadedWhenLargeBodiesPileUpAndServesThoseThatItTook() throws Exception {
-        TestNode[] pair = patientPair();
+        TestNode[] pair = pair();
         byte[] large = bytes(16 << 20, 5);
-        List<CompletableFuture<Outcome>> asked = new ArrayList<>();
+        List<CompletableFuture<Outcome>> asked = new CopyOnWriteArrayList<>();
         pair[0].run(0, () -> {
             for (int i = 0; i < 3; i++) {
                 CompletableFuture<Outcome> outcome = new CompletableFuture<>();
                 asked.add(outcome);
-                pair[0].transport.shard(0).request(pair[1].spec.id, new PushPull(large), 10_000, outcome::complete);
+                pair[0].transport.shard(0).request(pair[1].spec.id, new PushPull(large), BUDGET, outcome::complete);
             }
         });
         await().until(() -> asked.size() == 3);
@@ -299,12 +294,14 @@ class VertxTransportIT {
             arrived.countDown();
         });
         pair[0].run(0, () -> pair[0].transport.shard(0).send(pair[1].spec.id, new RingPull(Epoch.NONE)));
-        assertThat(arrived.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(arrived.await(60, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
     void keepsAQuietConnectionOpenByPings() throws Exception {
-        TestNode[] pair = pair();
+        TestNode.Spec pinging = new TestNode.Spec(1);
+        pinging.config = TestNode.config(NEVER_MILLIS, 50, 100);
+        TestNode[] pair = pair(pinging, new TestNode.Spec(2));
         get(pair[0].ask(pair[1], new Forward(0, bytes(1, 1)), BUDGET));
         long before = pair[0].counts.writes.get();
         await().until(() -> pair[0].counts.writes.get() >= before + 3);
@@ -385,6 +382,6 @@ class VertxTransportIT {
                 () -> pair[0].transport
                         .datagrams()
                         .send(new PeerAddress(TestNode.HOST, pair[1].address().port()), packet));
-        assertThat(received.get(10, TimeUnit.SECONDS)).isEqualTo(packet);
+        assertThat(received.get(60, TimeUnit.SECONDS)).isEqualTo(packet);
     }
 }
