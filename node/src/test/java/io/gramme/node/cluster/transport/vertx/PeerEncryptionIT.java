@@ -151,6 +151,7 @@ class PeerEncryptionIT {
         await().untilAsserted(() -> assertThat(send(old, one)).isEqualTo(Failure.Unreachable.UNREACHABLE));
         await().untilAsserted(() -> assertThat(send(one, old)).isEqualTo(Failure.Unreachable.UNREACHABLE));
         awaitLogged("requires TLS between nodes; upgrade the older node to release 9.9 or later");
-        assertThat(one.counts.refusals).contains("wrong_version");
+        // The requests above may have failed during the reconnect delay, before any refusal.
+        await().untilAsserted(() -> assertThat(one.counts.refusals).contains("wrong_version"));
     }
 }
