@@ -8,9 +8,7 @@ import io.gramme.gossip.Marks;
 import io.gramme.gossip.MemberFlag;
 import io.gramme.gossip.MemberState;
 import io.gramme.gossip.MemberView;
-import io.gramme.gossip.Meta;
 import io.gramme.gossip.RememberedMember;
-import io.gramme.gossip.RingVersionId;
 import io.gramme.gossip.Secrets;
 import io.gramme.gossip.Self;
 import io.gramme.node.base.metrics.MembershipMetrics;
@@ -27,7 +25,6 @@ import io.gramme.ring.Epoch;
 import io.gramme.ring.Members;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,13 +47,10 @@ public final class Membership {
     private final KnownPeerStore memory;
     private final GossipCounts gossipCounts;
     private final GenerationUpdater raiser;
+    private final AnnouncedState announced;
     private Listener listener = new Listener() {};
     private @Nullable KnownRing known;
-    private @Nullable NodeProfile card;
-    private final AnnouncedLogPosition diskMark;
     private boolean stopped;
-    /** Bit mask of the active conditions, excluding those derived from write blocks. */
-    private int conditions;
 
     /**
      * The external dependencies.
@@ -111,7 +105,8 @@ public final class Membership {
 
     public Membership(Ports ports, Parts parts) {
         this.ports = ports;
-        this.diskMark = new AnnouncedLogPosition(ports.opened(), ports.synced());
+        this.announced = new AnnouncedState(
+                parts.identity(), parts.board(), new AnnouncedLogPosition(ports.opened(), ports.synced()));
         this.parts = parts;
         this.health = new StallDetector(ports.view(), ports.watched(), this::onHealth);
         this.driver = new GossipDriver(ports.view(), ports.transport(), parts.identity(), this::onEffect);
@@ -132,7 +127,7 @@ public final class Membership {
 
     /** Starts monitoring the event loops. */
     public void start(NodeProfile own) {
-        card = own;
+        announced.start(own);
         health.start();
     }
 
@@ -146,7 +141,7 @@ public final class Membership {
                         first.ring().shape().cluster().high(),
                         first.ring().shape().cluster().low()),
                 GossipConversions.gossip(parts.identity().process()),
-                meta(),
+                announced.meta(known),
                 marks());
         Randomness chance = ports.randomness().fork("gossip");
         Gossip machine = new Gossip(joining.config(), self, joining.secrets(), chance::nextInt);
@@ -155,8 +150,11 @@ public final class Membership {
                 joining.seeds().stream().map(GossipConversions::gossip).toList();
         driver.start(machine, (gossip, now) -> gossip.onStart(now, seeds, remembered));
         tellRing();
-        NodeProfile own = Invariants.present(card, "not started");
-        JoinNotices.tell(parts.events(), first.ring().members(), self(), own.name());
+        JoinNotices.tell(
+                parts.events(),
+                first.ring().members(),
+                self(),
+                announced.profile().name());
         if (first.ring().members().all().stream().allMatch(member -> member.id().equals(self()))) {
             parts.board().bar(WriteBlock.UNANSWERED, false);
         } else {
@@ -211,9 +209,7 @@ public final class Membership {
 
     /** Sets or clears a gossiped condition that is not derived from a write block. */
     public void onCondition(Condition condition, boolean holds) {
-        int changed = holds ? conditions | condition.mask() : conditions & ~condition.mask();
-        if (conditions != changed) {
-            conditions = changed;
+        if (announced.set(condition, holds)) {
             tellMeta();
             parts.board().publish();
         }
@@ -301,16 +297,7 @@ public final class Membership {
 
     /** This node's display name: its configured name, unless a ring member already has that name. */
     public String shownName() {
-        NodeProfile own = Invariants.present(card, "not started");
-        KnownRing ring = known;
-        if (ring == null) {
-            return own.name();
-        }
-        return ring.ring()
-                .members()
-                .byId(self())
-                .map(member -> member.name())
-                .orElseGet(() -> JoinNotices.nameBeforeJoining(ring.ring().members(), self(), own.name()));
+        return announced.name(known);
     }
 
     /** This disk's generation, counter range end and log position. */
@@ -329,7 +316,7 @@ public final class Membership {
             return;
         }
         onMarks();
-        count();
+        gossipCounts.report(driver.machine(), known);
         memory.onTick(now());
         raiser.onTick(now(), hasCompany(), newestEpoch(), this::tellMeta);
         ports.view().timers().schedule(TICK_MILLIS, this::tick);
@@ -339,20 +326,6 @@ public final class Membership {
     private boolean hasCompany() {
         return addresses().size() > 1
                 || (known != null && known.ring().members().all().size() == 1);
-    }
-
-    private void count() {
-        Map<MemberState, Integer> counts = new EnumMap<>(MemberState.class);
-        members().forEach(member -> counts.merge(member.state(), 1, Integer::sum));
-        for (MemberState state : MemberState.values()) {
-            ports.metrics().members(GossipConversions.counted(state), counts.getOrDefault(state, 0));
-        }
-        Gossip machine = driver.machine();
-        ports.metrics().healthScore(machine == null ? 0 : machine.localHealth());
-        if (machine != null) {
-            gossipCounts.take(machine.counters());
-        }
-        ports.metrics().epoch(known == null ? 0 : known.ring().epoch().number());
     }
 
     /** Persists the known state of the ring members. Also call this before stopping. */
@@ -369,32 +342,11 @@ public final class Membership {
     }
 
     private Marks marks() {
-        DiskIdentity identity = parts.identity().current();
-        return new Marks(identity.generation(), identity.counterRangeEnd(), diskMark.at(now()));
-    }
-
-    private Meta meta() {
-        NodeProfile own = Invariants.present(card, "not started");
-        KnownRing ring = known;
-        RingVersionId stamp = ring == null
-                ? RingVersionId.NONE
-                : GossipConversions.stamp(ring.ring().epoch(), ring.hash());
-        boolean silent = ring != null
-                && parts.identity().current().isSilentAfter(ring.ring().epoch().packed());
-        return new Meta(
-                shownName(),
-                GossipConversions.address(own.addresses().peer()),
-                GossipConversions.address(own.addresses().data()),
-                GossipConversions.address(own.addresses().admin()),
-                own.zone(),
-                own.weight(),
-                stamp,
-                own.speaks().features(),
-                Condition.flags(parts.board().bars()) | conditions | (silent ? MemberFlag.NO_VOTE.mask() : 0));
+        return announced.marks(now());
     }
 
     private void tellMeta() {
-        driver.on((gossip, now) -> gossip.onMeta(now, meta()));
+        driver.on((gossip, now) -> gossip.onMeta(now, announced.meta(known)));
     }
 
     private void onHealth(boolean healthy) {
@@ -454,7 +406,7 @@ public final class Membership {
             parts.events().member(after.meta().name() + " (" + after.meta().peer() + ")", Liveness.of(after.state()));
         }
         if (after.state() == MemberState.ALIVE) {
-            diskMark.onAnswer(now());
+            announced.onMemberAlive(now());
             parts.board().bar(WriteBlock.UNANSWERED, false);
         }
         peers.heard(
