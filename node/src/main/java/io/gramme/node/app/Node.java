@@ -30,6 +30,7 @@ import io.gramme.node.cluster.topology.RingStore;
 import io.gramme.node.cluster.transport.ClusterSecret;
 import io.gramme.node.cluster.transport.NodeTransport;
 import io.gramme.node.cluster.transport.Transport;
+import io.gramme.node.cluster.transport.kryo.MessageRegistry;
 import io.gramme.node.replication.coordinator.Coordinator;
 import io.gramme.node.replication.handoff.HintTarget;
 import io.gramme.node.replication.purge.PurgeHorizonStore;
@@ -59,8 +60,6 @@ import org.jspecify.annotations.Nullable;
 public final class Node {
     /** The time allowed for the leave announcement to spread before shutdown continues. */
     private static final long LEAVE_MILLIS = 500;
-    /** From this feature level on, all traffic between members is encrypted. */
-    private static final int ENCRYPTED_LEVEL = 2;
 
     private final GrammeConfig config;
     private final NodePorts ports;
@@ -237,7 +236,7 @@ public final class Node {
     }
 
     private void onRing(KnownRing ring) {
-        if (ring.ring().level().number() >= ENCRYPTED_LEVEL) {
+        if (MessageRegistry.requiresEncryption(ring.ring().level())) {
             transport.encryptedOnly(ring.ring().level().release());
         }
         announceHello();

@@ -3,7 +3,7 @@ package io.gramme.node.cluster.transport;
 /**
  * A message between nodes. Each family of messages is a sealed interface with nested records. Each record is also a
  * {@link Request} or a {@link Reply}, and validates itself. To add a message, add a record to its family, a permanent
- * number and a serializer to {@code transport.kryo.MessageRegistry}, and golden bytes.
+ * number, a serializer and a feature level to {@code transport.kryo.MessageRegistry}, and golden bytes.
  *
  * <p>Arrays in messages are shared rather than copied, and must not be modified once the message exists. Records
  * therefore compare their arrays by identity.

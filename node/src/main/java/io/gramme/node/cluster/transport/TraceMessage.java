@@ -7,9 +7,6 @@ import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
 
 /** Propagates a trace between nodes. */
 public sealed interface TraceMessage extends Message {
-    /** The feature level from which nodes send these messages. */
-    int LEVEL = 3;
-
     /**
      * Wraps a request whose spans the receiver should record. The reply is that of the wrapped request.
      *

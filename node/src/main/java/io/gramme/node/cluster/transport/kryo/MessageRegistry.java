@@ -1,6 +1,7 @@
 package io.gramme.node.cluster.transport.kryo;
 
 import com.esotericsoftware.kryo.Kryo;
+import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.transport.AccessTokenMessage.AccessTokensPush;
 import io.gramme.node.cluster.transport.AccessTokenMessage.AccessTokensReply;
 import io.gramme.node.cluster.transport.AdminMessage.Explain;
@@ -62,16 +63,32 @@ import io.gramme.node.cluster.transport.TransferMessage.TransferPageRequest;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSums;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSumsRequest;
 import io.gramme.node.cluster.transport.TransferMessage.Wanted;
+import io.gramme.ring.FeatureLevel;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
- * The permanent number and the serializer of every message. Numbers are never reused and fields never change: a changed
- * message gets a new number. Families start at multiples of 16; Kryo reserves 0..15.
+ * The permanent number, the serializer and the minimum feature level of every message. Numbers are never reused and
+ * fields never change: a changed message gets a new number. Families start at multiples of 16; Kryo reserves 0..15.
+ *
+ * <p>A new message needs the level of the release that adds it, and its sender checks {@link #maySend}. Messages 208 to
+ * 241 are newer than level 1 but are sent at any level: their senders handle the refusal of an older release.
  */
-final class MessageRegistry {
-    /** One message type. */
+public final class MessageRegistry {
+    private static final int ENCRYPTED_LEVEL = 2;
+
+    /** One message type, with the lowest feature level at which a node may send it. */
     record Entry<M extends Message>(
-            int number, Class<M> type, WireSerializer.Writer<M> writer, WireSerializer.Reader<M> reader) {
+            int number, Class<M> type, WireSerializer.Writer<M> writer, WireSerializer.Reader<M> reader, int level) {
+        Entry(int number, Class<M> type, WireSerializer.Writer<M> writer, WireSerializer.Reader<M> reader) {
+            this(number, type, writer, reader, FeatureLevel.FIRST.number());
+        }
+
+        Entry<M> fromLevel(int minimum) {
+            return new Entry<>(number, type, writer, reader, minimum);
+        }
+
         void registerIn(Kryo kryo) {
             kryo.register(type, new WireSerializer<>(type, writer, reader), number);
         }
@@ -137,7 +154,20 @@ final class MessageRegistry {
             new Entry<>(227, HashKeysReply.class, ClusterWire::writeKeys, ClusterWire::readKeys),
             new Entry<>(240, AccessTokensPush.class, AccessTokenWire::writePush, AccessTokenWire::readPush),
             new Entry<>(241, AccessTokensReply.class, AccessTokenWire::writeReply, AccessTokenWire::readReply),
-            new Entry<>(256, Traced.class, TraceWire::write, TraceWire::read));
+            new Entry<>(256, Traced.class, TraceWire::write, TraceWire::read).fromLevel(3));
+
+    private static final Map<Class<?>, Integer> LEVELS =
+            ENTRIES.stream().collect(Collectors.toUnmodifiableMap(Entry::type, Entry::level));
 
     private MessageRegistry() {}
+
+    /** Whether a node may send this type of message in a cluster at the given feature level. */
+    public static boolean maySend(Class<? extends Message> type, FeatureLevel level) {
+        return level.number() >= Invariants.present(LEVELS.get(type), "the message type is not registered");
+    }
+
+    /** Whether all traffic between members must be encrypted at the given feature level, if there is a secret. */
+    public static boolean requiresEncryption(FeatureLevel level) {
+        return level.number() >= ENCRYPTED_LEVEL;
+    }
 }

@@ -10,10 +10,10 @@ import io.gramme.node.cluster.transport.Outcome;
 import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Request;
-import io.gramme.node.cluster.transport.TraceMessage;
 import io.gramme.node.cluster.transport.TraceMessage.Traced;
 import io.gramme.node.cluster.transport.Transport;
 import io.gramme.node.cluster.transport.WireLimits;
+import io.gramme.node.cluster.transport.kryo.MessageRegistry;
 import io.gramme.node.replication.coordinator.CoordinatorSettings;
 import io.gramme.node.replication.coordinator.quorum.FallbackOrder;
 import io.gramme.node.replication.coordinator.quorum.PreferenceList;
@@ -221,7 +221,8 @@ public final class Shard {
     /** Attaches the trace context to a request, if it is traced and all members support tracing. */
     public static Request traced(Route route, Phases.PendingReplicaRequest asked, Request request) {
         OpenSpan span = asked.span();
-        return span == null || route.ring().level().number() < TraceMessage.LEVEL
+        return span == null
+                        || !MessageRegistry.maySend(Traced.class, route.ring().level())
                 ? request
                 : new Traced(span.context(), request);
     }
