@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import io.gramme.node.app.ShardService.OpenStore;
 import io.gramme.node.base.admission.AdmissionGate;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.background.BackgroundBudget;
@@ -28,9 +29,11 @@ import io.gramme.node.replication.coordinator.shard.TargetMisses;
 import io.gramme.node.replication.handoff.HandoffSettings;
 import io.gramme.node.replication.handoff.HintDelivery;
 import io.gramme.node.replication.handoff.Hints;
+import io.gramme.node.replication.handoff.ShardHandoff;
 import io.gramme.node.replication.purge.PurgeHorizonStore;
 import io.gramme.node.replication.purge.PurgeSettings;
 import io.gramme.node.replication.purge.ShardPurge;
+import io.gramme.node.replication.rebalance.LedgerImporter;
 import io.gramme.node.replication.rebalance.ShardRebalancer;
 import io.gramme.node.replication.rebalance.TransferStore;
 import io.gramme.node.replication.repair.AntiEntropy;
@@ -45,8 +48,11 @@ import io.gramme.node.store.causality.SipHash;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Trees;
+import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +67,8 @@ final class NodeShard {
     private static final int REPLICA_SHARE = 4;
     /** The number of concurrent anti-entropy exchanges that a node initiates; at least one per shard. */
     private static final int EXCHANGES = 2;
+
+    private static final ClusterViews.Listener IGNORES_VIEWS = (before, after) -> {};
 
     private final GrammeConfig config;
     private final Shared node;
@@ -78,14 +86,14 @@ final class NodeShard {
     private final ShardPurge purge;
     private final ShardTrust trust;
     private final ShardRepair repair;
+    private final ShardHandoff handoff;
+    private List<ShardService> services = List.of();
+    private Predicate<Key> takesLive = key -> false;
     private ShardActorNumbers epochs = new ShardActorNumbers();
     private @Nullable ActorIdentity identity;
     private @Nullable RecordStore records;
-    private @Nullable Hints hints;
-    private @Nullable HintDelivery handingOff;
     private boolean asking;
     private boolean drained;
-    private @Nullable ShardRebalancer rebalancer;
 
     /** The dependencies that all shards of a node share. */
     record Shared(
@@ -154,6 +162,7 @@ final class NodeShard {
                         ports.metrics().antiEntropy()),
                 own);
         this.repair = newRepair(randomness.fork("repair"), Math.max(1, EXCHANGES / division.count()));
+        this.handoff = newHandoff();
         coordinator.trust(trust);
         coordinator.lastRepair(repair::lastRoundMillis);
     }
@@ -256,7 +265,7 @@ final class NodeShard {
     /** Returns the hints, or {@code null} until the node has joined the ring. */
     @Nullable
     Hints hints() {
-        return hints;
+        return handoff.hints();
     }
 
     /** Returns the readings of the peers' clocks. */
@@ -265,13 +274,69 @@ final class NodeShard {
     }
 
     boolean hasHints() {
-        Hints kept = hints;
+        Hints kept = hints();
         return kept != null && !kept.view().isEmpty();
     }
 
-    /** Sets the shard's rebalancer. Call before anything runs. */
-    void rebalancer(ShardRebalancer part) {
-        rebalancer = part;
+    /**
+     * Completes the shard with its rebalancer, and lists its services. They are opened in the order of the list, and
+     * receive cluster views and stop in reverse order. Call before anything runs.
+     */
+    void assemble(ShardRebalancer moves) {
+        takesLive = key -> moves.takesRecords(partitions.of(key.hash()));
+        services = List.of(
+                new ShardService(store -> handoff.open(store.records(), own), handoff::onView, handoff::stop),
+                new ShardService(store -> openPurge(store, moves), IGNORES_VIEWS, purge::stop),
+                new ShardService(store -> openRebalancer(store, moves), moves::onView, moves::stop),
+                // The coordinator follows the views itself, and serves as a replica until the process ends.
+                new ShardService(store -> openCoordinator(store, moves), IGNORES_VIEWS, () -> {}),
+                repairAndTrust());
+        views.onChange(
+                (before, after) -> inReverse(service -> service.viewChanged().onView(before, after)));
+    }
+
+    private void inReverse(Consumer<ShardService> call) {
+        for (int i = services.size() - 1; i >= 0; i--) {
+            call.accept(services.get(i));
+        }
+    }
+
+    private void openPurge(OpenStore store, ShardRebalancer moves) {
+        purge.open(
+                new ShardPurge.Store(store.records(), store.trees(), store.tidy()),
+                moves::isUnsettled,
+                trust::canVoteNotFound,
+                own);
+    }
+
+    private void openRebalancer(OpenStore store, ShardRebalancer moves) {
+        LedgerImporter ledger = (key, hash, payload) -> purge.adopt(store.records(), key, hash, payload);
+        moves.open(new TransferStore(store.records(), store.trees(), ledger, trust));
+    }
+
+    private void openCoordinator(OpenStore store, ShardRebalancer moves) {
+        coordinator.open(new ShardStore(store.records(), openHints(), epochs, misses(moves)));
+    }
+
+    /** Repair always goes first, because trust marks partitions as due in the schedule that repair has just built. */
+    private ShardService repairAndTrust() {
+        return new ShardService(
+                store -> {
+                    repair.open(store.records(), store.trees(), partitions, own);
+                    trust.open(store.records(), openHints());
+                },
+                (before, after) -> {
+                    repair.onView(before, after);
+                    trust.onView(after);
+                },
+                () -> {
+                    repair.stop();
+                    trust.stop();
+                });
+    }
+
+    private Hints openHints() {
+        return Invariants.present(hints(), "hinted handoff must be opened first");
     }
 
     /** Stops or resumes serving clients. The shard continues to serve as a replica. */
@@ -283,15 +348,7 @@ final class NodeShard {
     void drain() {
         drained = true;
         gate.drain();
-        repair.stop();
-        trust.stop();
-        if (rebalancer != null) {
-            rebalancer.stop();
-        }
-        if (handingOff != null) {
-            handingOff.stop();
-        }
-        purge.stop();
+        inReverse(service -> service.stop().run());
         clocks.stop();
     }
 
@@ -304,38 +361,22 @@ final class NodeShard {
             // When draining, work started now would not finish before the store closes.
             return;
         }
+        Invariants.check(!services.isEmpty(), "the shard must be assembled before it is activated");
         boolean first = identity == null;
         identity = now;
         epochs = new ShardActorNumbers();
         asking = false;
-        ShardRebalancer moves =
-                Invariants.present(rebalancer, "the rebalancer must be set before the shard is activated");
         RecordStore mine = new RecordStore(store.storage(), now, store.versions(), purge.ledger(store.storage()));
         mine.onMarkerEnded(ports.metrics().coordinator()::markerEnded);
-        mine.takesLive(key -> moves.takesRecords(partitions.of(key.hash())));
+        mine.takesLive(takesLive);
         mine.onDiscarded(versions -> {
             for (int i = 0; i < versions; i++) {
                 ports.metrics().coordinator().concurrentVersionDropped();
             }
         });
         records = mine;
-        Hints kept = hints;
-        if (kept == null) {
-            kept = newHints(mine);
-            hints = kept;
-        } else {
-            kept.actAs(mine);
-        }
-        purge.open(
-                new ShardPurge.Store(mine, store.trees(), store.tidy()),
-                moves::isUnsettled,
-                trust::canVoteNotFound,
-                own);
-        moves.open(new TransferStore(
-                mine, store.trees(), (key, hash, payload) -> purge.adopt(mine, key, hash, payload), trust));
-        coordinator.open(new ShardStore(mine, kept, epochs, misses(moves)));
-        repair.seat(mine, store.trees(), partitions, own);
-        trust.open(mine, kept);
+        OpenStore open = new OpenStore(mine, store.trees(), store.tidy());
+        services.forEach(service -> service.open().accept(open));
         if (first) {
             clocks.start();
             refillNowAndThen();
@@ -358,24 +399,16 @@ final class NodeShard {
         };
     }
 
-    private Hints newHints(RecordStore mine) {
+    private ShardHandoff newHandoff() {
         boolean durable = config.storage().sync() == GrammeConfig.Sync.GROUP;
         HandoffSettings settings = new HandoffSettings(
                 config.hints().maxBytes() / ports.shards().size(),
                 config.hints().maxAge().toMillis(),
                 durable);
-        Hints made = new Hints(
-                mine,
+        return new ShardHandoff(
                 new Hints.Ports(ports.clock(), loop.timers(), ports.metrics().handoff(), repair.exchanges()::markDue),
-                settings,
-                own);
-        HintDelivery.Ports delivery =
-                new HintDelivery.Ports(ports.clock(), loop.timers(), transport, views, budget(), trust::holdsBack);
-        HintDelivery deliverer = new HintDelivery(made, delivery, settings);
-        deliverer.start();
-        handingOff = deliverer;
-        made.start();
-        return made;
+                new HintDelivery.Ports(ports.clock(), loop.timers(), transport, views, budget(), trust::holdsBack),
+                settings);
     }
 
     private void refillNowAndThen() {

@@ -65,7 +65,7 @@ final class RebalancerWiring {
                     with.identity().current().bootCounter(),
                     shard::hasHints,
                     config.repair().cleanupAfter().toMillis());
-            shard.rebalancer(rebalancer.addShard(i, one));
+            shard.assemble(rebalancer.addShard(i, one));
         }
         return rebalancer;
     }

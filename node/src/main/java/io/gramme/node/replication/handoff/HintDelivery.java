@@ -91,7 +91,6 @@ public final class HintDelivery {
     /** Starts delivery, which runs until the node stops. */
     public void start() {
         hints.onWork(this::wake);
-        ports.views().onChange((before, after) -> observe(after));
         wake();
     }
 
@@ -115,13 +114,14 @@ public final class HintDelivery {
             targets.computeIfAbsent(node, DeliveryTarget::new);
         }
         targets.keySet().removeIf(node -> !hints.counts().targets().contains(node));
-        observe(ports.views().current());
+        onView(ports.views().current());
         schedule();
         deliverMore();
         wake();
     }
 
-    private void observe(ClusterView view) {
+    /** Updates which target nodes are reachable. */
+    void onView(ClusterView view) {
         for (DeliveryTarget target : targets.values()) {
             PeerView peer = view.peer(target.node);
             boolean well = target.node == view.selfIndex() || (peer.liveness() == Liveness.ALIVE && peer.reachable());

@@ -50,7 +50,6 @@ public final class ShardRebalancer {
         this.members = new LiveMembers(ports);
         this.cleanup = new FormerOwnerCleanup(ports, roles, members, this::onDone);
         new TransferServer(ports, roles, this::store).listen();
-        ports.views().onChange(this::onView);
     }
 
     /**
@@ -100,8 +99,9 @@ public final class ShardRebalancer {
         return stopped ? null : store;
     }
 
+    /** Updates the roles and transfers if the ring has changed. */
     @SuppressWarnings("ReferenceEquality") // rings are shared snapshots
-    private void onView(ClusterView before, ClusterView after) {
+    public void onView(ClusterView before, ClusterView after) {
         Ring ring = after.ring();
         if (ring != null && ring != roles.ring()) {
             follow(ring);

@@ -98,7 +98,7 @@ public final class AntiEntropy {
             long secondsAgo,
             @Nullable ExchangeResult last) {}
 
-    /** Registers with the transport. Peers receive "not ready" until {@link #seat} is called. */
+    /** Registers with the transport. Peers receive "not ready" until {@link #open} is called. */
     public AntiEntropy(ExchangePorts ports, Settings settings) {
         this.ports = ports;
         this.settings = settings;
@@ -117,7 +117,6 @@ public final class AntiEntropy {
             }
         });
         service.listen();
-        ports.views().onChange((before, after) -> onView(before, after));
     }
 
     /**
@@ -126,12 +125,12 @@ public final class AntiEntropy {
      * @param division the division of the hash space
      * @param own this shard's partitions, ascending
      */
-    public void seat(RecordStore records, Trees trees, Partitions division, int[] own) {
+    public void open(RecordStore records, Trees trees, Partitions division, int[] own) {
         // Cancel running exchanges, because they merge under the previous identity.
         List.copyOf(running.values()).forEach(each -> each.cancel("this node has a new identity"));
         PartitionContents contents = new PartitionContents(division, records.storage(), trees);
         holdings = new Holdings(records, contents);
-        service.seat(contents);
+        service.open(contents);
         partitions = own.clone();
         Ring ring = ports.views().current().ring();
         if (ring != null) {
@@ -238,8 +237,9 @@ public final class AntiEntropy {
         return ports.clock().monotonicNanos();
     }
 
+    /** Reschedules the exchanges if the ring has changed. */
     @SuppressWarnings("ReferenceEquality") // rings are shared snapshots
-    private void onView(ClusterView before, ClusterView after) {
+    void onView(ClusterView before, ClusterView after) {
         Ring ring = after.ring();
         if (ring != null && before.ring() != ring && holdings != null) {
             repair(ring);

@@ -36,7 +36,7 @@ public final class DamagedRecords {
     }
 
     /** Sets the store that receives the repaired records. */
-    public void seat(RecordStore newRecords) {
+    public void open(RecordStore newRecords) {
         records = newRecords;
     }
 

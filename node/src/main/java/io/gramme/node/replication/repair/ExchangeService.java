@@ -54,7 +54,7 @@ final class ExchangeService {
         this.own = own;
     }
 
-    /** Registers the handlers, which reject all requests until {@link #seat} is called. */
+    /** Registers the handlers, which reject all requests until {@link #open} is called. */
     void listen() {
         ports.transport().handle(CompareRoot.class, this::onCompare);
         ports.transport().handle(LeavesRequest.class, this::onLeaves);
@@ -66,7 +66,7 @@ final class ExchangeService {
         mayCompare = partitions;
     }
 
-    void seat(PartitionContents now) {
+    void open(PartitionContents now) {
         contents = now;
     }
 

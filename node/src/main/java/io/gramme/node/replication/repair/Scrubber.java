@@ -82,7 +82,7 @@ public final class Scrubber {
     }
 
     /** Sets the store and the partitions to scrub, and starts scrubbing. */
-    public void seat(RecordStore recordStore, Trees trees, Partitions division, int[] own) {
+    public void open(RecordStore recordStore, Trees trees, Partitions division, int[] own) {
         stand = new ScrubTarget(recordStore.storage(), trees, division);
         partitions = own.clone();
         if (!running && own.length > 0) {

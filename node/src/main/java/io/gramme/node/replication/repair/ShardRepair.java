@@ -1,5 +1,6 @@
 package io.gramme.node.replication.repair;
 
+import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.replication.repair.AntiEntropy.PairView;
 import io.gramme.node.replication.restore.ShardTrust;
 import io.gramme.node.store.storage.RecordStore;
@@ -49,7 +50,7 @@ public final class ShardRepair implements Scrubber.Listener {
         this.damaged = new DamagedRecords(ports, this::onRescued);
         exchanges.onRound(this::onRound);
         exchanges.mayCompare(partition -> !trust.holdsBack(partition));
-        trust.follow(exchanges::markDue);
+        trust.onDue(exchanges::markDue);
     }
 
     /**
@@ -57,10 +58,15 @@ public final class ShardRepair implements Scrubber.Listener {
      *
      * @param own this shard's partitions, ascending
      */
-    public void seat(RecordStore records, Trees trees, Partitions division, int[] own) {
-        exchanges.seat(records, trees, division, own);
-        damaged.seat(records);
-        audit.seat(records, trees, division, own);
+    public void open(RecordStore records, Trees trees, Partitions division, int[] own) {
+        exchanges.open(records, trees, division, own);
+        damaged.open(records);
+        audit.open(records, trees, division, own);
+    }
+
+    /** Reschedules the exchanges if the ring has changed. */
+    public void onView(ClusterView before, ClusterView after) {
+        exchanges.onView(before, after);
     }
 
     /** Stops all repair before the store closes. */

@@ -57,14 +57,9 @@ public final class ShardTrust implements ReadTrust {
         this.restored = new RestoredCheck(trust, ports.timers(), this::onChecked);
     }
 
-    /**
-     * Subscribes to cluster view changes.
-     *
-     * @param due receives each partition that must be compared with its other owners soon
-     */
-    public void follow(IntConsumer due) {
-        onDue = due;
-        ports.views().onChange((before, after) -> onView(after));
+    /** Sets the listener for partitions that must be compared with their other owners soon. Call before use. */
+    public void onDue(IntConsumer listener) {
+        onDue = listener;
     }
 
     /** Sets or replaces the shard's records, and starts checking those that may be outdated. */
@@ -188,7 +183,8 @@ public final class ShardTrust implements ReadTrust {
         }
     }
 
-    private void onView(ClusterView now) {
+    /** Updates the owners that each untrusted partition waits for. */
+    public void onView(ClusterView now) {
         if (now.ring() == null) {
             return;
         }

@@ -121,6 +121,7 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
                         background == null ? Background.unlimited(executor) : background,
                         partition -> false),
                 settings);
+        onChange((before, after) -> delivery.onView(after));
         delivery.start();
         hints.start();
     }

@@ -63,7 +63,7 @@ final class ExchangeCost {
                     AntiEntropyMetrics.NONE);
             AntiEntropy repair = new AntiEntropy(ports, new AntiEntropy.Settings(RepairWorld.INTERVAL, 2));
             repair.pause(true);
-            repair.seat(
+            repair.open(
                     over, store, partitions, IntStream.range(0, partitionCount).toArray());
             stores.add(store);
             records.add(over);

@@ -227,7 +227,7 @@ class ExchangeSimTest {
         repair.exchange(PARTITION, 1, io.gramme.node.base.metrics.BackgroundMetrics.Task.REPAIR, ended::add);
         world.cluster.runFor(100);
         TestNode node = world.cluster.node(0);
-        repair.seat(node.records, node.treed, world.cluster.ring().shape().partitions(), new int[] {PARTITION});
+        repair.open(node.records, node.treed, world.cluster.ring().shape().partitions(), new int[] {PARTITION});
         assertThat(ended).hasSize(1);
         assertThat(ended.get(0).failure()).contains("a new identity");
         assertThat(world.exchange(0, 1, PARTITION).pushed()).isEqualTo(1);

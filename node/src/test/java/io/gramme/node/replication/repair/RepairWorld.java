@@ -43,9 +43,10 @@ final class RepairWorld {
         int[] all = IntStream.range(0, partitions()).toArray();
         for (TestNode node : cluster.nodes) {
             AntiEntropy made = new AntiEntropy(ports(node), new AntiEntropy.Settings(INTERVAL, 2));
+            node.onChange(made::onView);
             repairs.add(made);
             made.pause(true);
-            made.seat(node.records, node.treed, cluster.ring().shape().partitions(), all);
+            made.open(node.records, node.treed, cluster.ring().shape().partitions(), all);
         }
         cluster.network.tap((message, length) -> {
             messages++;

@@ -62,8 +62,8 @@ class ScrubberSimTest {
     }
 
     private void start() {
-        damaged.seat(node.records);
-        audit.seat(
+        damaged.open(node.records);
+        audit.open(
                 node.records,
                 node.treed,
                 world.cluster.ring().shape().partitions(),
@@ -157,7 +157,7 @@ class ScrubberSimTest {
             }
         };
         int[] all = IntStream.range(0, world.partitions()).toArray();
-        audit.seat(node.records, damagedTrees, world.cluster.ring().shape().partitions(), all);
+        audit.open(node.records, damagedTrees, world.cluster.ring().shape().partitions(), all);
         world.cluster.loop.runFor(WEEK);
         assertThat(audit.progress().passes()).isEqualTo(1);
         assertThat(found).containsExactly("index " + PARTITION);
@@ -196,7 +196,7 @@ class ScrubberSimTest {
         List<Key> keys = fill(50);
         world.plant(0, keys.get(0), RepairWorld.record(4, 1, "only here"));
         node.treed.damage(keys.get(0));
-        damaged.seat(node.records);
+        damaged.open(node.records);
         damaged.found(PARTITION, keys.get(0));
         world.cluster.loop.runFor(Duration.ofSeconds(5));
         assertThat(found).containsExactly("rescued " + PARTITION + " false");
@@ -210,7 +210,7 @@ class ScrubberSimTest {
         world.plant(2, keys.get(0), RepairWorld.record(4, 1, "here and on 2"));
         node.treed.damage(keys.get(0));
         world.cluster.kill(world.cluster.node(2));
-        damaged.seat(node.records);
+        damaged.open(node.records);
         damaged.found(PARTITION, keys.get(0));
         world.cluster.loop.runFor(Duration.ofMinutes(5));
         assertThat(found).isEmpty();

@@ -1,0 +1,24 @@
+package io.gramme.node.app;
+
+import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Trees;
+import java.util.function.Consumer;
+
+/**
+ * The lifecycle of one service of a {@link NodeShard}. A service responds to peers from its construction on. All calls
+ * run on the shard's event loop.
+ *
+ * @param open called once the node has joined the ring and opened its store, and again for each new actor identity;
+ *     never after {@code stop}
+ * @param viewChanged called for every new cluster view, even before {@code open} and after {@code stop}
+ * @param stop ends background work before the store closes; may be called repeatedly, and without {@code open}
+ */
+record ShardService(Consumer<OpenStore> open, ClusterViews.Listener viewChanged, Runnable stop) {
+    /**
+     * The shard's store under the current actor identity.
+     *
+     * @param tidy makes the store reclaim the space of removed records
+     */
+    record OpenStore(RecordStore records, Trees trees, Runnable tidy) {}
+}
