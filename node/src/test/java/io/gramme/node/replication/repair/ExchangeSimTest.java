@@ -123,8 +123,8 @@ class ExchangeSimTest {
         assertThat(written[0]).isGreaterThan(500);
         assertThat(world.bytes)
                 .as("what was asked for of %d writes", written[0])
-                .containsKey("AskLeaves")
-                .doesNotContainKey("AskKeys");
+                .containsKey("LeavesRequest")
+                .doesNotContainKey("LeafKeysRequest");
     }
 
     @Test
