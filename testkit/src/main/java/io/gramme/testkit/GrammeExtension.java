@@ -22,8 +22,9 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * <p>With the annotation, all test classes that request the same number of nodes share one cluster, which stops at the
  * end of the test run. With a field, the cluster starts before the first test of the class and stops after the last.
  *
- * <p>Before each test, killed or paused nodes are brought back and all nodes are ready. Stored data is not cleared, so
- * each test should use its own bucket. After a failure, the directory with the logs is kept and its path is printed.
+ * <p>Before each test, killed or paused nodes are brought back, and all nodes are ready and connected. Stored data is
+ * not cleared, so each test should use its own bucket. After a failure, the directory with the logs is kept and its path
+ * is printed.
  */
 public final class GrammeExtension
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback, ParameterResolver {

@@ -40,7 +40,7 @@ record NodeStatus(String node, @Nullable RawAnswer ready, JsonNode members) {
                 .join();
     }
 
-    /** Returns why the node is not ready or does not see all expected nodes as alive; otherwise an empty string. */
+    /** Returns why the node is not ready or considers an expected node unavailable; otherwise an empty string. */
     String missing(List<RealNode> expected) {
         if (ready == null) {
             return node + " does not respond";
@@ -49,20 +49,37 @@ record NodeStatus(String node, @Nullable RawAnswer ready, JsonNode members) {
             return node + " is waiting for " + json(ready).path("waitingFor");
         }
         for (RealNode other : expected) {
-            if (!isAlive(other.name())) {
+            if (!isAvailable(other.name())) {
                 return node + " does not see " + other.name() + " yet";
             }
         }
         return "";
     }
 
-    private boolean isAlive(String name) {
+    private boolean isAvailable(String name) {
         for (JsonNode member : members) {
             if (member.path("name").asText().equals(name)) {
-                return member.path("state").asText().equals("alive");
+                return member.path("state").asText().equals("alive")
+                        && member.path("reachable").asBoolean(true);
             }
         }
         return false;
+    }
+
+    /**
+     * Returns why one node cannot send requests to another, or an empty string if it can.
+     *
+     * <p>Being alive is not enough. If a node restarts before a peer's failure detector suspects it, the peer sees it as
+     * alive throughout, but fails requests to it until its reconnect backoff ends. A forwarded admin request uses the
+     * same connection as the first shard's replication.
+     */
+    static String missingConnection(RealCluster cluster, RealNode from, RealNode to) {
+        try {
+            int status = get(cluster, from, "/health/live?node=" + to.name()).status();
+            return status == 503 || status == 504 ? from.name() + " is not connected to " + to.name() + " yet" : "";
+        } catch (CompletionException silent) {
+            return from.name() + " gets no response from " + to.name();
+        }
     }
 
     static JsonNode json(RawAnswer answer) {

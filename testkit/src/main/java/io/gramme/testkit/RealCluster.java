@@ -226,7 +226,10 @@ public final class RealCluster implements AutoCloseable {
         awaitReady();
     }
 
-    /** Waits until every running node is ready and sees the other running nodes as alive. Returns the time taken. */
+    /**
+     * Waits until every running node is ready, sees the other running nodes as alive and is connected to them. Returns
+     * the time taken.
+     */
     public Duration awaitReady() {
         return awaitReady(STARTING);
     }
@@ -254,7 +257,13 @@ public final class RealCluster implements AutoCloseable {
             throw new AssertionError(
                     node.name() + " exited:\n  " + String.join("\n  ", node.lastLines(20)) + "\n" + node.log());
         }
-        return NodeStatus.of(this, node).missing(expected);
+        String missing = NodeStatus.of(this, node).missing(expected);
+        for (RealNode other : expected) {
+            if (missing.isEmpty() && !other.equals(node)) {
+                missing = NodeStatus.missingConnection(this, node, other);
+            }
+        }
+        return missing;
     }
 
     /** Returns the total number of pending hints on the running nodes. */
