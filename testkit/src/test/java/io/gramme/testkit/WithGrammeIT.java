@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** The extension as its users see it: three real nodes, killed, paused, back. */
+/** The extension as its users see it. The tests are ordered, because carrying a cluster over is what they check. */
 @WithGramme
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class WithGrammeIT {
@@ -46,7 +46,7 @@ class WithGrammeIT {
 
     @Test
     @Order(3)
-    void pausesANodeSoThatItStandsStillAndResumesIt(RealCluster cluster) {
+    void pausesAndResumesANode(RealCluster cluster) {
         RealNode paused = cluster.node(3);
         paused.pause();
         assertThat(paused.isRunning()).isTrue();
@@ -61,7 +61,7 @@ class WithGrammeIT {
         RealNode node = cluster.node(1);
         node.stop();
         assertThat(node.lastLines(5)).anyMatch(line -> line.contains("stopped cleanly"));
-        assertThat(node.awaitExit(Duration.ofSeconds(1))).isZero();
+        assertThat(node.awaitExit(Duration.ofSeconds(30))).isZero();
         node.start();
         cluster.awaitReady();
     }

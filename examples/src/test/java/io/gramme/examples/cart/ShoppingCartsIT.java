@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.client.GrammeClient;
 import io.gramme.client.GrammeException;
 import io.gramme.testkit.Await;
+import io.gramme.testkit.GrammeExtension;
 import io.gramme.testkit.RealCluster;
-import io.gramme.testkit.WithGramme;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,13 +15,17 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Customers with several windows open, and a cluster whose nodes die and stall. */
-@WithGramme
 class ShoppingCartsIT {
     private static final int WINDOWS = 4;
     private static final List<String> CUSTOMERS = List.of("alice", "bob");
     private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    /** A cluster for this class alone, because the test kills and pauses nodes. */
+    @RegisterExtension
+    static final GrammeExtension GRAMME = GrammeExtension.of(RealCluster.builder());
 
     private final Map<String, Set<String>> added = new ConcurrentHashMap<>();
     private final AtomicInteger adds = new AtomicInteger();
@@ -39,17 +43,20 @@ class ShoppingCartsIT {
             windows.add(window);
             window.start();
         }
-        awaitAdds(20);
-        cluster.node(2).kill();
-        awaitAdds(20);
-        cluster.node(2).start();
-        cluster.awaitReady();
-        awaitAdds(20);
-        cluster.node(3).pause();
-        awaitAdds(20);
-        cluster.node(3).resume();
-        awaitAdds(20);
-        shopping = false;
+        try {
+            awaitAdds(20);
+            cluster.node(2).kill();
+            awaitAdds(20);
+            cluster.node(2).start();
+            cluster.awaitReady();
+            awaitAdds(20);
+            cluster.node(3).pause();
+            awaitAdds(20);
+            cluster.node(3).resume();
+            awaitAdds(20);
+        } finally {
+            shopping = false;
+        }
         Await.until("windows are still open", PATIENCE, () -> windows.stream().anyMatch(Thread::isAlive) ? "one" : "");
 
         cluster.heal();
@@ -86,6 +93,6 @@ class ShoppingCartsIT {
 
     private void awaitAdds(int more) {
         int goal = adds.get() + more;
-        Await.until("nobody can shop", PATIENCE, () -> adds.get() >= goal ? "" : adds.get() + " of " + goal);
+        Await.until("too few items were added", PATIENCE, () -> adds.get() >= goal ? "" : adds.get() + " of " + goal);
     }
 }

@@ -6,7 +6,6 @@ import io.gramme.client.transport.RawAnswer;
 import io.gramme.testkit.Await;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
-import io.gramme.testkit.WithGramme;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -14,12 +13,15 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Six nodes, and all three owners of a key away: the rest take the write and bring it to them. */
-@WithGramme(nodes = 6)
 @Tag("slow")
 class AllOwnersDeadIT {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
+
+    @RegisterExtension
+    final FreshCluster fresh = new FreshCluster(6);
 
     @Test
     void allThreeOwnersKilled(RealCluster cluster) {

@@ -3,7 +3,6 @@ package io.gramme.testkit.real;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.testkit.Await;
-import io.gramme.testkit.GrammeExtension;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
 import java.io.IOException;
@@ -21,7 +20,7 @@ class BootstrapIT {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
 
     @RegisterExtension
-    static final GrammeExtension GRAMME = GrammeExtension.of(RealCluster.builder());
+    final FreshCluster fresh = new FreshCluster(3);
 
     private static void awaitLog(RealNode node, String regex) {
         Await.until(
@@ -41,7 +40,7 @@ class BootstrapIT {
     }
 
     @Test
-    void aNodeThatReturnsAtAnotherAddressIsFound(RealCluster cluster) {
+    void findsANodeThatRestartsAtAnotherAddress(RealCluster cluster) {
         Kv kv = new Kv(cluster, "moved");
         kv.put(cluster.node(3), "k", "before", "w=3", null);
         RealNode moved = cluster.node(3);
@@ -55,27 +54,20 @@ class BootstrapIT {
     }
 
     @Test
-    void anEmptiedDirectoryIsANewNodeThatTellsHowItGetsItsPlace(RealCluster cluster) throws IOException {
+    void aNodeWithAnEmptiedDirectoryLogsHowToReplaceItsFormerSelf(RealCluster cluster) throws IOException {
         RealNode node = cluster.node(2);
         node.kill();
-        Path aside = node.dataDirectory().resolveSibling("aside");
-        Files.move(node.dataDirectory(), aside);
-        try {
-            node.start();
-            awaitLog(node, "gramme plan replace n2 n2~[0-9a-f]{4}");
-            assertThat(new Kv(cluster, "emptied")
-                            .put(cluster.node(1), "k", "v", "w=2", null)
-                            .status())
-                    .isEqualTo(204);
-        } finally {
-            node.kill();
-            Files.move(node.dataDirectory(), node.dataDirectory().resolveSibling("newcomer"));
-            Files.move(aside, node.dataDirectory());
-        }
+        Files.move(node.dataDirectory(), node.dataDirectory().resolveSibling("aside"));
+        node.start();
+        awaitLog(node, "gramme plan replace n2 n2~[0-9a-f]{4}");
+        assertThat(new Kv(cluster, "emptied")
+                        .put(cluster.node(1), "k", "v", "w=2", null)
+                        .status())
+                .isEqualTo(204);
     }
 
     @Test
-    void aCopiedDirectoryIsRefusedAndTheFirstOneGoesOn(RealCluster cluster) throws IOException {
+    void refusesACopiedDirectoryWhileTheOriginalKeepsRunning(RealCluster cluster) throws IOException {
         RealNode original = cluster.node(3);
         original.kill();
         RealNode copied = cluster.more("n3");
@@ -89,7 +81,7 @@ class BootstrapIT {
     }
 
     @Test
-    void aFileWithAnotherQOrNRefusesToStartNamingBoth(RealCluster cluster) {
+    void refusesToStartWithADifferentQOrNAndLogsBothValues(RealCluster cluster) {
         RealNode node = cluster.node(1);
         node.kill();
         refuses(node, "replication.partitions", "512", "256");
@@ -109,7 +101,7 @@ class BootstrapIT {
     }
 
     @Test
-    void twoClustersThatMeetStayTwoAndSaySo(RealCluster cluster) {
+    void twoClustersThatMeetStaySeparateAndLogIt(RealCluster cluster) {
         RealNode alone = cluster.more("m1").set("cluster.bootstrapExpect", "1").set("replication.n", "1");
         alone.set("cluster.seeds", "[\"" + alone.peer() + "\"]").start();
         awaitLog(alone, "m1 is ready");
@@ -119,16 +111,12 @@ class BootstrapIT {
                         "cluster.seeds",
                         "[\"" + alone.peer() + "\", \"" + cluster.node(1).peer() + "\"]")
                 .start();
-        try {
-            awaitLog(alone, "(other_cluster|another cluster|other cluster)");
-            assertThat(cluster.adminJson(cluster.node(1), "/v1/admin/members").path("members"))
-                    .hasSize(3);
-            assertThat(cluster.adminJson(alone, "/v1/admin/members").path("members"))
-                    .hasSize(1);
-            assertThat(new Kv(cluster, "two").put(alone, "k", "v", "", null).status())
-                    .isEqualTo(204);
-        } finally {
-            alone.kill();
-        }
+        awaitLog(alone, "(other_cluster|another cluster|other cluster)");
+        assertThat(cluster.adminJson(cluster.node(1), "/v1/admin/members").path("members"))
+                .hasSize(3);
+        assertThat(cluster.adminJson(alone, "/v1/admin/members").path("members"))
+                .hasSize(1);
+        assertThat(new Kv(cluster, "two").put(alone, "k", "v", "", null).status())
+                .isEqualTo(204);
     }
 }

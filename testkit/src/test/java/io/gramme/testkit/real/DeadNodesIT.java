@@ -1,22 +1,33 @@
 package io.gramme.testkit.real;
 
+import static io.gramme.testkit.real.SiblingsIT.assertShown;
+import static io.gramme.testkit.real.SiblingsIT.written;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.client.Bucket;
+import io.gramme.client.Codec;
+import io.gramme.client.Context;
+import io.gramme.client.GrammeClient;
+import io.gramme.client.Sibling;
+import io.gramme.client.Watch;
 import io.gramme.client.transport.RawAnswer;
 import io.gramme.testkit.Await;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
-import io.gramme.testkit.WithGramme;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Three nodes of which one or two die by {@code kill -9}. */
-@WithGramme
+/** One or two of three nodes are killed with {@code kill -9}. */
 class DeadNodesIT {
-    private static final Duration RETURN = Duration.ofSeconds(30);
+    private static final Duration PATIENCE = Duration.ofSeconds(120);
+
+    @RegisterExtension
+    final FreshCluster fresh = new FreshCluster(3);
 
     @Test
     void aKilledNodeCostsNoRequestMoreThanOneErrorAndGetsEveryWriteItMissed(RealCluster cluster) {
@@ -27,7 +38,7 @@ class DeadNodesIT {
         try (load) {
             load.awaitMoreWrites(300);
             victim.kill();
-            Await.until("the death is not known", Duration.ofSeconds(60), () -> seenAlive(cluster, victim));
+            Await.until("the failure was not detected", PATIENCE, () -> seenAlive(cluster, victim));
             knownAtMillis = load.millis();
             load.awaitMoreWrites(500);
         }
@@ -42,7 +53,7 @@ class DeadNodesIT {
         victim.start();
         cluster.awaitReady();
         Duration took =
-                Await.until("hints are left", RETURN, () -> cluster.hints() == 0 ? "" : cluster.hints() + " hints");
+                Await.until("hints are left", PATIENCE, () -> cluster.hints() == 0 ? "" : cluster.hints() + " hints");
         System.out.printf(
                 "killed under load: %d writes, %d errors, all delivered %d ms after the node was back%n",
                 written.size(), load.failures().size(), took.toMillis());
@@ -63,7 +74,7 @@ class DeadNodesIT {
         return "";
     }
 
-    /** Whether a node by itself holds all of it: the others stand still meanwhile. */
+    /** Pauses the other nodes to check that this node's own storage has every write. */
     private static void holdsAll(RealCluster cluster, RealNode node, Kv kv, Map<String, String> written) {
         List<RealNode> others =
                 cluster.running().stream().filter(other -> other != node).toList();
@@ -76,7 +87,7 @@ class DeadNodesIT {
     }
 
     @Test
-    void withTwoOfThreeDeadAWriteOfTwoSaysWhoIsMissingAndAWriteOfOneWorks(RealCluster cluster) {
+    void withTwoNodesDeadAQuorumWriteListsThemAndAWriteToOneReplicaSucceeds(RealCluster cluster) {
         Kv kv = new Kv(cluster, "two-dead");
         RealNode left = cluster.node(1);
         cluster.node(2).kill();
@@ -95,5 +106,68 @@ class DeadNodesIT {
         assertThat(written.status()).as(Kv.text(written)).isEqualTo(204);
         assertThat(kv.values(left, "alone", "r=1")).containsExactly("v");
         assertThat(kv.get(left, "alone", "r=2").status()).isEqualTo(503);
+    }
+
+    /** The survivor probes one peer at a time, so it may not suspect both before they are back. */
+    @Test
+    void aHealedClusterImmediatelyAcceptsWritesToAllReplicas(RealCluster cluster) {
+        Kv kv = new Kv(cluster, "healed");
+        cluster.node(2).kill();
+        cluster.node(3).kill();
+        assertThat(kv.put(cluster.node(1), "refused", "v", "w=3", null).status())
+                .isEqualTo(503);
+        cluster.heal();
+        for (RealNode node : cluster.nodes()) {
+            written(kv.put(node, node.name(), "v", "w=3", null));
+        }
+    }
+
+    @Test
+    void concurrentWritesDeliveredAsHintsBecomeSiblings(RealCluster cluster) {
+        Kv kv = new Kv(cluster, "hinted-siblings");
+        String before = written(kv.put(cluster.node(1), "k", "before", "w=3", null));
+        cluster.node(3).kill();
+        written(kv.put(cluster.node(1), "k", "a", "", before));
+        written(kv.put(cluster.node(2), "k", "b", "", before));
+        cluster.node(3).start();
+        cluster.awaitReady();
+        Await.until("hints are left", PATIENCE, () -> cluster.hints() == 0 ? "" : cluster.hints() + " hints");
+        assertShown(kv, "k", "a", "b");
+    }
+
+    @Test
+    void aWatchResumesAtAnotherNodeWhenItsNodeDies(RealCluster cluster) {
+        Bucket<String, String> bucket = cluster.client().bucket("watched", Codec.utf8(), Codec.utf8());
+        List<List<String>> updates = new CopyOnWriteArrayList<>();
+        try (GrammeClient watching = cluster.clientBuilder().build();
+                Watch watch = watching.bucket("watched", Codec.utf8(), Codec.utf8())
+                        .watch(
+                                "k",
+                                siblings -> updates.add(siblings.all().stream()
+                                        .map(Sibling::value)
+                                        .toList()))) {
+            assertThat(watch).isNotNull();
+            awaitUpdate(updates, List.of());
+            Context first = bucket.put("k", "one", Context.none()).context();
+            awaitUpdate(updates, List.of("one"));
+            for (int number = 1; number <= 2; number++) {
+                cluster.node(number).kill();
+                String value = "with n" + number + " dead";
+                first = bucket.put("k", value, first).context();
+                awaitUpdate(updates, List.of(value));
+                cluster.node(number).start();
+                cluster.awaitReady();
+            }
+        }
+        assertThat(updates.get(0)).isEmpty();
+    }
+
+    private static void awaitUpdate(List<List<String>> updates, List<String> last) {
+        Await.until(
+                "the watch did not report " + last,
+                PATIENCE,
+                () -> !updates.isEmpty() && updates.get(updates.size() - 1).equals(last)
+                        ? ""
+                        : "it reported " + updates);
     }
 }

@@ -3,19 +3,21 @@ package io.gramme.testkit.real;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.testkit.RealCluster;
-import io.gramme.testkit.WithGramme;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * {@code kill -9} of all nodes at once under load, again and again. Two rounds in the build; {@code ./chaos/run real
  * --rounds 50} for more.
  */
-@WithGramme
 class KillAllIT {
     private static final int ROUNDS = Integer.getInteger("gramme.rounds", 2);
     private static final int WRITES = 400;
+
+    @RegisterExtension
+    final FreshCluster fresh = new FreshCluster(3);
 
     @Test
     void everyAcknowledgedWriteIsThereAfterAllNodesWereKilledAtOnce(RealCluster cluster) {

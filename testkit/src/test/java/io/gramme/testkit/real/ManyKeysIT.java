@@ -10,24 +10,18 @@ import io.gramme.client.GrammeClient;
 import io.gramme.client.KeyQuery;
 import io.gramme.client.Sibling;
 import io.gramme.client.Siblings;
-import io.gramme.client.Watch;
 import io.gramme.client.WriteResult;
-import io.gramme.testkit.Await;
-import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.WithGramme;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** The SDK's batches, listings and watches, on real nodes. */
+/** The SDK's batches and listings, on real nodes. */
 @WithGramme
 class ManyKeysIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final int KEYS = 150;
 
     private static Bucket<String, String> bucket(GrammeClient gramme, String name) {
@@ -35,7 +29,7 @@ class ManyKeysIT {
     }
 
     @Test
-    void whatABatchWritesABatchReadsAndAListingShowsPageByPage(GrammeClient gramme) {
+    void batchReadsAndPagedListingsReturnWhatABatchWrote(GrammeClient gramme) {
         Bucket<String, String> bucket = bucket(gramme, "batched");
         Set<String> expected = new TreeSet<>();
         Batch writes = gramme.batch();
@@ -62,39 +56,5 @@ class ManyKeysIT {
         assertThat(bucket.allKeys(KeyQuery.all().withLimit(40))).containsExactlyInAnyOrderElementsOf(expected);
         expected.removeIf(key -> !key.startsWith("a/"));
         assertThat(bucket.allKeys(KeyQuery.all().withPrefix("a/"))).containsExactlyInAnyOrderElementsOf(expected);
-    }
-
-    @Test
-    void aWatchTellsChangesAndGoesOnAtAnotherNodeWhenItsNodeDies(RealCluster cluster, GrammeClient gramme) {
-        Bucket<String, String> bucket = bucket(gramme, "watched");
-        List<List<String>> told = new CopyOnWriteArrayList<>();
-        try (GrammeClient watching = cluster.clientBuilder().build();
-                Watch watch = bucket(watching, "watched")
-                        .watch(
-                                "k",
-                                siblings -> told.add(siblings.all().stream()
-                                        .map(Sibling::value)
-                                        .toList()))) {
-            assertThat(watch).isNotNull();
-            awaitTold(told, List.of());
-            Context first = bucket.put("k", "one", Context.none()).context();
-            awaitTold(told, List.of("one"));
-            for (int number = 1; number <= 2; number++) {
-                cluster.node(number).kill();
-                String value = "with n" + number + " dead";
-                first = bucket.put("k", value, first).context();
-                awaitTold(told, List.of(value));
-                cluster.node(number).start();
-                cluster.awaitReady();
-            }
-        }
-        assertThat(told.get(0)).isEmpty();
-    }
-
-    private static void awaitTold(List<List<String>> told, List<String> last) {
-        Await.until(
-                "the watch does not tell " + last,
-                PATIENCE,
-                () -> !told.isEmpty() && told.get(told.size() - 1).equals(last) ? "" : "it has told " + told);
     }
 }

@@ -13,7 +13,6 @@ import io.gramme.client.Versioned;
 import io.gramme.ring.Key;
 import io.gramme.testkit.Await;
 import io.gramme.testkit.RealCluster;
-import io.gramme.testkit.WithGramme;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +26,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * What an application with one client feels while one of six nodes is killed and another one paused. In CI for a few
@@ -35,7 +35,6 @@ import org.junit.jupiter.api.Test;
  *
  * <p>Only keys with two live owners: of a key that both of the two own, no quorum of two can tell what was written before.
  */
-@WithGramme(nodes = 6)
 @Tag("slow")
 class SdkUnderFailuresIT {
     private static final boolean STRICT = Boolean.getBoolean("gramme.strict");
@@ -46,6 +45,9 @@ class SdkUnderFailuresIT {
     private static final String BUCKET = "sdk-under-failures";
     private static final int THREADS = 8;
     private static final int REST_MILLIS = 10;
+
+    @RegisterExtension
+    final FreshCluster fresh = new FreshCluster(6);
 
     private final Queue<Took> taken = new ConcurrentLinkedQueue<>();
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();

@@ -3,11 +3,9 @@ package io.gramme.testkit.real;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.client.transport.RawAnswer;
-import io.gramme.testkit.Await;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
 import io.gramme.testkit.WithGramme;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,9 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Nothing concurrent is hidden, on whatever path it came. */
 @WithGramme
 class SiblingsIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
-
-    private static void assertShown(Kv kv, String key, String... values) {
+    static void assertShown(Kv kv, String key, String... values) {
         for (RealNode node : kv.cluster().running()) {
             for (int r = 1; r <= kv.cluster().running().size(); r++) {
                 assertThat(kv.values(node, key, "r=" + r))
@@ -31,7 +27,7 @@ class SiblingsIT {
         }
     }
 
-    private static String written(RawAnswer answer) {
+    static String written(RawAnswer answer) {
         assertThat(answer.status()).as(Kv.text(answer)).isEqualTo(204);
         return Kv.context(answer);
     }
@@ -57,19 +53,6 @@ class SiblingsIT {
         assertShown(kv, "k", "a2", "b");
         written(kv.put(cluster.node(3), "k", "a3", "w=3", second));
         assertShown(kv, "k", "a3", "b");
-    }
-
-    @Test
-    void writesThatReachANodeOnlyAsHintsAreSiblingsToo(RealCluster cluster) {
-        Kv kv = new Kv(cluster, "hinted-siblings");
-        String before = written(kv.put(cluster.node(1), "k", "before", "w=3", null));
-        cluster.node(3).kill();
-        written(kv.put(cluster.node(1), "k", "a", "", before));
-        written(kv.put(cluster.node(2), "k", "b", "", before));
-        cluster.node(3).start();
-        cluster.awaitReady();
-        Await.until("hints are left", PATIENCE, () -> cluster.hints() == 0 ? "" : cluster.hints() + " hints");
-        assertShown(kv, "k", "a", "b");
     }
 
     @Test

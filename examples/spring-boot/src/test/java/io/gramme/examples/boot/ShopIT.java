@@ -23,7 +23,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.springframework.boot.SpringApplication;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
@@ -31,6 +33,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** The application as two processes would run it, on a cluster of three nodes. */
 @WithGramme
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ShopIT {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final List<ConfigurableApplicationContext> SHOPS = new ArrayList<>();
@@ -78,8 +81,10 @@ class ShopIT {
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
     }
 
+    /** Runs last, so that no other test meets the killed node or the clients' memory of it. */
     @Test
-    void aBasketLosesNothingToRequestsAtTheSameTime(RealCluster cluster) throws Exception {
+    @org.junit.jupiter.api.Order(Integer.MAX_VALUE)
+    void aBasketLosesNothingToConcurrentRequestsOrAKilledNode(RealCluster cluster) throws Exception {
         send(0, "PUT", "/basket/apples/1");
         List<CompletableFuture<HttpResponse<Void>>> puts = new ArrayList<>();
         for (int item = 0; item < 20; item++) {
@@ -131,7 +136,7 @@ class ShopIT {
     }
 
     @Test
-    void aPriceIsAskedForOnce() throws Exception {
+    void computesEachPriceOnce() throws Exception {
         int before = asked();
         for (int time = 0; time < 3; time++) {
             assertThat(get(time % 2, "/prices/pears")).isEqualTo("{\"item\":\"pears\",\"cents\":500}");
@@ -144,7 +149,7 @@ class ShopIT {
     }
 
     @Test
-    void aPriceOfAnotherReleaseIsMadeAnew(GrammeClient gramme) throws Exception {
+    void recomputesAPriceThatCannotBeDecoded(GrammeClient gramme) throws Exception {
         int before = asked();
         gramme.bucket("cache.prices", Codec.utf8(), Codec.utf8()).put("plums", "an older Price", Context.none());
         assertThat(get(0, "/prices/plums")).isEqualTo("{\"item\":\"plums\",\"cents\":500}");
@@ -153,7 +158,7 @@ class ShopIT {
     }
 
     @Test
-    void aPriceIsPutWhereNoneIs() {
+    void putsAPriceOnlyIfAbsent() {
         CacheManager caches = SHOPS.get(0).getBean(CacheManager.class);
         Cache prices = caches.getCache("prices");
         assertThat(prices).isNotNull();
@@ -164,7 +169,7 @@ class ShopIT {
     }
 
     @Test
-    void saysHowItIs() throws Exception {
+    void reportsHealthAndMetrics() throws Exception {
         get(0, "/prices/figs");
         JsonNode health = JSON.readTree(get(0, "/actuator/health")).at("/components/gramme");
         assertThat(health.at("/status").asText()).isEqualTo("UP");
