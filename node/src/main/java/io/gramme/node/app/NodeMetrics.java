@@ -9,6 +9,7 @@ import io.gramme.node.base.metrics.MembershipMetrics;
 import io.gramme.node.base.metrics.ObjectiveMetrics;
 import io.gramme.node.base.metrics.PurgeMetrics;
 import io.gramme.node.base.metrics.StorageMetrics;
+import io.gramme.node.base.metrics.dropwizard.DropwizardMetrics;
 import java.util.function.Supplier;
 
 /**
@@ -55,5 +56,18 @@ public record NodeMetrics(
                 purge,
                 () -> StorageMetrics.NONE,
                 ObjectiveMetrics.NONE);
+    }
+
+    static NodeMetrics of(DropwizardMetrics metrics) {
+        return new NodeMetrics(
+                metrics.membership(),
+                metrics.coordinator(),
+                metrics.admission(),
+                metrics.handoff(),
+                metrics.antiEntropy(),
+                metrics.background(),
+                metrics.purge(),
+                metrics::storage,
+                metrics.objectives());
     }
 }

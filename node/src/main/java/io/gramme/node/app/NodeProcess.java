@@ -395,24 +395,11 @@ final class NodeProcess {
                 cells,
                 directory -> new MapDbRuns(files, directory),
                 this::transport,
-                nodeMetrics(),
+                NodeMetrics.of(metrics),
                 fatal,
                 UnaryOperator.identity(),
                 FeatureLevel.SPOKEN,
                 traces == null ? Spans.NONE : traces.spans());
-    }
-
-    private NodeMetrics nodeMetrics() {
-        return new NodeMetrics(
-                metrics.membership(),
-                metrics.coordinator(),
-                metrics.admission(),
-                metrics.handoff(),
-                metrics.antiEntropy(),
-                metrics.background(),
-                metrics.purge(),
-                metrics::storage,
-                metrics.objectives());
     }
 
     private NodeTransport transport(ClusterSecret secret, Hello hello, HandshakePolicy policy) {

@@ -101,7 +101,7 @@ class EpochSimTest {
         assertThat(result.get(0)).isEqualTo(new ProposalResult.Decided(next));
     }
 
-    private record SlowFsyncs(SimLoop loop, Duration each) implements DiskLatency {
+    record SlowFsyncs(SimLoop loop, Duration each) implements DiskLatency {
         @Override
         public void onAccess(Access access, String path, long bytes) {
             if (access == Access.FORCE) {

@@ -53,6 +53,7 @@ import org.jspecify.annotations.Nullable;
 public final class HttpAssembly implements HttpParts {
     private final Source source;
     private final StaticServices offers;
+    private final Timers timers;
     private volatile List<String> adminPaths = List.of();
 
     /**
@@ -125,6 +126,12 @@ public final class HttpAssembly implements HttpParts {
             Randomness randomness) {}
 
     public HttpAssembly(Source source, StaticServices offers) {
+        this(source, offers, HttpAssembly::onThisLoop);
+    }
+
+    /** @param timers schedules a task on the calling event loop */
+    HttpAssembly(Source source, StaticServices offers, Timers timers) {
+        this.timers = timers;
         this.source = source;
         this.offers = offers;
     }
@@ -190,6 +197,15 @@ public final class HttpAssembly implements HttpParts {
         if (parts == null) {
             return null;
         }
+        DataApi api = dataApi(parts, metrics, randomness);
+        Streams streams = new Streams(
+                new Streams.Ports(api, parts.views(), timers, task -> loop.runOnContext(turn -> task.run())));
+        api.opensStreams(new StreamUpgrader(streams, loop)::open);
+        return api;
+    }
+
+    /** Creates a shard's data routes, without support for client streams. */
+    DataApi dataApi(Shard parts, HttpMetrics metrics, Randomness randomness) {
         DataServices services = new DataServices(
                 parts.coordinator(),
                 parts.views(),
@@ -198,20 +214,16 @@ public final class HttpAssembly implements HttpParts {
                 parts.contextKeys(),
                 offers.settings(),
                 offers.clock(),
-                HttpAssembly::onThisLoop,
+                timers,
                 randomness,
                 parts.recent(),
                 parts.tracer());
-        DataApi api = new DataApi(
+        return new DataApi(
                 services,
                 new BucketRoutes(services, parts.bucketEditor()),
                 metrics,
                 new Access(parts.tokens(), offers.clock()),
                 trail());
-        Streams streams = new Streams(new Streams.Ports(
-                api, parts.views(), services.timers(), task -> loop.runOnContext(turn -> task.run())));
-        api.opensStreams(new StreamUpgrader(streams, loop)::open);
-        return api;
     }
 
     private AuditTrail trail() {

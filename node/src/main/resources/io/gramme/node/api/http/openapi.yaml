@@ -1001,7 +1001,7 @@ paths:
       summary: Starts a task that runs an anti-entropy round with the other owners, for one partition or for all partitions of this node.
       parameters: [{name: partition, in: query, schema: {type: integer}}]
       responses: {"202": {$ref: "#/components/responses/Accepted"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
-      x-elsewhere: {statuses: ["409"], test: StatusTableIT}
+      x-elsewhere: {statuses: ["409"], test: StatusTableTest}
       x-examples:
         - {path: "/v1/admin/repair?partition=1", status: 202}
         - {path: "/v1/admin/repair?partition=many", status: 400, problem: invalid-parameter}

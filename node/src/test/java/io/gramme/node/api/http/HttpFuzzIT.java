@@ -6,7 +6,6 @@ import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.app.Awaiting;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -26,7 +25,7 @@ class HttpFuzzIT {
     private static final long MOST_GROWN = 8L << 20;
 
     @RegisterExtension
-    static final SharedCluster NODES = new SharedCluster();
+    static final ClassCluster NODES = new ClassCluster(3);
 
     @Test
     void everyMalformedRequestIsAnsweredAndLeavesNothingBehind() throws Exception {
@@ -43,7 +42,7 @@ class HttpFuzzIT {
                                 .status())
                         .isEqualTo(200);
             }
-            RawHttp.Answer put = RawHttp.send(NODES.data(), "PUT", "/v1/kv/fuzzed/after?w=3", "v");
+            Response put = RawHttp.send(NODES.data(), "PUT", "/v1/kv/fuzzed/after?w=3", "v");
             assertThat(put.status()).isEqualTo(204);
             awaitNothingUnderWay();
             assertThat(leaks.buffers()).as("buffers that nobody released").isEmpty();
@@ -66,7 +65,7 @@ class HttpFuzzIT {
     private static int answer(int port, byte[] request, long seed) {
         try (RawHttp http = new RawHttp(port)) {
             http.write(request);
-            RawHttp.Answer answer = http.read(isHead(request));
+            Response answer = http.read(isHead(request));
             String what = "seed " + seed + ", " + answer.status() + " for " + shown(request);
             assertThat(answer.header("Gramme-Request-Id")).as(what).matches("[0-9a-f]{16}");
             if (answer.status() >= 400 && !isHead(request)) {
@@ -91,7 +90,7 @@ class HttpFuzzIT {
     private static void awaitNothingUnderWay() throws Exception {
         Awaiting.until(
                 "nothing is under way",
-                Duration.ofSeconds(20),
+                ClassCluster.WAIT,
                 () -> RawHttp.once(NODES.admin(), "GET", "/metrics", Map.of(), new byte[0])
                         .text(),
                 HttpFuzzIT::isIdle);

@@ -8,22 +8,20 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What RFC 9110 and RFC 9112 say of requests, tried byte by byte on a node. */
+/** The rules of RFC 9110 and RFC 9112 that depend on the HTTP parser or the connection. */
 class HttpSemanticsIT {
-    private static final String DOCUMENT = "application/vnd.gramme.siblings+json";
-
     @RegisterExtension
-    static final SharedCluster NODES = new SharedCluster();
+    static final ClassCluster NODES = new ClassCluster(1);
 
     /** Sends lines as they are, in UTF-8, with an empty line after them. */
-    private static RawHttp.Answer raw(String... lines) throws IOException {
+    private static Response raw(String... lines) throws IOException {
         try (RawHttp http = new RawHttp(NODES.data())) {
             http.write((String.join("\r\n", lines) + "\r\n\r\n").getBytes(StandardCharsets.UTF_8));
             return http.read(lines[0].startsWith("HEAD"));
         }
     }
 
-    private static RawHttp.Answer put(String path, String value, String... lines) throws IOException {
+    private static Response put(String path, String value, String... lines) throws IOException {
         try (RawHttp http = new RawHttp(NODES.data())) {
             String head = "PUT " + path + " HTTP/1.1\r\nHost: n1\r\n" + String.join("\r\n", lines)
                     + (lines.length == 0 ? "" : "\r\n") + "Content-Length: " + value.length() + "\r\n\r\n" + value;
@@ -32,7 +30,7 @@ class HttpSemanticsIT {
         }
     }
 
-    private static void assertRefused(RawHttp.Answer answer, int status, String type, String names) {
+    private static void assertRefused(Response answer, int status, String type, String names) {
         assertThat(answer.status()).as(answer.text()).isEqualTo(status);
         assertThat(answer.problem()).isEqualTo(type);
         assertThat(answer.json().path("detail").asText()).contains(names);
@@ -79,41 +77,11 @@ class HttpSemanticsIT {
     }
 
     @Test
-    void headersThatChangeWhatAWriteMeansAreRefusedByName() throws Exception {
-        String path = "/v1/kv/semantics/meaning";
-        String type = "unsupported-header";
-        assertRefused(put(path, "tail", "Content-Range: bytes 5-8/9"), 400, type, "Content-Range");
-        RawHttp.Answer packed = put(path, "v", "Content-Encoding: gzip");
-        assertRefused(packed, 415, type, "Content-Encoding");
-        assertThat(packed.header("Accept-Encoding")).isEqualTo("identity");
-        assertRefused(put(path, "v", "X-HTTP-Method-Override: DELETE"), 400, type, "X-HTTP-Method-Override");
-        assertRefused(
-                put(path, "v", "If-Unmodified-Since: Thu, 01 Jan 2026 00:00:00 GMT"), 400, type, "If-Unmodified-Since");
-        assertRefused(put(path, "v", "Trailer: Gramme-Meta-Sum"), 400, type, "Trailer");
-        assertRefused(put(path, "v", "Expect: a-miracle"), 417, type, "Expect");
-        assertThat(RawHttp.get(NODES.data(), path).status()).isEqualTo(404);
-        assertThat(put(path, "v", "Content-Encoding: identity", "X-HTTP-Method-Override: put")
-                        .status())
-                .isEqualTo(204);
-    }
-
-    @Test
-    void aDeleteWithAConditionThatIsNotFollowedDeletesNothing() throws Exception {
-        String path = "/v1/kv/semantics/kept";
-        put(path, "v");
-        String line = "DELETE " + path + "?force=true HTTP/1.1";
-        String since = "If-Unmodified-Since: Thu, 01 Jan 2026 00:00:00 GMT";
-        assertRefused(raw(line, "Host: a", since), 400, "unsupported-header", "If-Unmodified-Since");
-        assertRefused(raw(line, "Host: a", "X-HTTP-Method: GET"), 400, "unsupported-header", "X-HTTP-Method");
-        assertThat(RawHttp.get(NODES.data(), path).text()).isEqualTo("v");
-    }
-
-    @Test
     void linesOfOneNameAreReadTogether() throws Exception {
         String path = "/v1/kv/semantics/lines";
         String tag = put(path, "v", "Gramme-Meta-Colour: red", "gramme-meta-colour: blue")
                 .header("ETag");
-        RawHttp.Answer read = raw("GET " + path + " HTTP/1.1", "Host: a", "Accept: image/png", "Accept: text/*, */*");
+        Response read = raw("GET " + path + " HTTP/1.1", "Host: a", "Accept: image/png", "Accept: text/*, */*");
         assertThat(read.status()).isEqualTo(200);
         assertThat(read.header("Gramme-Meta-Colour")).isEqualTo("red, blue");
         assertThat(raw("GET " + path + " HTTP/1.1", "Host: a", "If-None-Match: \"x\"", "If-None-Match: " + tag)
@@ -134,45 +102,10 @@ class HttpSemanticsIT {
     }
 
     @Test
-    void conditionsCompareAsTheGrammarHasIt() throws Exception {
-        String path = "/v1/kv/semantics/conditions";
-        String tag = put(path, "v").header("ETag");
-        assertThat(put(path, "w", "If-Match: W/" + tag).status()).as("weak").isEqualTo(412);
-        assertThat(put(path, "w", "If-Match: \"*\"").status())
-                .as("a tag that is an asterisk")
-                .isEqualTo(412);
-        assertThat(put(path, "w", "If-Match: *, " + tag).status()).isEqualTo(400);
-        assertThat(put(path, "w", "If-None-Match: \"*\"").status()).isEqualTo(400);
-        Map<String, String> weak = Map.of("If-None-Match", "W/" + tag);
-        assertThat(RawHttp.once(NODES.data(), "GET", path, weak, new byte[0]).status())
-                .as("reads compare weakly")
-                .isEqualTo(304);
-        Map<String, String> both = Map.of("If-None-Match", tag, "If-Match", "\"other\"");
-        assertThat(RawHttp.once(NODES.data(), "GET", path, both, new byte[0]).status())
-                .as("If-Match comes first")
-                .isEqualTo(412);
-    }
-
-    @Test
-    void theDocumentAndTheValueHaveValidatorsOfTheirOwn() throws Exception {
-        String path = "/v1/kv/semantics/representations";
-        put(path, "v");
-        RawHttp.Answer document = RawHttp.once(NODES.data(), "GET", path, Map.of("Accept", DOCUMENT), new byte[0]);
-        Map<String, String> known = Map.of("If-None-Match", document.header("ETag"));
-        assertThat(RawHttp.once(NODES.data(), "GET", path, known, new byte[0]).text())
-                .isEqualTo("v");
-        Map<String, String> same = Map.of("Accept", DOCUMENT, "If-None-Match", document.header("ETag"));
-        RawHttp.Answer unchanged = RawHttp.once(NODES.data(), "GET", path, same, new byte[0]);
-        assertThat(unchanged.status()).isEqualTo(304);
-        assertThat(unchanged.header("ETag")).isEqualTo(document.header("ETag"));
-        assertThat(unchanged.header("Vary")).contains("Accept");
-    }
-
-    @Test
     void everyAnswerHasADateAndSaysWhatCachesMayDo() throws Exception {
         put("/v1/kv/semantics/cached", "v");
         for (String path : new String[] {"/v1/kv/semantics/cached", "/v1/kv/semantics/none", "/v1/ring", "/nowhere"}) {
-            RawHttp.Answer answer = RawHttp.get(NODES.data(), path);
+            Response answer = RawHttp.get(NODES.data(), path);
             assertThat(answer.header("Date")).as(path).matches("[A-Z][a-z]{2}, \\d\\d [A-Z][a-z]{2} \\d{4} .* GMT");
             assertThat(answer.header("Cache-Control")).as(path).isEqualTo("no-cache");
         }
@@ -190,7 +123,7 @@ class HttpSemanticsIT {
         String[] lines = {"PUT /v1/kv/semantics/asked HTTP/1.1", "Host: a", "Expect: 100-continue", "Content-Length: "};
         try (RawHttp http = new RawHttp(NODES.data())) {
             http.write((String.join("\r\n", lines) + "30000000\r\n\r\n").getBytes());
-            RawHttp.Answer refused = http.read(false);
+            Response refused = http.read(false);
             assertThat(refused.status()).isEqualTo(413);
             assertThat(refused.header("Connection")).isEqualTo("close");
         }
@@ -209,7 +142,7 @@ class HttpSemanticsIT {
         for (String body : new String[] {"Content-Length: 5", "Transfer-Encoding: chunked"}) {
             try (RawHttp http = new RawHttp(NODES.data())) {
                 http.write((lines + body + "\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
-                RawHttp.Answer refused = http.read(false);
+                Response refused = http.read(false);
                 assertThat(refused.status()).isEqualTo(404);
                 assertThat(refused.header("Connection")).isEqualTo("close");
                 assertThat(http.isClosed()).isTrue();
@@ -233,38 +166,12 @@ class HttpSemanticsIT {
         }
     }
 
-    /** A letter beyond ASCII takes two bytes where it is stored. */
-    @Test
-    void whatIsAcceptedCanBeReadAgain() throws Exception {
-        String path = "/v1/kv/semantics/bounds";
-        String tooLong = "Content-Type: text/" + "\u00e9".repeat(100);
-        assertRefused(put(path, "v", tooLong), 431, "headers-too-large", "Content-Type");
-        String[] most = new String[680];
-        for (int i = 0; i < most.length; i++) {
-            most[i] = "Gramme-Meta-" + (1000 + i) + ": " + "x".repeat(8);
-        }
-        assertThat(put(path, "v", most).status()).isEqualTo(204);
-        for (int node = 0; node < 3; node++) {
-            RawHttp.Answer read = RawHttp.get(NODES.cluster().dataPort(node), path);
-            assertThat(read.status()).isEqualTo(200);
-            assertThat(read.header("Gramme-Meta-1679")).isEqualTo("xxxxxxxx");
-        }
-    }
-
-    @Test
-    void theRingIsValidatedAsAValueIs() throws Exception {
-        String line = "GET /v1/ring HTTP/1.1";
-        String tag = raw(line, "Host: a").header("ETag");
-        assertThat(raw(line, "Host: a", "If-None-Match: \"x\", W/" + tag).status())
-                .isEqualTo(304);
-    }
-
     @Test
     void optionsTellsWhatIsPossible() throws Exception {
-        RawHttp.Answer key = raw("OPTIONS /v1/kv/semantics/k HTTP/1.1", "Host: a");
+        Response key = raw("OPTIONS /v1/kv/semantics/k HTTP/1.1", "Host: a");
         assertThat(key.status()).isEqualTo(204);
         assertThat(key.header("Allow")).isEqualTo("GET, HEAD, PUT, DELETE");
-        RawHttp.Answer server = raw("OPTIONS * HTTP/1.1", "Host: a");
+        Response server = raw("OPTIONS * HTTP/1.1", "Host: a");
         assertThat(server.status()).isEqualTo(204);
         assertThat(server.header("Allow")).contains("PUT");
     }
@@ -281,7 +188,7 @@ class HttpSemanticsIT {
     @Test
     void linesOfJsonEndForHttpOneDotZeroToo() throws Exception {
         put("/v1/kv/semantics/old", "v");
-        RawHttp.Answer lines = raw(
+        Response lines = raw(
                 "GET /v1/kv/semantics?prefix=old HTTP/1.0", "Accept: application/x-ndjson", "Connection: keep-alive");
         assertThat(lines.text()).contains("\"key\":\"old\"").endsWith("\"coverage\":\"full\"}\n");
     }
@@ -294,5 +201,102 @@ class HttpSemanticsIT {
             http.write(new byte[6_000_000]);
             assertThat(http.read(false).status()).isEqualTo(400);
         }
+    }
+
+    /** A letter beyond ASCII takes two bytes where it is stored. */
+    @Test
+    void whatIsAcceptedCanBeReadAgain() throws Exception {
+        String path = "/v1/kv/semantics/bounds";
+        String tooLong = "Content-Type: text/" + "\u00e9".repeat(100);
+        assertRefused(put(path, "v", tooLong), 431, "headers-too-large", "Content-Type");
+        String[] most = new String[680];
+        for (int i = 0; i < most.length; i++) {
+            most[i] = "Gramme-Meta-" + (1000 + i) + ": " + "x".repeat(8);
+        }
+        assertThat(put(path, "v", most).status()).isEqualTo(204);
+
+        Response read = RawHttp.get(NODES.data(), path);
+        assertThat(read.status()).isEqualTo(200);
+        assertThat(read.header("Gramme-Meta-1679")).isEqualTo("xxxxxxxx");
+    }
+
+    @Test
+    void whatIsTooLargeOrNotAcceptableIsRefusedAndTheConnectionGoesOn() throws IOException {
+        try (RawHttp http = new RawHttp(NODES.data())) {
+            Response large = http.request("PUT", "/v1/kv/values/large", Map.of(), new byte[(1 << 20) + 1]);
+            assertThat(large.status()).isEqualTo(413);
+            assertThat(large.problem()).isEqualTo("value-too-large");
+            assertThat(http.request("PUT", "/v1/kv/values/large", Map.of(), new byte[1 << 20])
+                            .status())
+                    .isEqualTo(204);
+            String longKey = "/v1/kv/values/" + "k".repeat(1025);
+            assertThat(http.request("GET", longKey, Map.of(), new byte[0]).problem())
+                    .isEqualTo("key-too-long");
+            Response wrong = http.request("PATCH", "/v1/kv/values/large", Map.of(), "{}".getBytes());
+            assertThat(wrong.status()).isEqualTo(405);
+            assertThat(wrong.header("Allow")).isEqualTo("GET, HEAD, PUT, DELETE");
+            put("/v1/kv/values/plain", "v", "Content-Type: text/plain");
+            Response png = http.request("GET", "/v1/kv/values/plain", Map.of("Accept", "image/png"), new byte[0]);
+            assertThat(png.status()).isEqualTo(406);
+            Response nowhere = http.request("GET", "/v1/nowhere", Map.of(), new byte[0]);
+            assertThat(nowhere.problem()).isEqualTo("no-such-route");
+            assertThat(nowhere.header("Gramme-Ring-Epoch")).isEqualTo("1");
+        }
+        String head = "GET /v1/kv/b/" + "k".repeat(20_000) + " HTTP/1.1\r\nHost: x\r\n\r\n";
+        assertThat(verbatim(head).status()).isEqualTo(414);
+        String headers = "GET /v1/kv/b/k HTTP/1.1\r\nHost: x\r\nX: " + "h".repeat(70_000) + "\r\n\r\n";
+        assertThat(verbatim(headers).status()).isEqualTo(431);
+        assertThat(verbatim("GET  HTTP/1.1 nonsense\r\n\r\n").status()).isEqualTo(400);
+        assertThat(verbatim("\0\1\2\3 / HTTP/1.1\r\n\r\n").status()).isEqualTo(400);
+    }
+
+    private static Response verbatim(String request) throws IOException {
+        try (RawHttp http = new RawHttp(NODES.data())) {
+            http.write(request.getBytes(StandardCharsets.ISO_8859_1));
+            return http.read(false);
+        }
+    }
+
+    @Test
+    void aBodyBeyondAllMeasureIsReadThrownAwayAndAnswered() throws IOException {
+        try (RawHttp http = new RawHttp(NODES.data())) {
+            long length = 30L << 20;
+            http.write(("PUT /v1/kv/values/huge HTTP/1.1\r\nHost: x\r\nContent-Length: " + length + "\r\n\r\n")
+                    .getBytes());
+            byte[] block = new byte[1 << 20];
+            for (long sent = 0; sent < length; sent += block.length) {
+                http.write(block);
+            }
+            assertThat(http.read(false).status()).isEqualTo(413);
+            assertThat(http.request("GET", "/v1/kv/values/huge", Map.of(), new byte[0])
+                            .status())
+                    .isEqualTo(404);
+        }
+    }
+
+    @Test
+    void rejectsAnUnknownExpectationWithoutWriting() throws Exception {
+        String path = "/v1/kv/semantics/expectation";
+        assertRefused(put(path, "v", "Expect: a-miracle"), 417, "unsupported-header", "Expect");
+        assertThat(RawHttp.get(NODES.data(), path).status()).isEqualTo(404);
+    }
+
+    @Test
+    void doesNotNormalisePaths() throws Exception {
+        for (String key : new String[] {".", "..", "%2F", "a%2Fb", "%FF%00"}) {
+            assertThat(put("/v1/kv/paths/" + key, "v " + key).status()).isEqualTo(204);
+            assertThat(RawHttp.get(NODES.data(), "/v1/kv/paths/" + key).text()).isEqualTo("v " + key);
+        }
+        assertThat(put("/v1/kv/paths/%", "v").problem()).isEqualTo("invalid-parameter");
+        assertThat(RawHttp.get(NODES.admin(), "/ui/lib/../main.js").problem()).isEqualTo("no-such-route");
+    }
+
+    @Test
+    void sendsCoverageAsATrailerOfAChunkedList() throws Exception {
+        put("/v1/kv/chunked/k", "v");
+        Response lines = raw("GET /v1/kv/chunked HTTP/1.1", "Host: a", "Accept: application/x-ndjson");
+        assertThat(lines.header("Transfer-Encoding")).isEqualTo("chunked");
+        assertThat(lines.header("Gramme-Coverage")).isEqualTo("full");
+        assertThat(lines.text().lines()).hasSize(2);
     }
 }

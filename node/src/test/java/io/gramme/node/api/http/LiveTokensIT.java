@@ -48,18 +48,18 @@ class LiveTokensIT {
         return token.isEmpty() ? Map.of() : Map.of("Authorization", "Bearer " + token);
     }
 
-    private static RawHttp.Answer admin(int node, String token, String method, String target, String body)
+    private static Response admin(int node, String token, String method, String target, String body)
             throws IOException {
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
         return RawHttp.once(cluster.adminPort(node), method, target, with(token), bytes);
     }
 
-    private static RawHttp.Answer data(int node, String token, String method, String target) throws IOException {
+    private static Response data(int node, String token, String method, String target) throws IOException {
         return RawHttp.once(cluster.dataPort(node), method, target, with(token), "x".getBytes(StandardCharsets.UTF_8));
     }
 
     private static String create(String wish) throws IOException {
-        RawHttp.Answer made = admin(0, root, "POST", TOKENS, wish);
+        Response made = admin(0, root, "POST", TOKENS, wish);
         assertThat(made.status()).as(made.text()).isEqualTo(201);
         assertThat(made.json().path("pendingNodes")).isEmpty();
         return made.json().path("token").asText();
@@ -87,18 +87,18 @@ class LiveTokensIT {
     @Test
     @Order(1)
     void theFirstTokenClosesTheClusterSoItHasToAdminister() throws Exception {
-        RawHttp.Answer refused = admin(0, "", "POST", TOKENS, "{\"name\": \"app\", \"allow\": [\"read\", \"write\"]}");
+        Response refused = admin(0, "", "POST", TOKENS, "{\"name\": \"app\", \"allow\": [\"read\", \"write\"]}");
         assertThat(refused.status()).isEqualTo(409);
         assertThat(refused.problem()).isEqualTo("no-admin-left");
-        RawHttp.Answer part =
+        Response part =
                 admin(0, "", "POST", TOKENS, "{\"name\": \"app\", \"allow\": \"admin\", \"buckets\": \"cart\"}");
         assertThat(part.problem()).isEqualTo("no-admin-left");
 
-        CompletableFuture<RawHttp.Answer> watch = watching("", "first");
+        CompletableFuture<Response> watch = watching("", "first");
         try (RawHttp events = new RawHttp(cluster.adminPort(1))) {
             events.write(("GET /v1/admin/events HTTP/1.1\r\nHost: x\r\nAccept: text/event-stream\r\n\r\n")
                     .getBytes(StandardCharsets.US_ASCII));
-            RawHttp.Answer made = admin(0, "", "POST", TOKENS, "{\"name\": \"root\", \"allow\": \"Admin\"}");
+            Response made = admin(0, "", "POST", TOKENS, "{\"name\": \"root\", \"allow\": \"Admin\"}");
             assertThat(made.status()).isEqualTo(201);
             assertThat(made.json().path("notes").get(0).asText()).contains("every request now needs one");
             root = made.json().path("token").asText();
@@ -114,11 +114,11 @@ class LiveTokensIT {
         }
     }
 
-    private static CompletableFuture<RawHttp.Answer> watching(String token, String key) {
+    private static CompletableFuture<Response> watching(String token, String key) {
         return CompletableFuture.supplyAsync(() -> {
             try (RawHttp http = new RawHttp(cluster.dataPort(1))) {
                 Map<String, String> headers = new HashMap<>(with(token));
-                RawHttp.Answer absent = http.request("GET", "/v1/kv/b/" + key, headers, new byte[0]);
+                Response absent = http.request("GET", "/v1/kv/b/" + key, headers, new byte[0]);
                 headers.put("If-None-Match", String.valueOf(absent.header("ETag")));
                 headers.put("Prefer", "wait=30");
                 return http.request("GET", "/v1/kv/b/" + key, headers, new byte[0]);
@@ -143,13 +143,13 @@ class LiveTokensIT {
             assertThat(two.request("GET", "/v1/kv/c/k", with(other), new byte[0])
                             .status())
                     .isEqualTo(403);
-            CompletableFuture<RawHttp.Answer> ends = watching(app, "watched");
-            CompletableFuture<RawHttp.Answer> goesOn = watching(other, "watched");
+            CompletableFuture<Response> ends = watching(app, "watched");
+            CompletableFuture<Response> goesOn = watching(other, "watched");
             assertThat(data(1, app, "GET", "/v1/kv/b/watched").status()).isEqualTo(404);
             String header = "Authorization: Bearer " + app + "\r\n";
             RawStream stream = new RawStream(RawStream.plain(cluster.dataPort(1), 0), header, new byte[0]);
             assertThat(stream.ask("GET", "/v1/kv/b/k", "").status()).isEqualTo(200);
-            RawHttp.Answer revoked = admin(0, root, "DELETE", TOKENS + "/app", "");
+            Response revoked = admin(0, root, "DELETE", TOKENS + "/app", "");
             assertThat(stream.ask("GET", "/v1/kv/b/k", "").status()).isEqualTo(401);
             Fields own = new Fields().add("authorization", "Bearer " + other);
             stream.send(new Frame.Request(3, "GET", "/v1/kv/b/k", own, new byte[0]));
@@ -158,7 +158,7 @@ class LiveTokensIT {
                     .isEqualTo(200);
             stream.close();
             assertThat(revoked.status()).as(revoked.text()).isEqualTo(200);
-            RawHttp.Answer refused = one.request("GET", "/v1/kv/b/k", with(app), new byte[0]);
+            Response refused = one.request("GET", "/v1/kv/b/k", with(app), new byte[0]);
             assertThat(refused.status()).isEqualTo(401);
             assertThat(refused.json().path("detail").asText()).isEqualTo("the token app was revoked");
             assertThat(ends.get(5, TimeUnit.SECONDS).status()).isEqualTo(401);
@@ -170,7 +170,7 @@ class LiveTokensIT {
             assertThat(goesOn.get(5, TimeUnit.SECONDS).status()).isEqualTo(200);
         }
         assertThat(admin(1, root, "DELETE", TOKENS + "/app", "").status()).isEqualTo(404);
-        RawHttp.Answer last = admin(1, root, "DELETE", TOKENS + "/root", "");
+        Response last = admin(1, root, "DELETE", TOKENS + "/root", "");
         assertThat(last.problem()).isEqualTo("no-admin-left");
     }
 
@@ -223,7 +223,7 @@ class LiveTokensIT {
                 "{\"name\": \"x\", \"allow\": \"read\", \"bytes\": \"1/s\"}", "bytes must be",
                 "{\"name\": \"x\", \"allow\": \"read\", \"bucket\": \"b\"}", "no field bucket");
         for (Map.Entry<String, String> one : wrong.entrySet()) {
-            RawHttp.Answer answer = admin(0, root, "POST", TOKENS, one.getKey());
+            Response answer = admin(0, root, "POST", TOKENS, one.getKey());
             assertThat(answer.status()).isEqualTo(400);
             assertThat(answer.json().path("detail").asText()).contains(one.getValue());
         }
@@ -245,7 +245,7 @@ class LiveTokensIT {
     @Order(6)
     void beyondItsLimitsATokenIsToldWhenThereIsMore() throws Exception {
         String slow = create("{\"name\": \"slow\", \"allow\": [\"read\", \"write\"], \"requests\": \"2/s\"}");
-        RawHttp.Answer limited = null;
+        Response limited = null;
         for (int i = 0; i < 100 && (limited == null || limited.status() != 429); i++) {
             limited = data(1, slow, "GET", "/v1/kv/b/slow");
         }
@@ -266,7 +266,7 @@ class LiveTokensIT {
         assertThat(RawHttp.once(cluster.dataPort(1), "PUT", "/v1/kv/b/large", with(narrow), large)
                         .status())
                 .isEqualTo(204);
-        RawHttp.Answer debt = data(1, narrow, "GET", "/v1/kv/b/slow");
+        Response debt = data(1, narrow, "GET", "/v1/kv/b/slow");
         assertThat(debt.status()).isEqualTo(429);
         assertThat(Integer.parseInt(String.valueOf(debt.header("Retry-After")))).isBetween(2, 4);
     }

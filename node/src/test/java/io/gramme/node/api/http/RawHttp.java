@@ -1,7 +1,5 @@
 package io.gramme.node.api.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -14,67 +12,39 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** One connection to a node that sends what it is told, byte by byte, and reads answers. */
 public final class RawHttp implements AutoCloseable {
-    private static final ObjectMapper MAPPER = new ObjectMapper();
-    private static final int PATIENCE_MILLIS = 10_000;
+    private static final int TIMEOUT_MILLIS = 120_000;
 
     private final Socket socket;
     private final InputStream in;
 
     RawHttp(int port) throws IOException {
         socket = new Socket();
-        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), PATIENCE_MILLIS);
-        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MILLIS);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
         socket.setTcpNoDelay(true);
         in = new BufferedInputStream(socket.getInputStream());
     }
 
-    /** An answer; header names are lower case. */
-    public record Answer(int status, Map<String, String> headers, byte[] body) {
-        public String text() {
-            return new String(body, StandardCharsets.UTF_8);
-        }
-
-        public JsonNode json() {
-            try {
-                return MAPPER.readTree(body);
-            } catch (IOException notJson) {
-                throw new AssertionError(status + " " + text(), notJson);
-            }
-        }
-
-        @Nullable
-        public String header(String name) {
-            return headers.get(name.toLowerCase(Locale.ROOT));
-        }
-
-        /** The name of the problem, without its base. */
-        public String problem() {
-            String type = json().path("type").asText();
-            return type.substring(type.lastIndexOf('/') + 1);
-        }
-    }
-
     /** One request on a connection of its own. */
-    public static Answer once(int port, String method, String target, Map<String, String> headers, byte[] body)
+    public static Response once(int port, String method, String target, Map<String, String> headers, byte[] body)
             throws IOException {
         try (RawHttp http = new RawHttp(port)) {
             return http.request(method, target, headers, body);
         }
     }
 
-    public static Answer get(int port, String target) throws IOException {
+    public static Response get(int port, String target) throws IOException {
         return once(port, "GET", target, Map.of(), new byte[0]);
     }
 
-    public static Answer send(int port, String method, String target, String body) throws IOException {
+    public static Response send(int port, String method, String target, String body) throws IOException {
         return once(port, method, target, Map.of(), body.getBytes(StandardCharsets.UTF_8));
     }
 
-    Answer request(String method, String target, Map<String, String> headers, byte[] body) throws IOException {
+    Response request(String method, String target, Map<String, String> headers, byte[] body) throws IOException {
         StringBuilder head = new StringBuilder(method + " " + target + " HTTP/1.1\r\nHost: localhost\r\n");
         headers.forEach(
                 (name, value) -> head.append(name).append(": ").append(value).append("\r\n"));
@@ -96,7 +66,7 @@ public final class RawHttp implements AutoCloseable {
         socket.shutdownOutput();
     }
 
-    Answer read(boolean head) throws IOException {
+    Response read(boolean head) throws IOException {
         String status = line();
         if (status.startsWith("HTTP/1.1 100")) {
             line();
@@ -114,7 +84,7 @@ public final class RawHttp implements AutoCloseable {
                     line.substring(colon + 1).strip());
         }
         byte[] body = head || code == 204 || code == 304 ? new byte[0] : body(headers);
-        return new Answer(code, headers, body);
+        return new Response(code, headers, body);
     }
 
     private byte[] body(Map<String, String> headers) throws IOException {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A client stream that sends what it is told and reads frame by frame. */
 public final class RawStream implements AutoCloseable {
-    private static final int PATIENCE_MILLIS = 10_000;
+    private static final int TIMEOUT_MILLIS = 120_000;
 
     private final Socket socket;
     private final InputStream in;
@@ -44,7 +44,7 @@ public final class RawStream implements AutoCloseable {
     RawStream(Socket socket, String headers, byte[] more, int chunkBytes) throws IOException {
         this.socket = socket;
         this.chunk = new byte[chunkBytes];
-        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
         socket.setTcpNoDelay(true);
         in = socket.getInputStream();
         byte[] head = ("GET /v1/stream HTTP/1.1\r\nHost: localhost\r\nConnection: Upgrade\r\nUpgrade: gramme/1\r\n"
@@ -69,7 +69,7 @@ public final class RawStream implements AutoCloseable {
         if (receiveBytes > 0) {
             socket.setReceiveBufferSize(receiveBytes);
         }
-        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), PATIENCE_MILLIS);
+        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MILLIS);
         return socket;
     }
 

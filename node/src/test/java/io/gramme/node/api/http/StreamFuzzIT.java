@@ -7,7 +7,6 @@ import io.gramme.common.stream.Frame;
 import io.gramme.node.app.Awaiting;
 import java.io.IOException;
 import java.net.SocketException;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +32,7 @@ class StreamFuzzIT {
             "/v1/buckets/b");
 
     @RegisterExtension
-    static final SharedCluster NODES = new SharedCluster();
+    static final ClassCluster NODES = new ClassCluster(1);
 
     @Test
     void nothingThatAClientSendsStopsANodeOrStaysBehind() throws Exception {
@@ -47,7 +46,7 @@ class StreamFuzzIT {
             assertThat(Leaks.heap() - heap).as("bytes of heap").isLessThan(MOST_GROWN);
         }
         try (RawStream stream = new RawStream(NODES.data())) {
-            assertThat(stream.ask("PUT", "/v1/kv/fuzz/after?w=3", "v").status()).isEqualTo(204);
+            assertThat(stream.ask("PUT", "/v1/kv/fuzz/after?w=1", "v").status()).isEqualTo(204);
         }
     }
 
@@ -110,7 +109,7 @@ class StreamFuzzIT {
     private static void awaitNoStream() throws Exception {
         Awaiting.until(
                 "no connection is left",
-                Duration.ofSeconds(20),
+                ClassCluster.WAIT,
                 () -> RawHttp.get(NODES.admin(), "/metrics").text(),
                 text -> text.lines()
                         .filter(line -> line.startsWith("gramme_http_connections "))

@@ -2,20 +2,20 @@ package io.gramme.node.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.common.stream.Fields;
 import io.gramme.common.stream.Frame;
+import io.gramme.node.app.LiveCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Client streams of real nodes. */
+/** Upgrading a connection to a client stream, and ending it. */
 class StreamRouteIT {
     @RegisterExtension
-    static final SharedCluster NODES = new SharedCluster();
+    static final ClassCluster NODES = new ClassCluster(1);
 
     @Test
     void whatIsSentWithTheUpgradeRequestIsAnswered() throws IOException {
@@ -31,46 +31,12 @@ class StreamRouteIT {
     }
 
     @Test
-    void anAnswerIsWhatHttpSaysWithoutWhatAFrameSaysItself() throws IOException {
-        RawHttp.send(NODES.data(), "PUT", "/v1/kv/streams/same", "v");
-        RawHttp.Answer http = RawHttp.get(NODES.data(), "/v1/kv/streams/same");
-        try (RawStream stream = new RawStream(NODES.data())) {
-            Frame.Response answer = stream.ask("GET", "/v1/kv/streams/same", "");
-            assertThat(answer.status()).isEqualTo(http.status());
-            assertThat(answer.body()).isEqualTo(http.body());
-            Set<String> names = new HashSet<>(http.headers().keySet());
-            names.removeAll(Set.of("date", "content-length", "cache-control"));
-            Set<String> told = new HashSet<>();
-            answer.fields().forEach((name, value) -> told.add(name.toLowerCase(java.util.Locale.ROOT)));
-            assertThat(told).isEqualTo(names);
-            for (String name : Set.of("gramme-context", "etag", "last-modified", "gramme-replies")) {
-                assertThat(answer.fields().get(name)).as(name).isEqualTo(http.header(name));
-            }
-        }
-    }
-
-    @Test
-    void answersComeAsTheyAreReady() throws IOException {
-        try (RawStream stream = new RawStream(NODES.data())) {
-            Frame.Response put = stream.ask("PUT", "/v1/kv/streams/watched", "1");
-            Fields waits = new Fields()
-                    .add("if-none-match", String.valueOf(put.fields().get("etag")))
-                    .add("prefer", "wait=30");
-            stream.send(new Frame.Request(1, "GET", "/v1/kv/streams/watched", waits, new byte[0]));
-            assertThat(stream.ask("PUT", "/v1/kv/streams/watched?returnbody=false", "2")
-                            .status())
-                    .isEqualTo(204);
-            assertThat(stream.answer(1).status()).isEqualTo(300);
-        }
-    }
-
-    @Test
     void oneWhoAsksForNoStreamIsToldHow() throws IOException {
-        RawHttp.Answer plain = RawHttp.get(NODES.data(), "/v1/stream");
+        Response plain = RawHttp.get(NODES.data(), "/v1/stream");
         assertThat(plain.status()).isEqualTo(426);
         assertThat(plain.header("Upgrade")).isEqualTo("gramme/1");
         assertThat(plain.problem()).isEqualTo("upgrade-required");
-        RawHttp.Answer other = RawHttp.once(
+        Response other = RawHttp.once(
                 NODES.data(),
                 "GET",
                 "/v1/stream",
@@ -91,23 +57,12 @@ class StreamRouteIT {
     @Test
     void anUpgradeBehindAnotherRequestIsRefused() throws IOException {
         try (RawHttp http = new RawHttp(NODES.data())) {
-            String first = "GET /v1/kv/streams/none HTTP/1.1\r\nHost: h\r\n\r\n";
+            // A write waits for its fsync, so it is still in flight when the node decodes the upgrade.
+            String first = "PUT /v1/kv/streams/first HTTP/1.1\r\nHost: h\r\nContent-Length: 1\r\n\r\nv";
             String second = "GET /v1/stream HTTP/1.1\r\nHost: h\r\nConnection: Upgrade\r\nUpgrade: gramme/1\r\n\r\n";
             http.write((first + second).getBytes(StandardCharsets.US_ASCII));
-            assertThat(http.read(false).status()).isEqualTo(404);
+            assertThat(http.read(false).status()).isEqualTo(204);
             assertThat(http.read(false).status()).isEqualTo(400);
-        }
-    }
-
-    @Test
-    void aListComesInPagesOnly() throws IOException {
-        try (RawStream stream = new RawStream(NODES.data())) {
-            stream.ask("PUT", "/v1/kv/streamlist/a", "1");
-            assertThat(RawStream.text(stream.ask("GET", "/v1/kv/streamlist", "")))
-                    .contains("\"a\"");
-            Fields lines = new Fields().add("accept", "application/x-ndjson");
-            stream.send(new Frame.Request(5, "GET", "/v1/kv/streamlist", lines, new byte[0]));
-            assertThat(stream.answer(5).status()).isEqualTo(406);
         }
     }
 
@@ -121,6 +76,22 @@ class StreamRouteIT {
             // It may still be sending.
             stream.write(new byte[100]);
             assertThat(stream.next()).isNull();
+        }
+    }
+
+    @Test
+    void announcesDrainingAndEndsWhenTheNodeStops() throws Exception {
+        try (LiveCluster own = LiveCluster.start(1, Map.of())) {
+            CompletableFuture<Void> stopped;
+            try (RawStream stream = new RawStream(own.dataPort(0))) {
+                own.node(0).drain();
+                stream.await(Frame.Draining.class::isInstance);
+                stopped = CompletableFuture.runAsync(() -> own.stop(0));
+                while (stream.next() != null) {
+                    // The node may announce draining a second time.
+                }
+            }
+            stopped.get(ClassCluster.WAIT.toSeconds(), TimeUnit.SECONDS);
         }
     }
 }

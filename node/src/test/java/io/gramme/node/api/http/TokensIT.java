@@ -47,7 +47,7 @@ class TokensIT {
         return answer(port, who, method, target).status();
     }
 
-    private static RawHttp.Answer answer(int port, String who, String method, String target) throws IOException {
+    private static Response answer(int port, String who, String method, String target) throws IOException {
         Map<String, String> headers = who.isEmpty() ? Map.of() : Map.of("Authorization", "Bearer " + who + "-secret");
         byte[] body = method.equals("PUT") || method.equals("PATCH") ? "{}".getBytes() : new byte[0];
         return RawHttp.once(port, method, target, headers, body);
@@ -63,12 +63,12 @@ class TokensIT {
 
     @Test
     void withoutATokenOrWithAWrongOneTheAnswerIs401AndSaysHow() throws IOException {
-        RawHttp.Answer none = answer(cluster.dataPort(0), "", "GET", "/v1/kv/cart/k");
+        Response none = answer(cluster.dataPort(0), "", "GET", "/v1/kv/cart/k");
         assertThat(none.status()).isEqualTo(401);
         assertThat(none.header("WWW-Authenticate")).isEqualTo("Bearer realm=\"gramme\"");
         assertThat(none.problem()).isEqualTo("unauthorized");
         assertThat(none.json().path("outcome").asText()).isEqualTo("none");
-        RawHttp.Answer wrong = answer(cluster.dataPort(0), "nobody", "PUT", "/v1/kv/cart/k");
+        Response wrong = answer(cluster.dataPort(0), "nobody", "PUT", "/v1/kv/cart/k");
         assertThat(wrong.status()).isEqualTo(401);
         assertThat(wrong.header("WWW-Authenticate")).contains("invalid_token");
         assertThat(admin("", "GET", "/v1/admin/cluster")).isEqualTo(401);
@@ -99,7 +99,7 @@ class TokensIT {
         Set<String> naming = Set.of("/v1/admin/slow", "/v1/admin/top/keys");
         assertThat(cluster.adminPaths(0)).containsAll(naming);
         for (String path : cluster.adminPaths(0)) {
-            RawHttp.Answer answer = answer(cluster.adminPort(0), "root", "GET", path);
+            Response answer = answer(cluster.adminPort(0), "root", "GET", path);
             good += answer.status() == 200 ? 1 : 0;
             assertThat(answer.text())
                     .as(path)

@@ -68,14 +68,14 @@ class TracedNodeIT {
         return spans;
     }
 
-    private static RawHttp.Answer send(int trace, String method, String target, String body) throws Exception {
+    private static Response send(int trace, String method, String target, String body) throws Exception {
         Map<String, String> headers = Map.of("traceparent", traceparent(trace), "Gramme-Timing", "1");
         return RawHttp.once(cluster.dataPort(0), method, target, headers, body.getBytes());
     }
 
     @Test
     void aPutHasItsCoordinatorItsCopyAndItsFsync() throws Exception {
-        RawHttp.Answer put = send(1, "PUT", "/v1/kv/carts/anna?w=1", "apples");
+        Response put = send(1, "PUT", "/v1/kv/carts/anna?w=1", "apples");
         assertThat(put.status()).isEqualTo(204);
         Map<String, JsonNode> spans = spans(1, 4);
         assertThat(spans).containsOnlyKeys("PUT /v1/kv/{bucket}/{key}", "put carts", "write n1", "fsync");
@@ -97,7 +97,7 @@ class TracedNodeIT {
 
     @Test
     void aFailureIsAnErrorWithItsCause() throws Exception {
-        RawHttp.Answer put = send(2, "PUT", "/v1/kv/carts/anna?w=2", "apples");
+        Response put = send(2, "PUT", "/v1/kv/carts/anna?w=2", "apples");
         assertThat(put.status()).isEqualTo(503);
         String cause = put.json().path("detail").asText();
         assertThat(cause).isNotBlank();

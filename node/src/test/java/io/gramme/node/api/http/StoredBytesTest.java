@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.api.http.exchange.Headers;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -13,42 +12,39 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Values are bytes, also where they stand inside JSON; and how long they live can be read. */
-class StoredBytesIT {
+class StoredBytesTest {
     private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
     private static final Map<String, String> LINES = Map.of("Content-Type", "application/x-ndjson");
 
-    @RegisterExtension
-    static final SharedCluster NODES = new SharedCluster();
+    private final SimHttp cluster = SimHttp.start(3);
 
-    private static RawHttp.Answer send(String method, String target, Map<String, String> headers, byte[] body)
-            throws IOException {
-        return RawHttp.once(NODES.data(), method, target, headers, body);
+    private Response send(String method, String target, Map<String, String> headers, byte[] body) {
+        return cluster.data(0).request(method, target, headers, body);
     }
 
     private static byte[] utf8(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private static String value(String key) throws IOException {
-        return RawHttp.get(NODES.data(), "/v1/kv/bytes/" + key).text();
+    private String value(String key) {
+        return cluster.data(0).get("/v1/kv/bytes/" + key).text();
     }
 
     /** The siblings document as text, and its only sibling. */
-    private static RawHttp.Answer document(String key) throws IOException {
+    private Response document(String key) {
         return send("GET", "/v1/kv/bytes/" + key, Map.of("Accept", Headers.SIBLINGS_JSON), new byte[0]);
     }
 
-    private static JsonNode only(RawHttp.Answer document) {
+    private static JsonNode only(Response document) {
         assertThat(document.json().path("siblings")).hasSize(1);
         return document.json().path("siblings").get(0);
     }
 
-    private static void put(String key, String value) throws IOException {
+    private void put(String key, String value) {
         send("DELETE", "/v1/kv/bytes/" + key + "?force=true", Map.of(), new byte[0]);
         assertThat(send("PUT", "/v1/kv/bytes/" + key, JSON, utf8(value)).status())
                 .isEqualTo(204);
@@ -67,16 +63,16 @@ class StoredBytesIT {
                 "\"\\u00e9\\/\"",
                 "null"
             })
-    void aValueOfOneLineStandsInTheDocumentToTheLetter(String value) throws IOException {
+    void aValueOfOneLineStandsInTheDocumentToTheLetter(String value) {
         put("line", value);
-        RawHttp.Answer document = document("line");
+        Response document = document("line");
         assertThat(document.text()).contains("\"value\":" + value + "}");
         assertThat(only(document).has("valueBase64")).isFalse();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"{\n  \"a\": 1.0\n}\n", " 7", "7 ", "[1,\r\n2]"})
-    void whatCannotStandThereToTheLetterHasItsBytesBesideIt(String value) throws IOException {
+    void whatCannotStandThereToTheLetterHasItsBytesBesideIt(String value) {
         put("spaced", value);
         JsonNode sibling = only(document("spaced"));
         assertThat(sibling.has("value")).as("for readers of JSON").isTrue();
@@ -86,21 +82,21 @@ class StoredBytesIT {
     }
 
     @Test
-    void howLongAValueLivesCanBeReadEverywhere() throws IOException {
-        Instant before = Instant.now();
+    void howLongAValueLivesCanBeReadEverywhere() {
+        Instant before = Instant.ofEpochMilli(cluster.clock(0).wallMillis());
         send("PUT", "/v1/kv/lives/k?ttl=1h", JSON, utf8("1"));
-        Instant after = Instant.now();
-        RawHttp.Answer raw = RawHttp.get(NODES.data(), "/v1/kv/lives/k");
+        Instant after = Instant.ofEpochMilli(cluster.clock(0).wallMillis());
+        Response raw = cluster.data(0).get("/v1/kv/lives/k");
         Instant expires = Instant.parse(String.valueOf(raw.header("Gramme-Expires")));
         assertThat(expires).isBetween(before.plus(Duration.ofMinutes(59)), after.plus(Duration.ofMinutes(61)));
-        String listed = RawHttp.get(NODES.data(), "/v1/kv/lives?values=true").text();
-        RawHttp.Answer document = send("GET", "/v1/kv/lives/k", Map.of("Accept", Headers.SIBLINGS_JSON), new byte[0]);
+        String listed = cluster.data(0).get("/v1/kv/lives?values=true").text();
+        Response document = send("GET", "/v1/kv/lives/k", Map.of("Accept", Headers.SIBLINGS_JSON), new byte[0]);
         assertThat(only(document).path("expires").asText()).isEqualTo(expires.toString());
         assertThat(listed).contains("\"expires\":\"" + expires + "\"");
         assertThat(send("HEAD", "/v1/kv/lives/k", Map.of(), new byte[0]).header("Gramme-Expires"))
                 .isEqualTo(expires.toString());
         put("stays", "1");
-        assertThat(RawHttp.get(NODES.data(), "/v1/kv/bytes/stays").header("Gramme-Expires"))
+        assertThat(cluster.data(0).get("/v1/kv/bytes/stays").header("Gramme-Expires"))
                 .isNull();
         assertThat(only(document("stays")).has("expires")).isFalse();
     }
@@ -117,14 +113,14 @@ class StoredBytesIT {
                 "{\"value\":{\"value\":1e3}}",
                 "null"
             })
-    void aValueInABatchIsStoredToTheLetter(String value) throws IOException {
+    void aValueInABatchIsStoredToTheLetter(String value) {
         send("DELETE", "/v1/kv/bytes/batch?force=true", Map.of(), new byte[0]);
         String operation = "{\"op\":\"put\",\"value\": " + value
                 + " ,\"bucket\":\"bytes\",\"metadata\":{\"value\":\"m\"},\"key\":\"batch\"}";
-        RawHttp.Answer answer = RawHttp.send(NODES.data(), "POST", "/v1/batch", "[" + operation + "]");
+        Response answer = cluster.data(0).send("POST", "/v1/batch", "[" + operation + "]");
         assertThat(answer.text()).contains("\"status\":204");
         assertThat(value("batch")).isEqualTo(value);
-        assertThat(RawHttp.get(NODES.data(), "/v1/kv/bytes/batch").header("Gramme-Meta-Value"))
+        assertThat(cluster.data(0).get("/v1/kv/bytes/batch").header("Gramme-Meta-Value"))
                 .isEqualTo("m");
         send("DELETE", "/v1/kv/bytes/batch?force=true", Map.of(), new byte[0]);
         send("POST", "/v1/batch", LINES, utf8(operation + "\n"));
@@ -139,7 +135,7 @@ class StoredBytesIT {
     }
 
     @Test
-    void aBatchIsReadAsPeopleSaveIt() throws IOException {
+    void aBatchIsReadAsPeopleSaveIt() {
         String operation = "{\"op\":\"put\",\"bucket\":\"saved\",\"key\":\"K\",\"text\":\"Äpfel 🍏\"}";
         String document = "{\r\n\"operations\": [" + operation + "]\r\n}\r\n";
         String lines = "\r\n" + operation + "\r\n\r\n" + operation.replace("K", "K2") + "\r\n";
@@ -149,26 +145,24 @@ class StoredBytesIT {
         }) {
             String mark = number == 0 ? "" : "\ufeff";
             String name = "d" + number;
-            RawHttp.Answer answer = send("POST", "/v1/batch", JSON, marked(mark, document.replace("K", name), charset));
+            Response answer = send("POST", "/v1/batch", JSON, marked(mark, document.replace("K", name), charset));
             assertThat(answer.text()).as(charset + mark).contains("\"status\":204");
-            assertThat(RawHttp.get(NODES.data(), "/v1/kv/saved/" + name).text()).isEqualTo("Äpfel 🍏");
+            assertThat(cluster.data(0).get("/v1/kv/saved/" + name).text()).isEqualTo("Äpfel 🍏");
             answer = send("POST", "/v1/batch", LINES, marked(mark, lines.replace("K", "l" + number), charset));
             assertThat(answer.text()).as(charset + mark).contains("\"status\":204");
-            assertThat(RawHttp.get(NODES.data(), "/v1/kv/saved/l" + number).text())
-                    .isEqualTo("Äpfel 🍏");
-            assertThat(RawHttp.get(NODES.data(), "/v1/kv/saved/l" + number + "2")
-                            .text())
+            assertThat(cluster.data(0).get("/v1/kv/saved/l" + number).text()).isEqualTo("Äpfel 🍏");
+            assertThat(cluster.data(0).get("/v1/kv/saved/l" + number + "2").text())
                     .isEqualTo("Äpfel 🍏");
             number++;
         }
     }
 
     @Test
-    void aBatchThatIsNoTextOrSaysAThingTwiceIsRefusedWithItsLine() throws IOException {
+    void aBatchThatIsNoTextOrSaysAThingTwiceIsRefusedWithItsLine() {
         String operation = "{\"op\":\"put\",\"bucket\":\"saved\",\"key\":\"no\",\"text\":\"Äpfel\"}";
         byte[] windows = ("{\"op\":\"get\",\"bucket\":\"saved\",\"key\":\"no\"}\n" + operation)
                 .getBytes(Charset.forName("windows-1252"));
-        RawHttp.Answer answer = send("POST", "/v1/batch", LINES, windows);
+        Response answer = send("POST", "/v1/batch", LINES, windows);
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.json().path("detail").asText()).contains("line 2").contains("UTF-8");
         answer = send("POST", "/v1/batch", LINES, utf8(operation + "\n" + operation + operation));
@@ -177,6 +171,6 @@ class StoredBytesIT {
         answer = send("POST", "/v1/batch", JSON, utf8("[" + operation.replace("}", ",\"text\":\"b\"}") + "]"));
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.json().path("detail").asText()).contains("text").contains("twice");
-        assertThat(RawHttp.get(NODES.data(), "/v1/kv/saved/no").status()).isEqualTo(404);
+        assertThat(cluster.data(0).get("/v1/kv/saved/no").status()).isEqualTo(404);
     }
 }

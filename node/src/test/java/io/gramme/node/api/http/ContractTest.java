@@ -6,11 +6,9 @@ import io.gramme.node.api.http.data.BatchRoutes;
 import io.gramme.node.api.http.data.BucketRoutes;
 import io.gramme.node.api.http.data.RingRoutes;
 import io.gramme.node.api.http.exchange.KvPath;
-import io.gramme.node.app.Awaiting;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -23,29 +21,27 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
-/** openapi.yaml against a live cluster: every example is replayed, and no route, method or status is missing from it. */
-class ContractIT {
+/** openapi.yaml against a simulated cluster: every example is replayed, and no route, method or status is missing from it. */
+class ContractTest {
     private static final Set<String> METHODS = Set.of("get", "head", "put", "post", "delete", "patch");
 
     private static final Set<String> ADMIN_TAGS = Set.of("health", "operations");
 
-    /** Statuses that take a fault, a token or a connection's end: {@link StatusTableIT} and others reach them. */
+    /** Statuses that take a fault, a token or a connection's end: {@link StatusTableTest} and others reach them. */
     private static final Set<String> ELSEWHERE =
             Set.of("401", "403", "405", "414", "428", "429", "431", "503", "504", "507");
 
-    @RegisterExtension
-    static final SharedCluster NODES = new SharedCluster();
+    private final SimHttp cluster = SimHttp.start(3);
 
     private final Map<String, Object> document = load();
     private final Map<String, String> saved = new HashMap<>();
 
     private static Map<String, Object> load() {
-        try (InputStream in = ContractIT.class.getResourceAsStream("openapi.yaml")) {
+        try (InputStream in = ContractTest.class.getResourceAsStream("openapi.yaml")) {
             String text = new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
             return new Yaml(new SafeConstructor(new LoaderOptions())).load(text);
         } catch (IOException fault) {
@@ -83,7 +79,7 @@ class ContractIT {
     }
 
     @Test
-    void everyExampleHappensAsPrinted() throws Exception {
+    void everyExampleHappensAsPrinted() {
         Map<String, Set<String>> reached = new TreeMap<>();
         for (Operation operation : operations()) {
             List<Map<String, Object>> examples = list(operation.body.get("x-examples"));
@@ -110,7 +106,7 @@ class ContractIT {
         }
     }
 
-    private String replay(Operation operation, Map<String, Object> example) throws Exception {
+    private String replay(Operation operation, Map<String, Object> example) {
         String path = filled(example.get("path").toString());
         Map<String, String> headers = new LinkedHashMap<>();
         map(example.get("headers")).forEach((name, value) -> headers.put(name, filled(value.toString())));
@@ -118,11 +114,11 @@ class ContractIT {
                 ? new byte[(Integer) example.get("repeat")]
                 : example.getOrDefault("body", "").toString().getBytes(StandardCharsets.UTF_8);
         Arrays.fill(body, 0, example.containsKey("repeat") ? body.length : 0, (byte) 'x');
-        int port = operation.admin ? NODES.admin() : NODES.data();
+        SimHttp.Port port = operation.admin ? cluster.admin(0) : cluster.data(0);
         if (example.containsKey("waits")) {
             await(port, path, example.get("waits").toString());
         }
-        RawHttp.Answer answer = RawHttp.once(port, operation.method.toUpperCase(Locale.ROOT), path, headers, body);
+        Response answer = port.request(operation.method.toUpperCase(Locale.ROOT), path, headers, body);
         String what = operation.name() + " " + path + " answers " + answer.status() + " " + answer.text();
         assertThat(answer.status()).as(what).isEqualTo(example.get("status"));
         assertThat(answer.header("Gramme-Request-Id")).as(what).isNotEmpty();
@@ -144,12 +140,9 @@ class ContractIT {
         return Integer.toString(answer.status());
     }
 
-    private static void await(int port, String path, String state) throws Exception {
-        Awaiting.until(
-                path + " is " + state,
-                Duration.ofSeconds(20),
-                () -> RawHttp.get(port, path).json().path("state").asText(),
-                state::equals);
+    private void await(SimHttp.Port port, String path, String state) {
+        cluster.await(
+                path + " is " + state, () -> port.get(path).json().path("state").asText(), state::equals);
     }
 
     private String filled(String text) {
@@ -183,7 +176,7 @@ class ContractIT {
     }
 
     @Test
-    void everyMethodThatARouteTakesIsDescribedAndNoOther() throws IOException {
+    void everyMethodThatARouteTakesIsDescribedAndNoOther() {
         Map<String, Set<String>> described = new TreeMap<>();
         Map<String, Boolean> admin = new HashMap<>();
         for (Operation operation : operations()) {
@@ -198,8 +191,8 @@ class ContractIT {
                     .replace("{key}", "k")
                     .replace("{id}", "x")
                     .replace("{name}", "x");
-            int port = admin.get(entry.getKey()) ? NODES.admin() : NODES.data();
-            RawHttp.Answer answer = RawHttp.once(port, "BREW", path, Map.of(), new byte[0]);
+            SimHttp.Port port = admin.get(entry.getKey()) ? cluster.admin(0) : cluster.data(0);
+            Response answer = port.request("BREW", path, Map.of(), new byte[0]);
             assertThat(answer.status()).as(path).isEqualTo(405);
             Set<String> allowed = new TreeSet<>(List.of(answer.header("Allow").split(", ")));
             if (admin.get(entry.getKey())) {
@@ -213,7 +206,7 @@ class ContractIT {
     void everyRouteOfTheNodeIsDescribed() {
         Set<String> described = new TreeSet<>();
         operations().forEach(operation -> described.add(operation.path));
-        for (String route : NODES.routes()) {
+        for (String route : cluster.adminPaths()) {
             String path = route.endsWith("/") ? route.substring(0, route.length() - 1) : route;
             boolean found =
                     described.stream().anyMatch(one -> route.endsWith("/") ? one.startsWith(route) : one.equals(path));

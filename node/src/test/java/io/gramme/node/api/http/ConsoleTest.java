@@ -3,7 +3,6 @@ package io.gramme.node.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.api.http.admin.ConsoleRoutes;
-import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,15 +11,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The console as a node serves it. What it does in a browser: {@code build/try-console}. */
-class ConsoleIT {
+class ConsoleTest {
     private static final long MOST_BYTES = 200_000;
     private static final byte[] NOTHING = {};
 
-    @RegisterExtension
-    static final SharedCluster NODES = new SharedCluster();
+    private final SimHttp cluster = SimHttp.start(1);
 
     private static List<Path> files() throws Exception {
         URI folder = Objects.requireNonNull(ConsoleRoutes.class.getResource(ConsoleRoutes.FOLDER))
@@ -30,8 +27,8 @@ class ConsoleIT {
         }
     }
 
-    private static RawHttp.Answer get(String path, Map<String, String> headers) throws IOException {
-        return RawHttp.once(NODES.admin(), "GET", path, headers, NOTHING);
+    private Response get(String path, Map<String, String> headers) {
+        return cluster.admin(0).request("GET", path, headers, NOTHING);
     }
 
     @Test
@@ -52,7 +49,7 @@ class ConsoleIT {
         assertThat(files()).anyMatch(file -> file.endsWith("lib/preact.module.js"));
         for (Path file : files()) {
             String name = folder.relativize(file).toString();
-            RawHttp.Answer answer = get("/ui/" + name, Map.of());
+            Response answer = get("/ui/" + name, Map.of());
             assertThat(answer.status()).as(name).isEqualTo(200);
             assertThat(answer.header("Content-Type")).startsWith(types.get(name.substring(name.lastIndexOf('.') + 1)));
             assertThat(answer.body()).isEqualTo(Files.readAllBytes(file));
@@ -60,8 +57,8 @@ class ConsoleIT {
     }
 
     @Test
-    void nothingRunsThatIsNotOfTheConsole() throws Exception {
-        RawHttp.Answer page = get("/ui/", Map.of());
+    void nothingRunsThatIsNotOfTheConsole() {
+        Response page = get("/ui/", Map.of());
         assertThat(page.header("Content-Security-Policy"))
                 .contains("default-src 'none'", "script-src 'self';", "frame-ancestors 'none'")
                 .doesNotContain("unsafe");
@@ -70,8 +67,8 @@ class ConsoleIT {
     }
 
     @Test
-    void aBrowserKeepsFilesAndAsksWhetherTheyStillHold() throws Exception {
-        RawHttp.Answer first = get("/ui/main.js", Map.of());
+    void aBrowserKeepsFilesAndAsksWhetherTheyStillHold() {
+        Response first = get("/ui/main.js", Map.of());
         assertThat(first.header("Cache-Control")).isEqualTo("no-cache");
         String tag = String.valueOf(first.header("ETag"));
         assertThat(get("/ui/main.js", Map.of("If-None-Match", tag)).status()).isEqualTo(304);
@@ -79,7 +76,7 @@ class ConsoleIT {
     }
 
     @Test
-    void noPathLeadsOutOfItsFolder() throws Exception {
+    void noPathLeadsOutOfItsFolder() {
         for (String path : List.of(
                 "/ui/../io/gramme/node/api/http/openapi.yaml",
                 "/ui/..%2fui/main.js",
@@ -93,9 +90,9 @@ class ConsoleIT {
     }
 
     @Test
-    void whoOpensThePortIsLedToTheConsole() throws Exception {
+    void whoOpensThePortIsLedToTheConsole() {
         for (String path : List.of("/", "/ui")) {
-            RawHttp.Answer answer = get(path, Map.of());
+            Response answer = get(path, Map.of());
             assertThat(answer.status()).isEqualTo(307);
             assertThat(answer.header("Location")).isEqualTo("ui/");
         }
@@ -103,24 +100,26 @@ class ConsoleIT {
 
     /** Else a page that somebody stored would do there whatever the console may. */
     @Test
-    void aStoredPageIsCagedOnThePortOfTheConsole() throws Exception {
+    void aStoredPageIsCagedOnThePortOfTheConsole() {
         byte[] page = "<script>fetch('/v1/admin/drain', {method: 'POST'})</script>".getBytes();
         Map<String, String> html = Map.of("Content-Type", "text/html");
-        assertThat(RawHttp.once(NODES.admin(), "PUT", "/v1/kv/pages/evil", html, page)
+        assertThat(cluster.admin(0)
+                        .request("PUT", "/v1/kv/pages/evil", html, page)
                         .status())
                 .isEqualTo(204);
-        RawHttp.Answer read = get("/v1/kv/pages/evil", Map.of());
+        Response read = get("/v1/kv/pages/evil", Map.of());
         assertThat(read.body()).isEqualTo(page);
         assertThat(read.header("Content-Security-Policy")).contains("sandbox").doesNotContain("allow-");
         assertThat(read.header("X-Content-Type-Options")).isEqualTo("nosniff");
     }
 
     @Test
-    void keysAndBucketsAreWithinReachOfThePageAndNothingElseOfTheDataPort() throws Exception {
+    void keysAndBucketsAreWithinReachOfThePageAndNothingElseOfTheDataPort() {
         assertThat(get("/v1/locate/pages/evil", Map.of()).status()).isEqualTo(200);
         assertThat(get("/v1/buckets", Map.of()).status()).isEqualTo(200);
         assertThat(get("/v1/ring", Map.of()).problem()).isEqualTo("no-such-route");
-        assertThat(RawHttp.once(NODES.admin(), "POST", "/v1/batch", Map.of(), NOTHING)
+        assertThat(cluster.admin(0)
+                        .request("POST", "/v1/batch", Map.of(), NOTHING)
                         .problem())
                 .isEqualTo("no-such-route");
     }

@@ -12,7 +12,6 @@ import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.app.Node;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.base.runtime.SeededRandomness;
-import io.gramme.node.base.runtime.nio.SystemClock;
 import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminReply;
 import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminRequest;
 import io.gramme.node.cluster.transport.Failure;
@@ -26,17 +25,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What a request for another node is answered when that node does not serve it. */
-class SilentPeerIT {
-    @RegisterExtension
-    static final SharedCluster NODES = new SharedCluster();
+class SilentPeerTest {
+    private final SimHttp cluster = SimHttp.start(3);
 
     /** The way to peers that all end a request in the same way. */
     private static Transport ending(Outcome outcome) {
         return (Transport) Proxy.newProxyInstance(
-                SilentPeerIT.class.getClassLoader(), new Class<?>[] {Transport.class}, (proxy, method, arguments) -> {
+                SilentPeerTest.class.getClassLoader(), new Class<?>[] {Transport.class}, (proxy, method, arguments) -> {
                     if (method.getName().equals("request")) {
                         ((Transport.OnOutcome) arguments[3]).onOutcome(outcome);
                     }
@@ -44,8 +41,8 @@ class SilentPeerIT {
                 });
     }
 
-    private static JsonNode answer(String method, Outcome outcome) {
-        Node node = NODES.cluster().node(0);
+    private JsonNode answer(String method, Outcome outcome) {
+        Node node = cluster.node(0);
         AdminServices services = new AdminServices(
                 node.views(0),
                 "n1",
@@ -56,7 +53,7 @@ class SilentPeerIT {
                 List::of,
                 new AdminServices.Quorum(3, 2, 2),
                 new HttpSettings("shop", 1_000, 1_000, "9.9", List.of()),
-                new SystemClock(),
+                cluster.clock(0),
                 new SeededRandomness(1));
         AtomicReference<ForwardedAdminReply> answer = new AtomicReference<>();
         ForwardedCall call = new ForwardedCall(

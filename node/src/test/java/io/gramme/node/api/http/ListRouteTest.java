@@ -10,43 +10,39 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
-class ListRouteIT {
-    @RegisterExtension
-    static final SharedCluster NODES = new SharedCluster();
+class ListRouteTest {
+    private final SimHttp cluster = SimHttp.start(3);
 
-    @BeforeAll
-    static void fill() throws IOException {
-        try (RawHttp http = new RawHttp(NODES.data())) {
-            for (int i = 0; i < 25; i++) {
-                http.request("PUT", "/v1/kv/listed/" + (i % 2 == 0 ? "even" : "odd") + i, Map.of(), "v".getBytes());
-            }
-            http.request("PUT", "/v1/kv/listed/%FF%00", Map.of(), "bytes".getBytes());
-            http.request("PUT", "/v1/kv/listed/%2E%2E", Map.of(), "dots".getBytes());
-            http.request("PUT", "/v1/kv/listed/even0", Map.of("Content-Type", "text/plain"), "sibling".getBytes());
-            http.request("PUT", "/v1/kv/elsewhere/even0", Map.of(), "v".getBytes());
-            for (int i = 1; i < 25; i += 4) {
-                RawHttp.Answer gone =
-                        http.request("DELETE", "/v1/kv/listed/odd" + i + "?force=true", Map.of(), new byte[0]);
-                assertThat(gone.status()).isEqualTo(204);
-            }
+    @BeforeEach
+    void fill() {
+        SimHttp.Port http = cluster.data(0);
+        for (int i = 0; i < 25; i++) {
+            http.request("PUT", "/v1/kv/listed/" + (i % 2 == 0 ? "even" : "odd") + i, Map.of(), "v".getBytes());
+        }
+        http.request("PUT", "/v1/kv/listed/%FF%00", Map.of(), "bytes".getBytes());
+        http.request("PUT", "/v1/kv/listed/%2E%2E", Map.of(), "dots".getBytes());
+        http.request("PUT", "/v1/kv/listed/even0", Map.of("Content-Type", "text/plain"), "sibling".getBytes());
+        http.request("PUT", "/v1/kv/elsewhere/even0", Map.of(), "v".getBytes());
+        for (int i = 1; i < 25; i += 4) {
+            Response gone = http.request("DELETE", "/v1/kv/listed/odd" + i + "?force=true", Map.of(), new byte[0]);
+            assertThat(gone.status()).isEqualTo(204);
         }
     }
 
-    private static RawHttp.Answer list(String query) throws IOException {
-        return RawHttp.get(NODES.data(), "/v1/kv/listed" + query);
+    private Response list(String query) {
+        return cluster.data(0).get("/v1/kv/listed" + query);
     }
 
     @Test
-    void pagesFollowEachOtherToTheEndWithoutDeletedKeys() throws IOException {
+    void pagesFollowEachOtherToTheEndWithoutDeletedKeys() {
         TreeSet<String> seen = new TreeSet<>();
         int pages = 0;
         String cursor = "";
         do {
-            RawHttp.Answer answer = list("?limit=7" + (cursor.isEmpty() ? "" : "&cursor=" + cursor));
+            Response answer = list("?limit=7" + (cursor.isEmpty() ? "" : "&cursor=" + cursor));
             assertThat(answer.status()).isEqualTo(200);
             assertThat(answer.header("Gramme-Coverage")).isEqualTo("full");
             JsonNode json = answer.json();
@@ -71,7 +67,7 @@ class ListRouteIT {
     }
 
     @Test
-    void aPrefixIsOfBytesAndValuesComeWithTheirContext() throws IOException {
+    void aPrefixIsOfBytesAndValuesComeWithTheirContext() {
         JsonNode even = list("?prefix=even&values=true&limit=1000").json();
         assertThat(even.path("keys")).hasSize(13);
         for (JsonNode key : even.path("keys")) {
@@ -87,7 +83,7 @@ class ListRouteIT {
     @Test
     void linesOfJsonRunToTheEndAndSaySo() throws IOException {
         Map<String, String> lines = Map.of("Accept", "application/x-ndjson");
-        RawHttp.Answer answer = RawHttp.once(NODES.data(), "GET", "/v1/kv/listed", lines, new byte[0]);
+        Response answer = cluster.data(0).request("GET", "/v1/kv/listed", lines, new byte[0]);
         assertThat(answer.status()).isEqualTo(200);
         assertThat(answer.header("Content-Type")).isEqualTo("application/x-ndjson");
         assertThat(answer.header("Gramme-Coverage")).as("the trailer").isEqualTo("full");
@@ -100,18 +96,17 @@ class ListRouteIT {
         assertThat(end.path("end").asBoolean()).isTrue();
         assertThat(end.path("count").asInt()).isEqualTo(21);
         assertThat(end.path("coverage").asText()).isEqualTo("full");
-        RawHttp.Answer few = RawHttp.once(NODES.data(), "GET", "/v1/kv/listed?limit=3", lines, new byte[0]);
+        Response few = cluster.data(0).request("GET", "/v1/kv/listed?limit=3", lines, new byte[0]);
         assertThat(few.text().lines()).hasSize(4);
         assertThat(few.text()).contains("\"cursor\"");
     }
 
     @Test
-    void aCursorIsGoodForItsBucketAndPrefixOnly() throws IOException {
+    void aCursorIsGoodForItsBucketAndPrefixOnly() {
         String cursor = list("?limit=2").json().path("cursor").asText();
         assertThat(list("?limit=2&cursor=" + cursor).status()).isEqualTo(200);
         assertThat(list("?prefix=e&cursor=" + cursor).problem()).isEqualTo("invalid-parameter");
-        assertThat(RawHttp.get(NODES.data(), "/v1/kv/elsewhere?cursor=" + cursor)
-                        .problem())
+        assertThat(cluster.data(0).get("/v1/kv/elsewhere?cursor=" + cursor).problem())
                 .isEqualTo("invalid-parameter");
         Random random = new Random(16);
         for (int i = 0; i < 200; i++) {
@@ -124,20 +119,21 @@ class ListRouteIT {
     }
 
     @Test
-    void whatCannotBeMeantIsRefused() throws IOException {
+    void whatCannotBeMeantIsRefused() {
         assertThat(list("?limit=0").problem()).isEqualTo("invalid-parameter");
         assertThat(list("?limit=1001").problem()).isEqualTo("invalid-parameter");
         assertThat(list("?r=4").problem()).isEqualTo("invalid-parameter");
         assertThat(list("?prefix=" + "p".repeat(1025)).status()).isEqualTo(414);
         Map<String, String> xml = Map.of("Accept", "application/xml");
-        assertThat(RawHttp.once(NODES.data(), "GET", "/v1/kv/listed", xml, new byte[0])
+        assertThat(cluster.data(0)
+                        .request("GET", "/v1/kv/listed", xml, new byte[0])
                         .status())
                 .isEqualTo(406);
-        RawHttp.Answer delete = RawHttp.send(NODES.data(), "DELETE", "/v1/kv/listed", "");
+        Response delete = cluster.data(0).send("DELETE", "/v1/kv/listed", "");
         assertThat(delete.status()).isEqualTo(405);
         assertThat(delete.header("Allow")).isEqualTo("GET, HEAD, POST");
         assertThat(delete.text()).contains("to address a value, add its key: /v1/kv/{bucket}/{key}");
-        RawHttp.Answer head = RawHttp.send(NODES.data(), "HEAD", "/v1/kv/listed", "");
+        Response head = cluster.data(0).send("HEAD", "/v1/kv/listed", "");
         assertThat(head.status()).isEqualTo(200);
         assertThat(head.header("Gramme-Coverage")).isEqualTo("full");
     }

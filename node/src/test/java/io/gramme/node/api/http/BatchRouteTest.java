@@ -10,18 +10,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
-class BatchRouteIT {
-    @RegisterExtension
-    static final SharedCluster NODES = new SharedCluster();
+class BatchRouteTest {
+    private final SimHttp cluster = SimHttp.start(3);
 
-    private static RawHttp.Answer batch(String body) throws IOException {
-        return RawHttp.send(NODES.data(), "POST", "/v1/batch", body);
+    private Response batch(String body) {
+        return cluster.data(0).send("POST", "/v1/batch", body);
     }
 
-    private static JsonNode results(String... operations) throws IOException {
-        RawHttp.Answer answer = batch("{\"operations\":[" + String.join(",", operations) + "]}");
+    private JsonNode results(String... operations) {
+        Response answer = batch("{\"operations\":[" + String.join(",", operations) + "]}");
         assertThat(answer.status()).as(answer.text()).isEqualTo(200);
         return answer.json().path("results");
     }
@@ -37,7 +35,7 @@ class BatchRouteIT {
     }
 
     @Test
-    void eachOperationHasItsOwnResultInOrder() throws IOException {
+    void eachOperationHasItsOwnResultInOrder() {
         JsonNode results = results(
                 op("put", "a", ",\"value\":{\"n\":1},\"metadata\":{\"from\":\"batch\"}"),
                 op("get", "a", ""),
@@ -61,19 +59,19 @@ class BatchRouteIT {
         assertThat(results.get(8).path("context").asText())
                 .as("of the tombstone")
                 .isNotEmpty();
-        assertThat(RawHttp.get(NODES.data(), "/v1/kv/batch/a").header("Gramme-Meta-From"))
+        assertThat(cluster.data(0).get("/v1/kv/batch/a").header("Gramme-Meta-From"))
                 .isEqualTo("batch");
     }
 
     @Test
-    void numbersOfAValueKeepTheirDigits() throws IOException {
+    void numbersOfAValueKeepTheirDigits() {
         results(op("put", "digits", ",\"value\":[0.12345678901234567890123,1.10,12345678901234567890]"));
-        assertThat(RawHttp.get(NODES.data(), "/v1/kv/batch/digits").text())
+        assertThat(cluster.data(0).get("/v1/kv/batch/digits").text())
                 .isEqualTo("[0.12345678901234567890123,1.10,12345678901234567890]");
     }
 
     @Test
-    void operationsOnOneKeyKeepTheirOrder() throws IOException {
+    void operationsOnOneKeyKeepTheirOrder() {
         List<String> operations = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
             operations.add(op("put", "same", ",\"text\":\"" + i + "\""));
@@ -88,7 +86,7 @@ class BatchRouteIT {
     }
 
     @Test
-    void whatIsWrongWithOneOperationIsItsOwnResult() throws IOException {
+    void whatIsWrongWithOneOperationIsItsOwnResult() {
         JsonNode results = results(
                 "7",
                 "{}",
@@ -117,8 +115,7 @@ class BatchRouteIT {
     void linesGoInAndComeOut() throws IOException {
         String body = op("put", "line", ",\"text\":\"v\"") + "\n\n" + op("get", "line", "") + "\n";
         Map<String, String> headers = Map.of("Content-Type", "application/x-ndjson");
-        RawHttp.Answer answer =
-                RawHttp.once(NODES.data(), "POST", "/v1/batch", headers, body.getBytes(StandardCharsets.UTF_8));
+        Response answer = cluster.data(0).request("POST", "/v1/batch", headers, body.getBytes(StandardCharsets.UTF_8));
         assertThat(answer.header("Content-Type")).isEqualTo("application/x-ndjson");
         List<Integer> statuses = new ArrayList<>();
         for (String line : answer.text().split("\n")) {
@@ -128,7 +125,7 @@ class BatchRouteIT {
     }
 
     @Test
-    void aThousandIsTheMostAndWhatIsNoBatchIsRefused() throws IOException {
+    void aThousandIsTheMostAndWhatIsNoBatchIsRefused() {
         String[] thousand = new String[1_000];
         java.util.Arrays.setAll(thousand, i -> op("get", "k" + i, ""));
         assertThat(results(thousand)).hasSize(1_000);
@@ -138,9 +135,10 @@ class BatchRouteIT {
         assertThat(batch("{\"operations\":7}").status()).isEqualTo(400);
         assertThat(batch("nonsense").status()).isEqualTo(400);
         assertThat(batch("").status()).isEqualTo(400);
-        assertThat(RawHttp.get(NODES.data(), "/v1/batch").status()).isEqualTo(405);
+        assertThat(cluster.data(0).get("/v1/batch").status()).isEqualTo(405);
         Map<String, String> xml = Map.of("Accept", "text/xml");
-        assertThat(RawHttp.once(NODES.data(), "POST", "/v1/batch", xml, "[]".getBytes())
+        assertThat(cluster.data(0)
+                        .request("POST", "/v1/batch", xml, "[]".getBytes())
                         .status())
                 .isEqualTo(406);
     }

@@ -3,53 +3,45 @@ package io.gramme.node.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gramme.node.app.Awaiting;
 import io.gramme.node.base.config.GrammeConfig.LogLevel;
 import io.gramme.node.base.logging.Logging;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
-class OperatorRouteIT {
-    @RegisterExtension
-    static final SharedCluster NODES = new SharedCluster();
+class OperatorRouteTest {
+    private final SimHttp cluster = SimHttp.start(3);
 
     @AfterEach
     void quiet() {
         Logging.level("", LogLevel.WARN);
     }
 
-    private static RawHttp.Answer post(String what, String body) throws IOException {
-        return RawHttp.send(NODES.admin(), "POST", "/v1/admin/" + what, body);
+    private Response post(String what, String body) {
+        return cluster.admin(0).send("POST", "/v1/admin/" + what, body);
     }
 
-    private static JsonNode ended(RawHttp.Answer accepted) throws Exception {
+    private JsonNode ended(Response accepted) {
         assertThat(accepted.status()).as(accepted.text()).isEqualTo(202);
         String location = accepted.header("Location");
-        return Awaiting.until(
+        return cluster.await(
                 location + " ends",
-                Duration.ofSeconds(20),
-                () -> RawHttp.get(NODES.admin(), location).json(),
+                () -> cluster.admin(0).get(location).json(),
                 task -> !task.path("state").asText().equals("running"));
     }
 
     @Test
-    void aSnapshotIsTakenListedAndLiesWhereItSays() throws Exception {
-        RawHttp.send(NODES.data(), "PUT", "/v1/kv/snapped/k", "v");
+    void aSnapshotIsTakenListedAndLiesWhereItSays() {
+        cluster.data(0).send("PUT", "/v1/kv/snapped/k", "v");
         JsonNode task = ended(post("snapshot", "{\"name\":\"before-lunch\"}"));
         assertThat(task.path("state").asText()).as(task.toString()).isEqualTo("done");
         assertThat(task.path("unit").asText()).isEqualTo("files");
         assertThat(task.path("progress").asDouble()).isEqualTo(1.0);
-        JsonNode list = RawHttp.get(NODES.admin(), "/v1/admin/snapshot").json();
+        JsonNode list = cluster.admin(0).get("/v1/admin/snapshot").json();
         JsonNode mine = list.path("snapshots").get(0);
         assertThat(mine.path("name").asText()).isEqualTo("before-lunch");
         assertThat(mine.path("complete").asBoolean()).isTrue();
         assertThat(mine.path("files").asInt()).isPositive();
-        assertThat(Files.exists(Path.of(mine.path("path").asText(), "SNAPSHOT")))
+        assertThat(cluster.nodes().disk(0).exists(mine.path("path").asText().substring(1) + "/SNAPSHOT"))
                 .isTrue();
         assertThat(list.path("restore").asText()).contains("gramme snapshot restore");
         JsonNode twice = ended(post("snapshot", "{\"name\":\"before-lunch\"}"));
@@ -61,14 +53,14 @@ class OperatorRouteIT {
     }
 
     @Test
-    void aCompactionComesToRestAndSaysWhatIsLeft() throws Exception {
+    void aCompactionComesToRestAndSaysWhatIsLeft() {
         for (int i = 0; i < 20; i++) {
-            RawHttp.once(
-                    NODES.data(),
-                    "PUT",
-                    "/v1/kv/compacted/k",
-                    java.util.Map.of("Gramme-Context", context()),
-                    new byte[200_000]);
+            cluster.data(0)
+                    .request(
+                            "PUT",
+                            "/v1/kv/compacted/k",
+                            java.util.Map.of("Gramme-Context", context()),
+                            new byte[200_000]);
         }
         JsonNode task = ended(post("compact", ""));
         assertThat(task.path("state").asText()).as(task.toString()).isEqualTo("done");
@@ -78,15 +70,15 @@ class OperatorRouteIT {
                 .isEqualTo("done");
     }
 
-    private static String context() throws IOException {
-        String context = RawHttp.get(NODES.data(), "/v1/kv/compacted/k").header("Gramme-Context");
+    private String context() {
+        String context = cluster.data(0).get("/v1/kv/compacted/k").header("Gramme-Context");
         return context == null
-                ? RawHttp.send(NODES.data(), "PUT", "/v1/kv/compacted/k", "v").header("Gramme-Context")
+                ? cluster.data(0).send("PUT", "/v1/kv/compacted/k", "v").header("Gramme-Context")
                 : context;
     }
 
     @Test
-    void theLogsLevelIsSetAndOnlyToOneThatThereIs() throws Exception {
+    void theLogsLevelIsSetAndOnlyToOneThatThereIs() {
         assertThat(ended(post("loglevel", "{\"level\":\"error\"}"))
                         .path("state")
                         .asText())
@@ -98,9 +90,8 @@ class OperatorRouteIT {
     }
 
     @Test
-    void theConfigurationSaysWhereEachSettingComesFrom() throws IOException {
-        JsonNode settings =
-                RawHttp.get(NODES.admin(), "/v1/admin/config").json().path("settings");
+    void theConfigurationSaysWhereEachSettingComesFrom() {
+        JsonNode settings = cluster.admin(0).get("/v1/admin/config").json().path("settings");
         assertThat(settings.size()).isGreaterThan(30);
         for (JsonNode setting : settings) {
             if (setting.path("key").asText().equals("node.name")) {
@@ -111,14 +102,13 @@ class OperatorRouteIT {
     }
 
     @Test
-    void tasksAreListedAndOneThatIsOverCannotBeCancelled() throws Exception {
+    void tasksAreListedAndOneThatIsOverCannotBeCancelled() {
         String id = ended(post("loglevel", "{\"level\":\"warn\"}")).path("id").asText();
-        JsonNode tasks = RawHttp.get(NODES.admin(), "/v1/admin/tasks").json().path("tasks");
+        JsonNode tasks = cluster.admin(0).get("/v1/admin/tasks").json().path("tasks");
         assertThat(tasks.findValuesAsText("id")).contains(id);
-        RawHttp.Answer cancel = RawHttp.send(NODES.admin(), "DELETE", "/v1/admin/tasks/" + id, "");
+        Response cancel = cluster.admin(0).send("DELETE", "/v1/admin/tasks/" + id, "");
         assertThat(cancel.status()).isEqualTo(409);
-        assertThat(RawHttp.get(NODES.admin(), "/v1/admin/tasks/none").problem()).isEqualTo("no-such-task");
-        assertThat(RawHttp.get(NODES.admin(), "/v1/admin/compact").header("Allow"))
-                .isEqualTo("POST");
+        assertThat(cluster.admin(0).get("/v1/admin/tasks/none").problem()).isEqualTo("no-such-task");
+        assertThat(cluster.admin(0).get("/v1/admin/compact").header("Allow")).isEqualTo("POST");
     }
 }

@@ -1,0 +1,58 @@
+package io.gramme.node.api.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.app.Awaiting;
+import io.gramme.node.app.LiveCluster;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** A node that has reached its connection limit. */
+class ConnectionLimitIT {
+    private static final int LIMIT = 16;
+
+    @Test
+    void rejectsConnectionsBeyondTheLimitUntilOthersClose() throws Exception {
+        try (LiveCluster cluster = LiveCluster.start(1, Map.of("limits.connections", Integer.toString(LIMIT)))) {
+            int port = cluster.dataPort(0);
+            List<RawHttp> open = new ArrayList<>();
+            try {
+                // The node may still count a connection that was closed during startup, and reject one of these.
+                Awaiting.until(
+                        "the node has accepted " + LIMIT + " connections",
+                        ClassCluster.WAIT,
+                        () -> connect(port, open),
+                        count -> count == LIMIT);
+                StatusTableTest.assertProblem(RawHttp.get(port, "/v1/ring"), 503, "overloaded", "none");
+                try (RawHttp silent = new RawHttp(port)) {
+                    assertThat(silent.isClosed())
+                            .as("an excess connection that sends nothing")
+                            .isTrue();
+                }
+            } finally {
+                for (RawHttp http : open) {
+                    http.close();
+                }
+            }
+            Awaiting.until(
+                    "the node accepts connections again",
+                    ClassCluster.WAIT,
+                    () -> RawHttp.get(port, "/v1/ring").status(),
+                    status -> status == 200);
+        }
+    }
+
+    /** Opens a connection and keeps it if the node accepts it. Returns the number of open connections. */
+    private static int connect(int port, List<RawHttp> open) throws IOException {
+        RawHttp http = new RawHttp(port);
+        if (http.request("GET", "/v1/ring", Map.of(), new byte[0]).status() == 200) {
+            open.add(http);
+        } else {
+            http.close();
+        }
+        return open.size();
+    }
+}

@@ -1,0 +1,62 @@
+package io.gramme.node.api.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class EventRouteTest {
+    private final SimHttp cluster = SimHttp.start(3);
+
+    @Test
+    void showsWhatHappenedOldestFirstAndResumes() {
+        JsonNode events = cluster.admin(0).get("/v1/admin/events").json().path("events");
+        assertThat(events.size()).isPositive();
+        long first = events.get(0).path("sequence").asLong();
+        assertThat(first).as("beyond every number of the process before").isGreaterThan(1_000_000_000_000L);
+        assertThat(events.findValuesAsText("text")).anyMatch(text -> text.contains("is in force"));
+        JsonNode later =
+                cluster.admin(0).get("/v1/admin/events?after=" + first).json().path("events");
+        assertThat(later.get(0).path("sequence").asLong()).isEqualTo(first + 1);
+        assertThat(cluster.admin(0).get("/v1/admin/events?after=x").problem()).isEqualTo("invalid-parameter");
+    }
+
+    @Test
+    void drainIsATaskAndReadinessSaysSo() {
+        SimHttp.Port admin = cluster.admin(2);
+        SimHttp.Port data = cluster.data(2);
+        Response accepted = admin.send("POST", "/v1/admin/drain", "");
+        assertThat(accepted.status()).isEqualTo(202);
+        assertThat(accepted.header("Location")).startsWith("/v1/admin/tasks/");
+        try {
+            assertThat(admin.get("/health/ready").status()).isEqualTo(503);
+            cluster.await(
+                    "clients are turned away", () -> data.get("/v1/kv/b/k").problem(), "draining"::equals);
+            awaitConditionOfTheThird(admin, "[\"draining\"]");
+            awaitConditionOfTheThird(cluster.admin(0), "[\"draining\"]");
+        } finally {
+            assertThat(admin.request("POST", "/v1/admin/undrain", Map.of(), new byte[0])
+                            .status())
+                    .isEqualTo(202);
+        }
+        assertThat(admin.get("/health/ready").status()).isEqualTo(200);
+        awaitConditionOfTheThird(cluster.admin(0), "[]");
+    }
+
+    /** Waits until a node reports the conditions of n3, which its peers learn by gossip. */
+    private void awaitConditionOfTheThird(SimHttp.Port admin, String wanted) {
+
+        cluster.await(
+                "conditions " + wanted,
+                () -> admin.get("/v1/admin/members").json().path("members"),
+                members -> {
+                    for (JsonNode member : members) {
+                        if (member.path("name").asText().equals("n3")) {
+                            return member.path("conditions").toString().equals(wanted);
+                        }
+                    }
+                    return false;
+                });
+    }
+}

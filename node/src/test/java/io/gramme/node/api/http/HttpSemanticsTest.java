@@ -1,0 +1,121 @@
+package io.gramme.node.api.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** The rules of RFC 9110 that the routes implement. {@link HttpSemanticsIT} covers those of the parser and connection. */
+class HttpSemanticsTest {
+    private static final String DOCUMENT = "application/vnd.gramme.siblings+json";
+
+    private final SimHttp cluster = SimHttp.start(3);
+
+    private Response send(String method, String target, String body, String... headerLines) {
+        Map<String, String> headers = new LinkedHashMap<>();
+        for (String line : headerLines) {
+            String[] parts = line.split(": ", 2);
+            headers.put(parts[0], parts[1]);
+        }
+        return cluster.data(0).request(method, target, headers, body.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private Response put(String path, String value, String... headerLines) {
+        return send("PUT", path, value, headerLines);
+    }
+
+    private static void assertRefused(Response answer, int status, String type, String names) {
+        assertThat(answer.status()).as(answer.text()).isEqualTo(status);
+        assertThat(answer.problem()).isEqualTo(type);
+        assertThat(answer.json().path("detail").asText()).contains(names);
+    }
+
+    @Test
+    void aDeleteWithAConditionThatIsNotFollowedDeletesNothing() {
+        String path = "/v1/kv/semantics/kept";
+        put(path, "v");
+        String target = path + "?force=true";
+        String since = "If-Unmodified-Since: Thu, 01 Jan 2026 00:00:00 GMT";
+        assertRefused(send("DELETE", target, "", since), 400, "unsupported-header", "If-Unmodified-Since");
+        assertRefused(send("DELETE", target, "", "X-HTTP-Method: GET"), 400, "unsupported-header", "X-HTTP-Method");
+        assertThat(cluster.data(0).get(path).text()).isEqualTo("v");
+    }
+
+    @Test
+    void headersThatChangeWhatAWriteMeansAreRefusedByName() {
+        String path = "/v1/kv/semantics/meaning";
+        String type = "unsupported-header";
+        assertRefused(put(path, "tail", "Content-Range: bytes 5-8/9"), 400, type, "Content-Range");
+        Response packed = put(path, "v", "Content-Encoding: gzip");
+        assertRefused(packed, 415, type, "Content-Encoding");
+        assertThat(packed.header("Accept-Encoding")).isEqualTo("identity");
+        assertRefused(put(path, "v", "X-HTTP-Method-Override: DELETE"), 400, type, "X-HTTP-Method-Override");
+        assertRefused(
+                put(path, "v", "If-Unmodified-Since: Thu, 01 Jan 2026 00:00:00 GMT"), 400, type, "If-Unmodified-Since");
+        assertRefused(put(path, "v", "Trailer: Gramme-Meta-Sum"), 400, type, "Trailer");
+
+        assertThat(cluster.data(0).get(path).status()).isEqualTo(404);
+        assertThat(put(path, "v", "Content-Encoding: identity", "X-HTTP-Method-Override: put")
+                        .status())
+                .isEqualTo(204);
+    }
+
+    @Test
+    void conditionsCompareAsTheGrammarHasIt() {
+        String path = "/v1/kv/semantics/conditions";
+        String tag = put(path, "v").header("ETag");
+        assertThat(put(path, "w", "If-Match: W/" + tag).status()).as("weak").isEqualTo(412);
+        assertThat(put(path, "w", "If-Match: \"*\"").status())
+                .as("a tag that is an asterisk")
+                .isEqualTo(412);
+        assertThat(put(path, "w", "If-Match: *, " + tag).status()).isEqualTo(400);
+        assertThat(put(path, "w", "If-None-Match: \"*\"").status()).isEqualTo(400);
+        Map<String, String> weak = Map.of("If-None-Match", "W/" + tag);
+        assertThat(cluster.data(0).request("GET", path, weak, new byte[0]).status())
+                .as("reads compare weakly")
+                .isEqualTo(304);
+        Map<String, String> both = Map.of("If-None-Match", tag, "If-Match", "\"other\"");
+        assertThat(cluster.data(0).request("GET", path, both, new byte[0]).status())
+                .as("If-Match comes first")
+                .isEqualTo(412);
+    }
+
+    @Test
+    void theDocumentAndTheValueHaveValidatorsOfTheirOwn() {
+        String path = "/v1/kv/semantics/representations";
+        put(path, "v");
+        Response document = cluster.data(0).request("GET", path, Map.of("Accept", DOCUMENT), new byte[0]);
+        Map<String, String> known = Map.of("If-None-Match", document.header("ETag"));
+        assertThat(cluster.data(0).request("GET", path, known, new byte[0]).text())
+                .isEqualTo("v");
+        Map<String, String> same = Map.of("Accept", DOCUMENT, "If-None-Match", document.header("ETag"));
+        Response unchanged = cluster.data(0).request("GET", path, same, new byte[0]);
+        assertThat(unchanged.status()).isEqualTo(304);
+        assertThat(unchanged.header("ETag")).isEqualTo(document.header("ETag"));
+        assertThat(unchanged.header("Vary")).contains("Accept");
+    }
+
+    @Test
+    void theRingIsValidatedAsAValueIs() {
+
+        String tag = send("GET", "/v1/ring", "").header("ETag");
+        assertThat(send("GET", "/v1/ring", "", "If-None-Match: \"x\", W/" + tag).status())
+                .isEqualTo(304);
+    }
+
+    @Test
+    void everyNodeReturnsTheLargestAcceptedMetadata() {
+        String path = "/v1/kv/semantics/bounds";
+        String[] most = new String[680];
+        Arrays.setAll(most, i -> "Gramme-Meta-" + (1000 + i) + ": " + "x".repeat(8));
+        assertThat(put(path, "v", most).status()).isEqualTo(204);
+        for (int node = 0; node < 3; node++) {
+            Response read = cluster.data(node).get(path);
+            assertThat(read.status()).isEqualTo(200);
+            assertThat(read.header("Gramme-Meta-1679")).isEqualTo("xxxxxxxx");
+        }
+    }
+}

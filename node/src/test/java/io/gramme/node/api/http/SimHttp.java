@@ -1,0 +1,195 @@
+package io.gramme.node.api.http;
+
+import io.gramme.node.api.http.data.DataApi;
+import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.api.http.stream.StreamClient;
+import io.gramme.node.api.http.stream.Streams;
+import io.gramme.node.app.Node;
+import io.gramme.node.app.SimNodes;
+import io.gramme.node.base.metrics.HttpMetrics;
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.SerialExecutor;
+import io.vertx.core.http.HttpServerRequest;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The production routes of both ports in front of a simulated cluster, on virtual time in the test's thread. Requests
+ * enter after the HTTP parser, so parsing, framing and connections are left to the integration tests. Each test
+ * creates its own cluster, which needs no closing. Nodes are indexed from 0.
+ */
+public final class SimHttp {
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+
+    /** Long enough for the nodes to reconnect and exchange gossip after a start. */
+    private static final Duration SETTLING = Duration.ofSeconds(3);
+
+    private final SimNodes nodes;
+    private final Map<Integer, Server> servers = new HashMap<>();
+
+    private record Server(SimNodes.HttpInputs inputs, HttpAssembly assembly, Port data, Port admin) {}
+
+    private SimHttp(int size, Map<String, String> settings) {
+        nodes = new SimNodes(size, settings);
+    }
+
+    /** Starts a cluster and runs it until all nodes are ready and connected. */
+    public static SimHttp start(int size) {
+        return start(size, Map.of());
+    }
+
+    /** @param settings configuration flags for every node */
+    public static SimHttp start(int size, Map<String, String> settings) {
+        SimHttp cluster = new SimHttp(size, settings);
+        cluster.startNodes(IntStream.range(0, size).toArray());
+        return cluster;
+    }
+
+    /** Starts only the first node, which therefore cannot form the cluster. */
+    static SimHttp startFirstOf(int size) {
+        SimHttp cluster = new SimHttp(size, Map.of());
+        cluster.launch(0);
+        cluster.run(SETTLING);
+        return cluster;
+    }
+
+    /** Starts stopped nodes and runs until they are ready and connected. */
+    void startNodes(int... indices) {
+        IntStream.of(indices).forEach(this::launch);
+        runUntil("the nodes are ready", () -> IntStream.of(indices).allMatch(nodes::isReady));
+        run(SETTLING);
+    }
+
+    private void launch(int node) {
+        SimNodes.HttpInputs inputs = nodes.start(node);
+        HttpAssembly assembly = new HttpAssembly(inputs.source(), inputs.services(), inputs.timers());
+        SerialExecutor loop = node(node).control();
+        Port data = new Port(
+                loop, new RequestPreprocessor(assembly, "data0", RequestPreprocessor.VALIDATE), assembly.data(0));
+        Port admin = new Port(
+                loop, new RequestPreprocessor(assembly, "admin", RequestPreprocessor.KEEP_NOTHING), assembly.admin());
+        servers.put(node, new Server(inputs, assembly, data, admin));
+    }
+
+    public SimNodes nodes() {
+        return nodes;
+    }
+
+    public Node node(int node) {
+        return nodes.node(node);
+    }
+
+    Clock clock(int node) {
+        return servers.get(node).inputs().services().clock();
+    }
+
+    public Port data(int node) {
+        return servers.get(node).data();
+    }
+
+    public Port admin(int node) {
+        return servers.get(node).admin();
+    }
+
+    /** Returns the path patterns of the admin port. */
+    List<String> adminPaths() {
+        return servers.get(0).assembly().adminPaths();
+    }
+
+    /** Opens a client stream, without the HTTP upgrade. */
+    SimStream stream(int node, @Nullable String authorization) {
+        Server server = servers.get(node);
+        SimNodes.HttpInputs inputs = server.inputs();
+        HttpAssembly.Shard shard = Objects.requireNonNull(inputs.source().shard(0));
+        DataApi api = server.assembly()
+                .dataApi(shard, HttpMetrics.NONE, inputs.services().randomness().fork("stream"));
+        SerialExecutor loop = node(node).control();
+        Streams streams = new Streams(new Streams.Ports(api, shard.views(), inputs.timers(), loop));
+        return new SimStream(
+                this, loop, port -> streams.open(new StreamClient(authorization, null, SimRequest.CLIENT), port));
+    }
+
+    public void run(Duration duration) {
+        nodes.run(duration);
+    }
+
+    /** Advances virtual time until the condition holds. */
+    public void runUntil(String description, BooleanSupplier condition) {
+        poll(description, Duration.ofMillis(1), condition::getAsBoolean, holds -> holds);
+    }
+
+    /** Repeats a request until its result is the expected one, and returns that result. */
+    public <T> T await(String description, Supplier<T> request, Predicate<T> expected) {
+        return poll(description, Duration.ofMillis(100), request, expected);
+    }
+
+    private <T> T poll(String description, Duration interval, Supplier<T> probe, Predicate<T> expected) {
+        T result = probe.get();
+        for (long left = LIMIT.dividedBy(interval); !expected.test(result); left--) {
+            if (left == 0) {
+                throw new AssertionError("timed out waiting until " + description + "; last result: " + result);
+            }
+            run(interval);
+            result = probe.get();
+        }
+        return result;
+    }
+
+    /** The data port or admin port of one node. */
+    public final class Port {
+        private final SerialExecutor loop;
+        private final RequestPreprocessor preprocessor;
+        private final Consumer<HttpServerRequest> routes;
+
+        private Port(SerialExecutor loop, RequestPreprocessor preprocessor, Consumer<HttpServerRequest> routes) {
+            this.loop = loop;
+            this.preprocessor = preprocessor;
+            this.routes = routes;
+        }
+
+        public Response get(String target) {
+            return send("GET", target, "");
+        }
+
+        public Response send(String method, String target, String body) {
+            return request(method, target, Map.of(), body.getBytes(StandardCharsets.UTF_8));
+        }
+
+        /** Sends a request and advances virtual time until its response is complete. */
+        public Response request(String method, String target, Map<String, String> headers, byte[] body) {
+            return await(begin(method, target, headers, body));
+        }
+
+        /** Sends a request without advancing virtual time. */
+        SimRequest begin(String method, String target, Map<String, String> headers, byte[] body) {
+            SimRequest request = new SimRequest(method, target, headers, body);
+            loop.execute(() -> request.deliverTo(http -> {
+                preprocessor.stamp(http);
+                Problem invalid = request.validate();
+                if (invalid != null) {
+                    HttpExchange.bare(http, invalid, preprocessor.requestId());
+                } else if (!preprocessor.answers(http)) {
+                    routes.accept(http);
+                }
+            }));
+            return request;
+        }
+
+        /** Advances virtual time until the response is complete. */
+        Response await(SimRequest request) {
+            runUntil("the response is complete", request::isDone);
+            return request.response();
+        }
+    }
+}

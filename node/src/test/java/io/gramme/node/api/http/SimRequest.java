@@ -1,0 +1,167 @@
+package io.gramme.node.api.http;
+
+import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.api.http.exchange.RequestHead;
+import io.netty.handler.codec.http.DefaultHttpRequest;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.MultiMap;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.HttpVersion;
+import io.vertx.core.net.SocketAddress;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.net.InetSocketAddress;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An HTTP request and its response in memory. It implements the methods of Vert.x's interfaces that the routes call;
+ * any other method fails the test.
+ */
+final class SimRequest {
+    static final String CLIENT = "127.0.0.1";
+
+    private static final int CHUNK_BYTES = 8192;
+
+    private final String method;
+    private final String target;
+    private final MultiMap requestHeaders = HttpHeaders.headers();
+    private final byte[] requestBody;
+    private final HttpServerResponse response = proxy(HttpServerResponse.class, this::onResponseCall);
+    private final MultiMap responseHeaders = HttpHeaders.headers();
+    private final Buffer responseBody = Buffer.buffer();
+    private Handler<Buffer> onChunk = chunk -> {};
+    private Handler<Void> onRequestEnd = end -> {};
+    private Handler<Void> onHeadersEnd = end -> {};
+    private int status = 200;
+    private boolean headWritten;
+    private boolean ended;
+
+    SimRequest(String method, String target, Map<String, String> headers, byte[] body) {
+        this.method = method;
+        this.target = target;
+        this.requestBody = body;
+        requestHeaders.add("Host", "localhost").addAll(headers);
+        if (body.length > 0 || method.equals("PUT") || method.equals("POST")) {
+            requestHeaders.set("Content-Length", Integer.toString(body.length));
+        }
+    }
+
+    /** Validates the head as {@link ProtocolGuard} does. Returns {@code null} if it is valid. */
+    @Nullable
+    Problem validate() {
+        DefaultHttpRequest head = new DefaultHttpRequest(
+                io.netty.handler.codec.http.HttpVersion.HTTP_1_1,
+                io.netty.handler.codec.http.HttpMethod.valueOf(method),
+                target);
+        requestHeaders.forEach((name, value) -> head.headers().add(name, value));
+        return RequestHead.judge(head);
+    }
+
+    /** Passes the head to the server, and then the body in chunks. */
+    void deliverTo(Consumer<HttpServerRequest> server) {
+        server.accept(proxy(HttpServerRequest.class, this::onRequestCall));
+        for (int at = 0; at < requestBody.length; at += CHUNK_BYTES) {
+            int end = Math.min(requestBody.length, at + CHUNK_BYTES);
+            onChunk.handle(Buffer.buffer(Arrays.copyOfRange(requestBody, at, end)));
+        }
+        onRequestEnd.handle(null);
+    }
+
+    boolean isDone() {
+        return ended;
+    }
+
+    /** Returns the response, with its trailers among the headers. */
+    Response response() {
+        Map<String, String> headers = new LinkedHashMap<>();
+        responseHeaders.forEach((name, value) -> headers.put(name.toLowerCase(Locale.ROOT), value));
+        return new Response(status, headers, responseBody.getBytes());
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+
+    @SuppressWarnings("unchecked")
+    private @Nullable Object onRequestCall(Object self, Method called, Object[] arguments) {
+        int mark = target.indexOf('?');
+        return switch (called.getName()) {
+            case "method" -> HttpMethod.valueOf(method);
+            case "version" -> HttpVersion.HTTP_1_1;
+            case "uri" -> target;
+            case "path" -> mark < 0 ? target : target.substring(0, mark);
+            case "query" -> mark < 0 ? null : target.substring(mark + 1);
+            case "headers" -> requestHeaders;
+            case "getHeader" -> requestHeaders.get((CharSequence) arguments[0]);
+            case "remoteAddress" -> SocketAddress.inetSocketAddress(new InetSocketAddress(CLIENT, 0));
+            case "sslSession" -> null;
+            case "connection" -> proxy(HttpConnection.class, (connection, close, none) -> Future.succeededFuture());
+            case "response" -> response;
+            case "exceptionHandler" -> self;
+            case "handler" -> {
+                onChunk = (Handler<Buffer>) arguments[0];
+                yield self;
+            }
+            case "endHandler" -> {
+                onRequestEnd = (Handler<Void>) arguments[0];
+                yield self;
+            }
+            default -> throw new AssertionError("not simulated: " + called);
+        };
+    }
+
+    private Object onResponseCall(Object self, Method called, Object[] arguments) {
+        return switch (called.getName()) {
+            case "headers" -> responseHeaders;
+            case "getStatusCode" -> status;
+            case "headWritten" -> headWritten;
+            case "ended" -> ended;
+            case "closed", "writeQueueFull" -> false;
+            case "exceptionHandler", "closeHandler", "setChunked" -> self;
+            case "write", "end" -> write(arguments == null ? Buffer.buffer() : (Buffer) arguments[0], called);
+            default -> {
+                set(called, arguments);
+                yield self;
+            }
+        };
+    }
+
+    @SuppressWarnings("unchecked")
+    private void set(Method called, Object[] arguments) {
+        if (headWritten && !called.getName().equals("putTrailer")) {
+            throw new AssertionError(called.getName() + " was called after the response head was sent");
+        }
+        switch (called.getName()) {
+            case "setStatusCode" -> status = (Integer) arguments[0];
+            case "putHeader", "putTrailer" ->
+                responseHeaders.set((CharSequence) arguments[0], (CharSequence) arguments[1]);
+            case "headersEndHandler" -> onHeadersEnd = (Handler<Void>) arguments[0];
+            default -> throw new AssertionError("not simulated: " + called);
+        }
+    }
+
+    private Future<Void> write(Buffer bytes, Method called) {
+        if (ended) {
+            throw new AssertionError("the response has already ended");
+        }
+        if (!headWritten) {
+            onHeadersEnd.handle(null);
+            headWritten = true;
+        }
+        responseBody.appendBuffer(bytes);
+        ended = called.getName().equals("end");
+        return Future.succeededFuture();
+    }
+}

@@ -1,0 +1,77 @@
+package io.gramme.node.api.http;
+
+import io.gramme.common.stream.Frame;
+import io.gramme.common.stream.FrameReader;
+import io.gramme.node.api.http.stream.StreamPort;
+import io.gramme.node.api.http.stream.StreamSession;
+import io.gramme.node.base.runtime.SerialExecutor;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Function;
+
+/** A client stream to a node of a {@link SimHttp} cluster. The client reads all output immediately. */
+final class SimStream {
+    private static final int ASK_ID = 77;
+
+    private final SimHttp cluster;
+    private final SerialExecutor loop;
+    private final FrameReader reader = new FrameReader(1 << 30);
+    private final Map<Integer, Frame.Response> responses = new HashMap<>();
+    private final StreamSession session;
+
+    SimStream(SimHttp cluster, SerialExecutor loop, Function<StreamPort, StreamSession> open) {
+        this.cluster = cluster;
+        this.loop = loop;
+        this.session = open.apply(new Connection());
+    }
+
+    void send(Frame frame) {
+        byte[] bytes = RawStream.encoded(frame);
+        loop.execute(() -> session.onBytes(bytes, bytes.length));
+    }
+
+    /** Advances virtual time until the response to a request has arrived. */
+    Frame.Response answer(int id) {
+        cluster.runUntil("response " + id + " arrives", () -> responses.containsKey(id));
+        return responses.remove(id);
+    }
+
+    /** Sends a request and returns its response. */
+    Frame.Response ask(String method, String target, String body) {
+        send(RawStream.request(ASK_ID, method, target, body));
+        return answer(ASK_ID);
+    }
+
+    private final class Connection implements StreamPort {
+        @Override
+        public void send(byte[] bytes, int length) {
+            reader.feed(Arrays.copyOf(bytes, length), length);
+            for (Frame frame = reader.next(); frame != null; frame = reader.next()) {
+                if (frame instanceof Frame.Response response) {
+                    responses.put(response.id(), response);
+                }
+            }
+        }
+
+        @Override
+        public long unsent() {
+            return 0;
+        }
+
+        @Override
+        public void reads(boolean on) {
+            // The tests send too little to need backpressure.
+        }
+
+        @Override
+        public void end() {
+            throw new AssertionError("the node ended the stream");
+        }
+
+        @Override
+        public void close() {
+            throw new AssertionError("the node closed the stream");
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.gramme.node.api.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.common.stream.Fields;
+import io.gramme.common.stream.Frame;
+import java.util.HashSet;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** The data routes over a client stream. */
+class StreamRouteTest {
+    private final SimHttp cluster = SimHttp.start(3);
+
+    @Test
+    void anAnswerIsWhatHttpSaysWithoutWhatAFrameSaysItself() {
+        cluster.data(0).send("PUT", "/v1/kv/streams/same", "v");
+        Response http = cluster.data(0).get("/v1/kv/streams/same");
+        SimStream stream = cluster.stream(0, null);
+        Frame.Response answer = stream.ask("GET", "/v1/kv/streams/same", "");
+        assertThat(answer.status()).isEqualTo(http.status());
+        assertThat(answer.body()).isEqualTo(http.body());
+        Set<String> names = new HashSet<>(http.headers().keySet());
+        names.removeAll(Set.of("date", "content-length", "cache-control"));
+        Set<String> told = new HashSet<>();
+        answer.fields().forEach((name, value) -> told.add(name.toLowerCase(java.util.Locale.ROOT)));
+        assertThat(told).isEqualTo(names);
+        for (String name : Set.of("gramme-context", "etag", "last-modified", "gramme-replies")) {
+            assertThat(answer.fields().get(name)).as(name).isEqualTo(http.header(name));
+        }
+    }
+
+    @Test
+    void answersComeAsTheyAreReady() {
+        SimStream stream = cluster.stream(0, null);
+        Frame.Response put = stream.ask("PUT", "/v1/kv/streams/watched", "1");
+        Fields waits = new Fields()
+                .add("if-none-match", String.valueOf(put.fields().get("etag")))
+                .add("prefer", "wait=30");
+        stream.send(new Frame.Request(1, "GET", "/v1/kv/streams/watched", waits, new byte[0]));
+        assertThat(stream.ask("PUT", "/v1/kv/streams/watched?returnbody=false", "2")
+                        .status())
+                .isEqualTo(204);
+        assertThat(stream.answer(1).status()).isEqualTo(300);
+    }
+
+    @Test
+    void aListComesInPagesOnly() {
+        SimStream stream = cluster.stream(0, null);
+        stream.ask("PUT", "/v1/kv/streamlist/a", "1");
+        assertThat(RawStream.text(stream.ask("GET", "/v1/kv/streamlist", ""))).contains("\"a\"");
+        Fields lines = new Fields().add("accept", "application/x-ndjson");
+        stream.send(new Frame.Request(5, "GET", "/v1/kv/streamlist", lines, new byte[0]));
+        assertThat(stream.answer(5).status()).isEqualTo(406);
+    }
+}

@@ -1,0 +1,68 @@
+package io.gramme.node.api.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.api.http.data.Watches;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class WatchRouteTest {
+    private final SimHttp cluster = SimHttp.start(3);
+
+    /** Starts a watch and checks that it is waiting. */
+    private SimRequest waiting(String key, String etag, int seconds) {
+        Map<String, String> headers = Map.of("If-None-Match", etag, "Prefer", "wait=" + seconds);
+        SimRequest watch = cluster.data(0).begin("GET", "/v1/kv/watched/" + key, headers, new byte[0]);
+        cluster.run(Duration.ofMillis(500));
+        assertThat(watch.isDone()).isFalse();
+        return watch;
+    }
+
+    @Test
+    void aChangeThroughAnotherNodeEndsTheWait() {
+        Response first = cluster.data(0).send("PUT", "/v1/kv/watched/k", "one");
+        SimRequest change = waiting("k", first.header("ETag"), 30);
+        Map<String, String> context = Map.of("Gramme-Context", first.header("Gramme-Context"));
+        cluster.data(1).request("PUT", "/v1/kv/watched/k", context, "two".getBytes());
+        Response seen = cluster.data(0).await(change);
+        assertThat(seen.status()).isEqualTo(200);
+        assertThat(seen.text()).isEqualTo("two");
+        assertThat(seen.header("Preference-Applied")).isEqualTo("wait=30");
+    }
+
+    @Test
+    void withoutAChangeTheWaitEndsIn304() {
+        Response first = cluster.data(0).send("PUT", "/v1/kv/watched/still", "one");
+        Response end = cluster.data(0).await(waiting("still", first.header("ETag"), 1));
+        assertThat(end.status()).isEqualTo(304);
+        assertThat(end.header("Preference-Applied")).isEqualTo("wait=1");
+    }
+
+    @Test
+    void aKeyThatIsNotThereYetCanBeWaitedForAndADeletionIsAChange() {
+        Response absent = cluster.data(0).get("/v1/kv/watched/later");
+        assertThat(absent.status()).isEqualTo(404);
+        SimRequest birth = waiting("later", absent.header("ETag"), 30);
+        Response put = cluster.data(0).send("PUT", "/v1/kv/watched/later", "born");
+        assertThat(cluster.data(0).await(birth).text()).isEqualTo("born");
+        SimRequest death = waiting("later", put.header("ETag"), 30);
+        cluster.data(0).send("DELETE", "/v1/kv/watched/later?force=true", "");
+        assertThat(cluster.data(0).await(death).status()).isEqualTo(404);
+    }
+
+    @Test
+    void withoutAnETagOrAWishNobodyWaits() {
+        cluster.data(0).send("PUT", "/v1/kv/watched/now", "v");
+        Map<String, String> prefer = Map.of("Prefer", "wait=30");
+        Response answer = cluster.data(0).request("GET", "/v1/kv/watched/now", prefer, new byte[0]);
+        assertThat(answer.status()).isEqualTo(200);
+        assertThat(answer.header("Preference-Applied")).isNull();
+        assertThat(Watches.seconds("respond-async, wait=7; foo")).isEqualTo(7);
+        assertThat(Watches.seconds("Wait=\"9\"")).isEqualTo(9);
+        assertThat(Watches.seconds("wait=999")).isEqualTo(Watches.LONGEST_SECONDS);
+        assertThat(Watches.seconds("wait=-1")).isZero();
+        assertThat(Watches.seconds("wait")).isZero();
+        assertThat(Watches.seconds(null)).isZero();
+    }
+}

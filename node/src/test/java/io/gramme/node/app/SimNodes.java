@@ -1,0 +1,150 @@
+package io.gramme.node.app;
+
+import com.codahale.metrics.MetricRegistry;
+import io.gramme.node.api.http.HttpAssembly;
+import io.gramme.node.api.http.admin.AdminServices;
+import io.gramme.node.api.http.admin.OperatorRoutes;
+import io.gramme.node.api.http.exchange.HttpSettings;
+import io.gramme.node.base.config.ConfigLoader;
+import io.gramme.node.base.config.ConfigResult;
+import io.gramme.node.base.config.ConfigSources;
+import io.gramme.node.base.config.GrammeConfig;
+import io.gramme.node.base.logging.Logging;
+import io.gramme.node.base.metrics.dropwizard.DropwizardMetrics;
+import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.base.runtime.sim.SimFiles;
+import io.gramme.node.replication.snapshot.Snapshots;
+import io.gramme.ring.FeatureLevel;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * Simulated nodes, named n1, n2 and so on, with the components that {@link NodeProcess} gives to its HTTP servers.
+ * Nodes are indexed from 0.
+ */
+public final class SimNodes {
+    private static final long DISK_BYTES = 1L << 40;
+
+    /** Above the watermark, but with room for deletes. */
+    private static final long FREE_BYTES_WHEN_FULL = 1L << 30;
+
+    private final SimCluster cluster = new SimCluster(1);
+    private final List<SimCluster.Spec> specs = new ArrayList<>();
+    private final Map<Integer, Started> started = new HashMap<>();
+
+    /** The inputs of one node's {@link HttpAssembly}. */
+    public record HttpInputs(HttpAssembly.Source source, HttpAssembly.StaticServices services, Timers timers) {}
+
+    private record Started(SimCluster.Process process, HttpInputs http) {}
+
+    /** Configures the nodes without starting them. */
+    public SimNodes(int size, Map<String, String> settings) {
+        List<Integer> ports =
+                IntStream.range(0, size).mapToObj(i -> 7072 + 100 * i).toList();
+        for (int i = 0; i < size; i++) {
+            SimCluster.Spec spec = new SimCluster.Spec("n" + (i + 1), ports.get(i), ports);
+            spec.speaks = FeatureLevel.SPOKEN;
+            spec.with("storage.segment", "1MiB");
+            settings.forEach(spec::with);
+            specs.add(spec);
+        }
+    }
+
+    /** Starts a node on its disk. It is not ready yet when this method returns. */
+    public HttpInputs start(int node) {
+        SimCluster.Spec spec = specs.get(node);
+        DropwizardMetrics metrics = new DropwizardMetrics(new MetricRegistry(), Version.TEXT, Version.COMMIT);
+        spec.metrics = NodeMetrics.of(metrics);
+        try {
+            SimCluster.Process process = cluster.start(spec);
+            started.put(node, new Started(process, httpInputs(process, metrics)));
+        } catch (IOException fault) {
+            throw new UncheckedIOException(fault);
+        }
+        return started.get(node).http();
+    }
+
+    private static HttpInputs httpInputs(SimCluster.Process process, DropwizardMetrics metrics) {
+        ConfigResult.Loaded loaded = (ConfigResult.Loaded)
+                ConfigLoader.load(new ConfigSources(Optional.empty(), Map.of(), process.spec.flags, Main::text));
+        GrammeConfig config = loaded.config();
+        Node node = process.node;
+        NodePorts ports = process.ports;
+        Snapshots snapshots = new Snapshots(
+                new Snapshots.Ports(
+                        node::engine,
+                        node.tasks(),
+                        node.membership(),
+                        node.control(),
+                        ports.background(),
+                        ports.clock()),
+                Path.of("/"),
+                SnapshotCells.ALL);
+        NodeHttpSource source = new NodeHttpSource(
+                node, snapshots, new OperatorRoutes.Settings(loaded.shown(), Logging::level, Logging::newest));
+        GrammeConfig.Replication replication = config.replication();
+        HttpAssembly.StaticServices services = new HttpAssembly.StaticServices(
+                config.node().name(),
+                new HttpSettings(
+                        config.cluster().name(),
+                        (int) config.timeouts().request().toMillis(),
+                        (int) config.limits().maxValueBytes(),
+                        Version.TEXT,
+                        config.listen().allowedOrigins()),
+                new AdminServices.Quorum(replication.n(), replication.r(), replication.w()),
+                config.limits().connections(),
+                metrics::http,
+                metrics::prometheusText,
+                ports.clock(),
+                ports.randomness().fork("http"));
+        return new HttpInputs(source, services, ports.control().timers());
+    }
+
+    public Node node(int node) {
+        return started.get(node).process().node;
+    }
+
+    /** Whether a node would pass its readiness check. */
+    public boolean isReady(int node) {
+        return Readiness.waitingFor(node(node)).isEmpty();
+    }
+
+    /** Stops a node cleanly and keeps its disk. */
+    public void stop(int node) {
+        started.get(node).process().stop();
+    }
+
+    /** Returns a node's data directory, which its routes report as {@code /}. */
+    public SimFiles disk(int node) {
+        return specs.get(node).files;
+    }
+
+    /** Fills a node's disk beyond the watermark. */
+    public void fillDisk(int node) {
+        disk(node).capacity(DISK_BYTES);
+        disk(node).takenByOthers(DISK_BYTES - FREE_BYTES_WHEN_FULL);
+    }
+
+    /** Makes every fsync on a node's disk take this long. */
+    public void slowDownFsyncs(int node, Duration duration) {
+        disk(node).slowDown(new EpochSimTest.SlowFsyncs(cluster.loop, duration));
+    }
+
+    /** Advances virtual time, and fails if a node has reported a fatal fault. */
+    public void run(Duration duration) {
+        cluster.run(duration);
+        for (Started node : started.values()) {
+            if (!node.process().fatal.isEmpty()) {
+                throw new AssertionError(node.process().spec.name + " failed: " + node.process().fatal);
+            }
+        }
+    }
+}
