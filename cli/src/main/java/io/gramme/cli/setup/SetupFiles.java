@@ -2,13 +2,13 @@ package io.gramme.cli.setup;
 
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.gramme.cli.certificates.Keys;
-import io.gramme.cli.certificates.Pem;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.PrivateFiles;
 import io.gramme.cli.local.ManagedNodeDirectory;
 import io.gramme.cli.local.ThisMachine;
 import io.gramme.cli.output.Json;
+import io.gramme.common.pem.Pem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

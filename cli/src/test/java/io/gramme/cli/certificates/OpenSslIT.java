@@ -2,6 +2,7 @@ package io.gramme.cli.certificates;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.common.pem.Pem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,11 +1,11 @@
 package io.gramme.node.base.config;
 
+import io.gramme.common.pem.Pem;
+import io.gramme.common.pem.PemFault;
 import io.gramme.common.text.FileErrors;
 import io.gramme.node.base.config.ConfigSources.TextFiles;
 import io.gramme.node.base.config.GrammeConfig.Tls;
 import io.gramme.node.base.tls.Credentials;
-import io.gramme.node.base.tls.Pem;
-import io.gramme.node.base.tls.PemFault;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;

@@ -1,5 +1,6 @@
 package io.gramme.node.base.tls;
 
+import io.gramme.common.pem.PemFault;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;

@@ -350,7 +350,7 @@ class HttpTlsIT {
         HttpTls tls = new HttpTls(TlsMode.ON);
         Issued server = CA.server("127.0.0.1");
         TestAuthority clients = new TestAuthority("clients");
-        tls.show(files(server, io.gramme.node.base.tls.Pem.certificates(clients.certificate())));
+        tls.show(files(server, io.gramme.common.pem.Pem.certificates(clients.certificate())));
         listen(tls);
         HttpResponse<byte[]> refused = ask(CA.trusting(null), "", new byte[0]);
         assertThat(refused.statusCode()).isEqualTo(401);

@@ -1,7 +1,6 @@
-package io.gramme.client.tls;
+package io.gramme.common.pem;
 
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.util.Arrays;
 import java.util.HexFormat;
 
@@ -27,15 +26,15 @@ final class LegacyKeys {
     }
 
     /** Converts a SEC 1 key, which must name its curve, as OpenSSL's keys do. */
-    static byte[] ofCurve(byte[] key) throws IOException {
+    static byte[] ofCurve(byte[] key) throws PemFault {
         int at = header(key, 0);
         while (at < key.length && (key[at] & 0xff) != PARAMETERS) {
             at = header(key, at) + length(key, at);
         }
         if (at >= key.length) {
-            throw new IOException("the private key does not name its curve");
+            throw new PemFault("contains a private key that is malformed or does not name its curve");
         }
-        int from = header(key, at);
+        int from = Math.min(header(key, at), key.length);
         byte[] curve = Arrays.copyOfRange(key, from, from + length(key, at));
         return wrapped(element(SEQUENCE, EC_KEY, curve), key);
     }

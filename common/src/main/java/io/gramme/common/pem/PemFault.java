@@ -1,4 +1,4 @@
-package io.gramme.node.base.tls;
+package io.gramme.common.pem;
 
 /** An unusable PEM file. The message gives the problem and the remedy, and is meant to follow the file's name. */
 public final class PemFault extends Exception {
