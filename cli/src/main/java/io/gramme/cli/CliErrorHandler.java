@@ -3,8 +3,8 @@ package io.gramme.cli;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
-import io.gramme.cli.command.SpellingSuggestions;
 import io.gramme.cli.command.UnexpectedErrors;
+import io.gramme.common.text.Suggestions;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +78,7 @@ final class CliErrorHandler implements CommandLine.IParameterExceptionHandler, C
             List<String> names = command.getCommandSpec().optionsMap().keySet().stream()
                     .filter(option -> option.startsWith("--"))
                     .toList();
-            meant.addAll(SpellingSuggestions.by(typed, names));
+            meant.addAll(Suggestions.closest(typed, names));
         }
         err.println(meant.isEmpty() ? "next: " + name + " --help" : "did you mean: " + String.join(", ", meant));
         if (meant.isEmpty() && !command.getCommandSpec().positionalParameters().isEmpty()) {
@@ -113,7 +113,7 @@ final class CliErrorHandler implements CommandLine.IParameterExceptionHandler, C
                 .map(Map.Entry::getKey)
                 .toList();
         err.println("gramme: unknown command '" + before + " " + word + "'");
-        List<String> meant = SpellingSuggestions.by(word, names);
+        List<String> meant = Suggestions.closest(word, names);
         err.println(
                 meant.isEmpty()
                         ? "next: " + before + " --help"

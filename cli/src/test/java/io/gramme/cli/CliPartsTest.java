@@ -8,7 +8,6 @@ import io.gramme.cli.bench.BenchMeter;
 import io.gramme.cli.bench.BenchSchedule;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
-import io.gramme.cli.command.SpellingSuggestions;
 import io.gramme.cli.data.CompletedPrefix;
 import io.gramme.cli.data.LineInput;
 import io.gramme.cli.data.UnionMerge;
@@ -17,6 +16,7 @@ import io.gramme.cli.diagnostics.Finding;
 import io.gramme.cli.diagnostics.MachineChecks;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.ProgressBar;
+import io.gramme.common.text.Suggestions;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -160,34 +160,10 @@ class CliPartsTest {
     }
 
     @Test
-    void aWordIsAsFarFromANameAsLettersAreWrong() {
-        assertThat(SpellingSuggestions.distance("jion", "join")).isEqualTo(1);
-        assertThat(SpellingSuggestions.distance("", "get")).isEqualTo(3);
-        assertThat(SpellingSuggestions.distance("get", "get")).isZero();
-        for (String one : single("local")) {
-            assertThat(SpellingSuggestions.distance(one, "local")).as(one).isLessThanOrEqualTo(1);
-            for (String other : single(one)) {
-                assertThat(SpellingSuggestions.distance(other, "local"))
-                        .as(other)
-                        .isLessThanOrEqualTo(3);
-            }
-        }
-        assertThat(SpellingSuggestions.by("lcoal", Commands.NAMES)).startsWith("local");
-        assertThat(SpellingSuggestions.by("snap", Commands.NAMES)).containsExactly("snapshot");
-        assertThat(SpellingSuggestions.by("xyzzy", Commands.NAMES)).isEmpty();
-    }
-
-    private static List<String> single(String word) {
-        List<String> all = new ArrayList<>();
-        for (int i = 0; i < word.length(); i++) {
-            all.add(word.substring(0, i) + word.substring(i + 1));
-            all.add(word.substring(0, i) + 'x' + word.substring(i));
-            all.add(word.substring(0, i) + 'x' + word.substring(i + 1));
-            if (i > 0) {
-                all.add(word.substring(0, i - 1) + word.charAt(i) + word.charAt(i - 1) + word.substring(i + 1));
-            }
-        }
-        return all;
+    void suggestsCommandsForATypoOrAPrefix() {
+        assertThat(Suggestions.closest("lcoal", Commands.NAMES)).startsWith("local");
+        assertThat(Suggestions.closest("snap", Commands.NAMES)).containsExactly("snapshot");
+        assertThat(Suggestions.closest("xyzzy", Commands.NAMES)).isEmpty();
     }
 
     static Shell.TreeCompleter completer(Supplier<TargetCluster> target) {

@@ -3,8 +3,8 @@ package io.gramme.cli.data;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.api.KeyName;
-import io.gramme.cli.command.SpellingSuggestions;
 import io.gramme.client.transport.StoredJson;
+import io.gramme.common.text.Suggestions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -96,7 +96,7 @@ record ImportLine(String path, List<ImportValue> values) {
             String typed = field.toLowerCase(Locale.ROOT).replaceAll("[-_ ]", "");
             List<String> near = typed.endsWith("type") || typed.equals("mime")
                     ? List.of("contenttype")
-                    : SpellingSuggestions.by(typed, lower.keySet());
+                    : Suggestions.closest(typed, lower.keySet());
             if (!near.isEmpty() && !ImportValue.OTHER_NAMES.contains(typed)) {
                 throw new IllegalArgumentException(
                         field + " is not a known field; did you mean: " + lower.get(near.get(0)));

@@ -1,10 +1,14 @@
 package io.gramme.common.text;
 
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 
-/** Suggests the closest known word, by single-character edits and swaps of adjacent characters. */
+/** Suggests corrections for a mistyped word, by single-character edits and swaps of adjacent characters. */
 public final class Suggestions {
+    private static final int MOST = 3;
+
     private Suggestions() {}
 
     /** Returns {@code did you mean x?}, or an empty string if no word is close. Ties go to the first word. */
@@ -19,6 +23,21 @@ public final class Suggestions {
             }
         }
         return best.isEmpty() ? "" : "did you mean " + best + "?";
+    }
+
+    /**
+     * Returns up to three lower-case names that are close to the word or begin with it, closest first. The CLI uses this
+     * in place of picocli's measure, which compares letter pairs and works poorly for names of three or four letters.
+     */
+    public static List<String> closest(String word, Collection<String> names) {
+        String typed = word.toLowerCase(Locale.ROOT);
+        int near = Math.max(1, typed.length() / 3);
+        return names.stream()
+                .filter(name -> distance(typed, name) <= near || (typed.length() > 2 && name.startsWith(typed)))
+                .sorted(Comparator.<String>comparingInt(name -> distance(typed, name))
+                        .thenComparing(Comparator.naturalOrder()))
+                .limit(MOST)
+                .toList();
     }
 
     /** The optimal string alignment distance. Takes time proportional to the product of the lengths. */

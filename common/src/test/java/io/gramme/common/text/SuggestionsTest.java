@@ -2,11 +2,40 @@ package io.gramme.common.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The word that was meant. */
 class SuggestionsTest {
+    @Test
+    void countsEachEditOnce() {
+        assertThat(Suggestions.distance("jion", "join")).isEqualTo(1);
+        assertThat(Suggestions.distance("", "get")).isEqualTo(3);
+        assertThat(Suggestions.distance("get", "get")).isZero();
+        for (String one : single("local")) {
+            assertThat(Suggestions.distance(one, "local")).as(one).isLessThanOrEqualTo(1);
+            for (String other : single(one)) {
+                assertThat(Suggestions.distance(other, "local"))
+                        .as(other)
+                        .isLessThanOrEqualTo(3);
+            }
+        }
+    }
+
+    /** Returns the words that differ from this one by one edit. */
+    private static List<String> single(String word) {
+        List<String> all = new ArrayList<>();
+        for (int i = 0; i < word.length(); i++) {
+            all.add(word.substring(0, i) + word.substring(i + 1));
+            all.add(word.substring(0, i) + 'x' + word.substring(i));
+            all.add(word.substring(0, i) + 'x' + word.substring(i + 1));
+            if (i > 0) {
+                all.add(word.substring(0, i - 1) + word.charAt(i) + word.charAt(i - 1) + word.substring(i + 1));
+            }
+        }
+        return all;
+    }
+
     @Test
     void suggestsTheNearestWord() {
         assertThat(Suggestions.didYouMean("gruop", List.of("interval", "group")))
