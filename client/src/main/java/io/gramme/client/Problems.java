@@ -133,6 +133,10 @@ final class Problems {
         Failure told = Failure.local("no-answer", detail, sent ? Outcome.UNKNOWN : Outcome.NONE, true)
                 .withNode(node);
         boolean timeout = cause instanceof WireException wire && wire.timeout();
-        return timeout ? new QuorumTimeoutException(told) : new TransportException(told);
+        GrammeException exception = timeout ? new QuorumTimeoutException(told) : new TransportException(told);
+        if (cause instanceof WireException) {
+            exception.initCause(cause.getCause());
+        }
+        return exception;
     }
 }

@@ -35,7 +35,13 @@ class ArchitectureTest {
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
-                        "io.gramme.common.bytes", "java.lang..", "java.nio", "java.nio.charset", "java.util", "java.util.function", "org.jspecify..")
+                        "io.gramme.common.bytes",
+                        "java.lang..",
+                        "java.nio",
+                        "java.nio.charset",
+                        "java.util",
+                        "java.util.function",
+                        "org.jspecify..")
                 .because("the ring and gossip use them, and must remain deterministic")
                 .check(COMMON);
     }

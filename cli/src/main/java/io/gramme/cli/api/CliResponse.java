@@ -19,10 +19,8 @@ import org.jspecify.annotations.Nullable;
 public record CliResponse(URI from, int status, Map<String, String> headers, byte[] body) {
     private static final int UNAUTHORIZED = 401;
     private static final int FORBIDDEN = 403;
-    /** The setting that a node names in its error if it requires a client certificate and received none. */
-    private static final String CERTIFICATES = "tls.clientCa";
-    /** Identifies a quorum timeout of a ring change. Errors of reads and writes never contain this word. */
-    private static final String VOTERS_MARKER = "deciders";
+    private static final String CERTIFICATE_REQUIRED = "client-certificate-required";
+    private static final String NO_VOTER_MAJORITY = "no-voter-majority";
 
     @Nullable
     public String header(String name) {
@@ -71,11 +69,13 @@ public record CliResponse(URI from, int status, Map<String, String> headers, byt
     /** Converts the problem document into a command failure. */
     public CommandFailure failure() {
         String type = "";
+        String code = "";
         StringBuilder message = new StringBuilder();
         try {
             JsonNode problem = Json.read(body);
             String address = problem.path("type").asText();
             type = address.substring(address.lastIndexOf('/') + 1);
+            code = problem.path("code").asText();
             message.append(problem.path("detail").asText(problem.path("title").asText()));
             if (message.isEmpty()) {
                 message.append(usual(status));
@@ -94,10 +94,19 @@ public record CliResponse(URI from, int status, Map<String, String> headers, byt
             message.append(usual(status));
         }
         String name = type.isEmpty() ? "" : type + ": ";
+        String kind = status == UNAUTHORIZED ? "unauthorized" : type;
         return new CommandFailure(
                 ExitCodes.ofStatus(status),
                 name + message + " (" + status + ")",
-                next(status == UNAUTHORIZED ? "unauthorized" : type, message.toString()));
+                next(kind, code.isEmpty() ? codeOfLegacyNode(kind, message.toString()) : code));
+    }
+
+    /** Derives the code from the message, because nodes of release 0.3.0 and older send none. */
+    private static String codeOfLegacyNode(String type, String message) {
+        if (type.equals("unauthorized") && message.contains("tls.clientCa")) {
+            return CERTIFICATE_REQUIRED;
+        }
+        return type.equals("quorum-timeout") && message.contains("deciders") ? NO_VOTER_MAJORITY : "";
     }
 
     /** The default message for an error response that has no detail. */
@@ -110,10 +119,10 @@ public record CliResponse(URI from, int status, Map<String, String> headers, byt
         };
     }
 
-    private static @Nullable String next(String type, String message) {
-        if (message.contains(CERTIFICATES)) {
+    private static @Nullable String next(String type, String code) {
+        if (code.equals(CERTIFICATE_REQUIRED)) {
             return TlsFailures.CERTIFICATE;
-        } else if (type.equals("quorum-timeout") && message.contains(VOTERS_MARKER)) {
+        } else if (code.equals(NO_VOTER_MAJORITY)) {
             return "gramme cluster status, then start the nodes that are down;"
                     + " if they are permanently lost: gramme cluster recover --help";
         }

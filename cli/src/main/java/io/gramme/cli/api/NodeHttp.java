@@ -270,8 +270,8 @@ public final class NodeHttp {
             return new CliResponse(base, answer.status(), found, answer.body());
         } catch (CompletionException failed) {
             if (failed.getCause() instanceof GrammeException known) {
-                TlsFault fault = TlsFault.told(String.valueOf(known.getMessage()));
-                if (fault != null) {
+                TlsFault fault = TlsFault.of(known).orElse(TlsFault.OTHER);
+                if (fault != TlsFault.OTHER) {
                     throw TlsFailures.failure(base, fault, "");
                 }
                 throw known.outcome() == io.gramme.client.Outcome.NONE

@@ -9,6 +9,7 @@ import io.gramme.cli.TlsNode;
 import io.gramme.cli.certificates.CertificateAuthority;
 import io.gramme.cli.certificates.IssuedCertificate;
 import io.gramme.cli.certificates.Kind;
+import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.client.Bucket;
 import io.gramme.client.Codec;
@@ -21,6 +22,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,6 +97,13 @@ class TlsIT {
             assertThat(unknown.err())
                     .contains("an untrusted certificate authority")
                     .contains("--ca FILE");
+            // A PATCH goes through the SDK, whose exception carries the TLS failure as its cause.
+            NodeHttp.CliRequest patch = NodeHttp.CliRequest.json("PATCH", "/v1/buckets/b", "{}");
+            assertThatThrownBy(() -> new NodeHttp(PATIENCE).send(URI.create(server.url()), patch))
+                    .isInstanceOfSatisfying(
+                            CommandFailure.class,
+                            failure -> assertThat(failure.next()).contains("--ca FILE"))
+                    .hasMessageContaining("an untrusted certificate authority");
             Ran name = run("get", "b/k", "-e", "https://localhost:" + server.port(), "--ca", ca.toString());
             assertThat(name.err()).contains("does not match this host name");
         }

@@ -56,7 +56,7 @@ public enum TlsFault {
         return this == CERTIFICATE_WANTED || this == CERTIFICATE_REFUSED || this == CERTIFICATE_ENDED;
     }
 
-    /** Returns the fault whose description the message contains, or {@code null}. */
+    /** Returns the fault whose description the message contains, or {@code null}. Prefer {@link #of}. */
     public static @Nullable TlsFault told(String message) {
         for (TlsFault fault : values()) {
             if (fault != OTHER && message.contains(fault.words)) {

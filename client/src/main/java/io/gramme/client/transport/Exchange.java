@@ -117,6 +117,8 @@ final class Exchange extends CompletableFuture<RawAnswer> implements Runnable {
         String words = fault.filter(known -> known != TlsFault.OTHER)
                 .map(TlsFault::words)
                 .orElse(String.valueOf(cause.getMessage()));
-        completeExceptionally(new WireException(node + ": " + words, wasSent, false));
+        WireException failure = new WireException(node + ": " + words, wasSent, false);
+        // The cause lets callers classify the failure with TlsFault.of.
+        completeExceptionally(fault.isPresent() ? failure.initCause(cause) : failure);
     }
 }

@@ -15,9 +15,7 @@ class SuggestionsTest {
         for (String one : single("local")) {
             assertThat(Suggestions.distance(one, "local")).as(one).isLessThanOrEqualTo(1);
             for (String other : single(one)) {
-                assertThat(Suggestions.distance(other, "local"))
-                        .as(other)
-                        .isLessThanOrEqualTo(3);
+                assertThat(Suggestions.distance(other, "local")).as(other).isLessThanOrEqualTo(3);
             }
         }
     }

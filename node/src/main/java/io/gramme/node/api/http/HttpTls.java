@@ -28,8 +28,10 @@ import org.slf4j.LoggerFactory;
 public final class HttpTls {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.http");
 
+    /** CLIs of release 0.3.0 and older recognise this problem by "tls.clientCa" in the detail. */
     private static final Problem NO_CERTIFICATE = Problem.of(
-            401, "unauthorized", "this cluster requires a client certificate issued by a CA in tls.clientCa");
+                    401, "unauthorized", "this cluster requires a client certificate issued by a CA in tls.clientCa")
+            .withCode("client-certificate-required");
 
     private final TlsMode mode;
     private final AtomicBoolean toldOfNone = new AtomicBoolean();

@@ -1384,6 +1384,7 @@ components:
       required: [type, title, status, detail, instance, op, outcome, retryable, requestId]
       properties:
         type: {type: string, format: uri}
+        code: {type: string, description: "Distinguishes causes of one type that need different remedies: `no-voter-majority` for `quorum-timeout`, and `client-certificate-required` for `unauthorized`. Absent otherwise. Later releases may add codes."}
         title: {type: string}
         status: {type: integer}
         detail: {type: string}

@@ -98,7 +98,8 @@ class TlsNodeIT {
     void aClientWithoutOneIsToldSo() throws Exception {
         HttpResponse<String> refused = ask(null, cluster.dataPort(0), "/v1/kv/probe/k0");
         assertThat(refused.statusCode()).isEqualTo(401);
-        assertThat(refused.body()).contains("unauthorized").contains("certificate");
+        assertThat(refused.body()).contains("unauthorized").contains("\"code\":\"client-certificate-required\"");
+        assertThat(refused.body()).as("the word that released CLIs search for").contains("tls.clientCa");
         assertThat(ask(null, cluster.adminPort(0), "/v1/admin/cluster").statusCode())
                 .isEqualTo(401);
         assertThat(ask(null, cluster.adminPort(0), "/metrics").statusCode()).isEqualTo(401);

@@ -167,12 +167,11 @@ public final class PlanRoutes implements AdminRoutes {
         } else if (answer instanceof PlanResult.Lost lost) {
             return Problem.of(409, "conflict", lost.text());
         } else if (answer instanceof PlanResult.Unknown unknown) {
-            return Problem.of(
-                    504,
-                    "quorum-timeout",
-                    unknown.mayTakeEffect()
-                            ? "no majority of the voters (deciders) responded in time; the change may still take effect"
-                            : "no majority of the voters (deciders) responded; nothing was changed");
+            // CLIs of release 0.3.0 and older recognise this problem by "deciders" in the detail.
+            String detail = unknown.mayTakeEffect()
+                    ? "no majority of the voters (deciders) responded in time; the change may still take effect"
+                    : "no majority of the voters (deciders) responded; nothing was changed";
+            return Problem.of(504, "quorum-timeout", detail).withCode("no-voter-majority");
         }
         PlanResult.Refused refused = (PlanResult.Refused) answer;
         int status = refused.reason().equals("unknown-node") ? 404 : 409;

@@ -12,16 +12,21 @@ import org.jspecify.annotations.Nullable;
  *
  * @param status the HTTP status
  * @param type the suffix of the problem's URI; each type has a page in the documentation
+ * @param code distinguishes causes of one type that need different remedies, or {@code null}
  * @param detail a human-readable sentence
  * @param failure the coordinator's failure, or {@code null} if the request never reached the coordinator
  */
 public record Problem(
-        int status, String type, String detail, @Nullable RequestFailure failure) {
+        int status,
+        String type,
+        @Nullable String code,
+        String detail,
+        @Nullable RequestFailure failure) {
     /** The prefix of every problem type's URI. */
     public static final String TYPE_BASE = "https://gramme.io/problems/";
 
     public static Problem of(int status, String type, String detail) {
-        return new Problem(status, type, detail, null);
+        return new Problem(status, type, null, detail, null);
     }
 
     /** Returns the error for requests that arrive before the node has a ring. */
@@ -36,13 +41,22 @@ public record Problem(
     /** Converts a coordinator's failure. */
     public static Problem of(RequestFailure failure) {
         String type = failure.reason().text();
-        return new Problem(status(failure.reason()), type, failure.detail(), failure);
+        return new Problem(status(failure.reason()), type, null, failure.detail(), failure);
+    }
+
+    /** Returns this problem with a code, which the page of its type must document. */
+    public Problem withCode(String cause) {
+        return new Problem(status, type, cause, detail, failure);
     }
 
     /** Returns this problem with the outcome {@code unknown}, for a change that may have taken effect. */
     public Problem unsure() {
         return new Problem(
-                status, type, detail, RequestFailure.of(RequestFailure.Reason.QUORUM_TIMEOUT, Outcome.UNKNOWN, detail));
+                status,
+                type,
+                code,
+                detail,
+                RequestFailure.of(RequestFailure.Reason.QUORUM_TIMEOUT, Outcome.UNKNOWN, detail));
     }
 
     private static int status(RequestFailure.Reason reason) {
@@ -73,6 +87,9 @@ public record Problem(
     public ObjectNode document(String operation, String instance, String requestId) {
         ObjectNode json = Json.object();
         json.put("type", TYPE_BASE + type);
+        if (code != null) {
+            json.put("code", code);
+        }
         json.put("title", title());
         json.put("status", status);
         json.put("detail", detail);
