@@ -2,6 +2,7 @@ package io.gramme.cli;
 
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.Console;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -23,7 +24,7 @@ final class ShellCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (CliContext.isTerminal()) {
+        if (Console.isTerminal()) {
             tool.console().note("Tab completes, help lists the commands, exit or Ctrl-D quits.");
         }
         new Shell(tool, this::inherited, tool::target).run();

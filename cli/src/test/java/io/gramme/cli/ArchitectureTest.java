@@ -1,23 +1,54 @@
 package io.gramme.cli;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What the tool may know: a node's outside, never its inside. */
 class ArchitectureTest {
-    private static final JavaClasses TOOL = new ClassFileImporter()
+    private static final JavaClasses CLI = new ClassFileImporter()
             .importUrl(Gramme.class.getProtectionDomain().getCodeSource().getLocation());
 
+    /** All packages, ending with the root. A package may use only those before it, so there are no cycles. */
+    private static final String[] ORDER = Stream.of(
+                    ".certificates",
+                    ".command",
+                    ".output",
+                    ".api",
+                    ".data",
+                    ".bench",
+                    ".local",
+                    ".setup",
+                    ".cluster",
+                    ".diagnostics",
+                    "")
+            .map(suffix -> "io.gramme.cli" + suffix)
+            .toArray(String[]::new);
+
     @Test
-    void knowsNoNodeAndNoVertx() {
+    void dependsOnNeitherTheNodeNorVertx() {
         noClasses()
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.gramme.node..", "io.gramme.gossip..", "io.vertx..", "io.netty..")
-                .because("the tool is a client, and has to start in a moment")
-                .check(TOOL);
+                .because("the CLI is a client and must start quickly")
+                .check(CLI);
+    }
+
+    @Test
+    void packagesUseOnlyThoseBeforeThem() {
+        classes().should().resideInAnyPackage(ORDER).check(CLI);
+        for (int i = 0; i < ORDER.length - 1; i++) {
+            noClasses()
+                    .that()
+                    .resideInAPackage(ORDER[i])
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAnyPackage(Stream.of(ORDER).skip(i + 1).toArray(String[]::new))
+                    .check(CLI);
+        }
     }
 }

@@ -129,7 +129,7 @@ public final class CliContext {
      * @param err the stream for all other output
      */
     public CliContext(PrintStream out, PrintStream err) {
-        this.console = new Console(out, err, this);
+        this.console = new Console(out, err, () -> new Console.Options(format, quiet, verbose, noColor));
     }
 
     public Console console() {
@@ -139,21 +139,6 @@ public final class CliContext {
     /** A new instance with the same streams and default options. */
     public CliContext again() {
         return new CliContext(console.out(), console.err());
-    }
-
-    /** Whether stdout is a terminal, as detected by the start script. */
-    public static boolean isTerminal() {
-        return Boolean.getBoolean("gramme.terminal");
-    }
-
-    public boolean isColoured() {
-        return mayColour() && isTerminal();
-    }
-
-    /** False if {@code --no-color} or {@code NO_COLOR} is set. */
-    public boolean mayColour() {
-        String refused = System.getenv("NO_COLOR");
-        return !noColor && (refused == null || refused.isEmpty());
     }
 
     /** The value of {@code --timeout}, or the given default. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
+import io.gramme.client.transport.StoredJson;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Map;
@@ -42,6 +43,15 @@ public record CliResponse(URI from, int status, Map<String, String> headers, byt
         } catch (IOException notJson) {
             throw new CommandFailure(
                     ExitCodes.ERROR, from + " returned status " + status + " with a body that is not JSON");
+        }
+    }
+
+    /** Parses a body that contains stored values, which {@link StoredJson} preserves exactly. */
+    public JsonNode storedJson() {
+        try {
+            return StoredJson.read(body);
+        } catch (IOException notJson) {
+            return json();
         }
     }
 

@@ -3,8 +3,6 @@ package io.gramme.cli.api;
 import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
-import io.gramme.cli.local.LocalCluster;
-import io.gramme.cli.local.LocalNode;
 import io.gramme.client.transport.NodeAddress;
 import io.gramme.common.text.FileErrors;
 import io.gramme.common.text.TextDecoding;
@@ -77,8 +75,8 @@ public record TargetCluster(List<URI> bases, @Nullable URI admin, Credentials cr
     }
 
     private static List<URI> local() {
-        return LocalCluster.open(CliDirectory.local())
-                .map(cluster -> cluster.nodes().stream().map(LocalNode::data).toList())
+        return LocalClusterFile.read(CliDirectory.local())
+                .map(LocalClusterFile::dataAddresses)
                 .orElseGet(() -> List.of(base(DEFAULT_ENDPOINT)));
     }
 

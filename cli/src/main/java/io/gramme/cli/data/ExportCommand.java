@@ -193,7 +193,9 @@ public final class ExportCommand implements Callable<Integer> {
         String path = "/v1/kv/" + KeyName.escaped(bucket) + "/" + KeyName.escaped(bytes(listed));
         CliResponse answer = tool.http()
                 .send(tool.bases(), new CliRequest("GET", path, Map.of("Accept", GetCommand.SIBLINGS), null));
-        return answer.status() == ExitCodes.HTTP_NOT_FOUND ? null : (ObjectNode) Json.stored(answer.orFail());
+        return answer.status() == ExitCodes.HTTP_NOT_FOUND
+                ? null
+                : (ObjectNode) answer.orFail().storedJson();
     }
 
     /** Extracts the key's bytes from an export line or a list entry. */

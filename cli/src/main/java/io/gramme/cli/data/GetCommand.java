@@ -70,7 +70,7 @@ public final class GetCommand implements Callable<Integer> {
             tool.console().raw(answer.body());
             return ExitCodes.OK;
         }
-        JsonNode document = Json.stored(answer);
+        JsonNode document = answer.storedJson();
         tool.console().document(document, () -> table(document));
         if (document.path("siblings").size() < 2) {
             return ExitCodes.OK;

@@ -7,7 +7,6 @@ import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.QueryStringBuilder;
-import io.gramme.cli.output.Json;
 import org.jspecify.annotations.Nullable;
 
 /** Fetches a bucket's keys page by page, in ring order. */
@@ -60,7 +59,7 @@ final class Listing {
         CliResponse answer = tool.http(java.time.Duration.ofSeconds(30))
                 .send(tool.bases(), ask)
                 .orFail();
-        ObjectNode document = (ObjectNode) Json.stored(answer);
+        ObjectNode document = (ObjectNode) answer.storedJson();
         String next = document.path("cursor").asText("");
         boolean full = !"partial".equals(answer.header("Gramme-Coverage"));
         return new Page(document, next.isEmpty() ? null : next, full);

@@ -94,7 +94,7 @@ public final class ResolveCommand implements Callable<Integer> {
                         new CliRequest("GET", "/v1/kv/" + name.path(), Map.of("Accept", GetCommand.SIBLINGS), null))
                 .orFail();
         List<JsonNode> siblings = StreamSupport.stream(
-                        Json.stored(answer).path("siblings").spliterator(), false)
+                        answer.storedJson().path("siblings").spliterator(), false)
                 .toList();
         if (siblings.size() < 2) {
             tool.console().done(name + " has only one value; nothing to resolve");
@@ -102,7 +102,7 @@ public final class ResolveCommand implements Callable<Integer> {
         }
         Chosen chosen = chosen(name, siblings);
         if (chosen == null) {
-            JsonNode document = Json.stored(answer);
+            JsonNode document = answer.storedJson();
             tool.console().document(document, () -> GetCommand.table(document));
             throw new CommandFailure(
                     ExitCodes.CONFLICT,

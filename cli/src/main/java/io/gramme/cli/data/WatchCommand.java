@@ -102,7 +102,7 @@ public final class WatchCommand implements Callable<Integer> {
 
     private void show(CliResponse answer) {
         boolean gone = answer.status() == ExitCodes.HTTP_NOT_FOUND;
-        ObjectNode document = gone ? Json.object() : (ObjectNode) Json.stored(answer);
+        ObjectNode document = gone ? Json.object() : (ObjectNode) answer.storedJson();
         document.put("found", !gone);
         if (!tool.console().isTable()) {
             tool.console().event(document);

@@ -11,6 +11,7 @@ import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.cluster.LiveMember;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.Console;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -145,7 +146,7 @@ public final class TopCommand {
         long begun = System.nanoTime();
         long patience = tool.timeoutOr(FOR_EVER).toNanos();
         while (true) {
-            if (options.watch && tool.console().isTable() && CliContext.isTerminal()) {
+            if (options.watch && tool.console().isTable() && Console.isTerminal()) {
                 tool.console().out().print(CLEAR);
             }
             once.run();

@@ -5,6 +5,7 @@ import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.Await;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.Credentials;
+import io.gramme.cli.api.LocalClusterFile;
 import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.CliDirectory;
@@ -35,8 +36,6 @@ public final class LocalCluster {
     /** The readiness condition that a drained node reports. */
     private static final String DRAINED = "gramme node undrain";
 
-    private static final String FILE = "cluster.properties";
-
     /** A small heap and the serial collector, because several nodes share this machine. */
     private static final String JVM =
             "-Xms64m -Xmx512m -XX:MetaspaceSize=64m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError";
@@ -51,31 +50,20 @@ public final class LocalCluster {
         this.initialMembers = initialMembers;
         List<LocalNode> made = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
-            made.add(new LocalNode(i, this.directory.resolve("n" + i), LocalPorts.ofNode(basePort, i)));
+            made.add(new LocalNode(i, this.directory.resolve("n" + i), LocalClusterFile.dataPort(basePort, i)));
         }
         this.nodes = List.copyOf(made);
     }
 
     /** Reads the cluster's properties file, if the directory has one. */
     static Optional<Properties> kept(Path directory) {
-        return CliDirectory.read(directory.resolve(FILE));
+        return CliDirectory.read(directory.resolve(LocalClusterFile.NAME));
     }
 
     /** Opens the cluster in a directory, if there is one. */
     public static Optional<LocalCluster> open(Path directory) {
-        return kept(directory).map(kept -> {
-            try {
-                String nodes = kept.getProperty("nodes");
-                return new LocalCluster(
-                        directory,
-                        Integer.parseInt(nodes),
-                        Integer.parseInt(kept.getProperty("founders", nodes)),
-                        Integer.parseInt(kept.getProperty("basePort")));
-            } catch (NumberFormatException broken) {
-                throw new CommandFailure(
-                        ExitCodes.ERROR, directory.resolve(FILE) + " has a missing or invalid number", null);
-            }
-        });
+        return LocalClusterFile.read(directory)
+                .map(file -> new LocalCluster(directory, file.nodes(), file.initialMembers(), file.basePort()));
     }
 
     /** Creates the directories and configuration files, without starting any node. */
@@ -88,7 +76,9 @@ public final class LocalCluster {
         kept.setProperty("nodes", Integer.toString(count));
         kept.setProperty("basePort", Integer.toString(basePort));
         CliDirectory.write(
-                directory.resolve(FILE), kept, "A local Gramme cluster: gramme local status|stop|start|down --dir .");
+                directory.resolve(LocalClusterFile.NAME),
+                kept,
+                "A local Gramme cluster: gramme local status|stop|start|down --dir .");
         return cluster;
     }
 
@@ -98,7 +88,7 @@ public final class LocalCluster {
         int count = known.nodes.size() + 1;
         int basePort = Integer.parseInt(kept.getProperty("basePort"));
         String replicas = kept.getProperty("replicas", Integer.toString(Math.min(3, known.initialMembers)));
-        int taken = LocalPorts.taken(LocalPorts.ofNode(basePort, count), 1);
+        int taken = LocalPorts.taken(LocalClusterFile.dataPort(basePort, count), 1);
         if (taken != 0) {
             throw new CommandFailure(ExitCodes.ERROR, "port " + taken + ", which the new node needs, is in use");
         }
@@ -109,7 +99,9 @@ public final class LocalCluster {
         kept.setProperty("founders", Integer.toString(known.initialMembers));
         kept.setProperty("replicas", replicas);
         CliDirectory.write(
-                directory.resolve(FILE), kept, "A local Gramme cluster: gramme local status|stop|start|down --dir .");
+                directory.resolve(LocalClusterFile.NAME),
+                kept,
+                "A local Gramme cluster: gramme local status|stop|start|down --dir .");
         return grown;
     }
 
@@ -230,7 +222,7 @@ public final class LocalCluster {
         for (LocalNode node : nodes) {
             deleteAll(node.directory());
         }
-        Files.deleteIfExists(directory.resolve(FILE));
+        Files.deleteIfExists(directory.resolve(LocalClusterFile.NAME));
         try {
             Files.deleteIfExists(directory);
         } catch (DirectoryNotEmptyException someoneElses) {

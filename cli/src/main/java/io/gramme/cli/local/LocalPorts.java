@@ -1,12 +1,12 @@
 package io.gramme.cli.local;
 
+import io.gramme.cli.api.LocalClusterFile;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 
 /** Assigns the ports of a local cluster: node i uses base + 100 * (i - 1) and the next two ports. */
 public final class LocalPorts {
     public static final int DEFAULT_BASE = 7070;
-    private static final int BETWEEN_NODES = 100;
     private static final int BETWEEN_CLUSTERS = 1000;
     public static final int PER_NODE = 3;
     private static final int TRIES = 20;
@@ -14,14 +14,10 @@ public final class LocalPorts {
 
     private LocalPorts() {}
 
-    static int ofNode(int basePort, int number) {
-        return basePort + BETWEEN_NODES * (number - 1);
-    }
-
     /** The first of the cluster's ports that is already in use, or 0. */
     public static int taken(int basePort, int nodes) {
         for (int i = 1; i <= nodes; i++) {
-            int taken = ThisMachine.taken(HERE, ofNode(basePort, i), PER_NODE);
+            int taken = ThisMachine.taken(HERE, LocalClusterFile.dataPort(basePort, i), PER_NODE);
             if (taken != 0) {
                 return taken;
             }

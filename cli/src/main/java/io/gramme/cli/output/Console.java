@@ -1,7 +1,6 @@
 package io.gramme.cli.output;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gramme.cli.api.CliContext;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import java.io.PrintStream;
@@ -23,11 +22,15 @@ public final class Console {
         ndjson
     }
 
+    /** The global options that affect output. */
+    public record Options(Format format, boolean quiet, boolean verbose, boolean noColor) {}
+
     private final PrintStream out;
     private final PrintStream err;
-    private final CliContext options;
+    private final Supplier<Options> options;
 
-    public Console(PrintStream out, PrintStream err, CliContext options) {
+    /** @param options a supplier, because the console exists before the command line has been parsed */
+    public Console(PrintStream out, PrintStream err, Supplier<Options> options) {
         this.out = out;
         this.err = err;
         this.options = options;
@@ -42,12 +45,12 @@ public final class Console {
     }
 
     public boolean isTable() {
-        return options.format == Format.table;
+        return options.get().format() == Format.table;
     }
 
     /** Writes a document in the selected format; {@code text} supplies the table format. */
     public void document(JsonNode json, Supplier<String> text) {
-        switch (options.format) {
+        switch (options.get().format()) {
             case table -> out.print(text.get());
             case json -> out.println(Json.pretty(json));
             case yaml -> out.print(yaml(json));
@@ -64,7 +67,7 @@ public final class Console {
 
     /** Writes one document of a stream: a line of JSON, or a YAML document. */
     public void event(JsonNode json) {
-        if (options.format == Format.yaml) {
+        if (options.get().format() == Format.yaml) {
             out.print("---\n" + yaml(json));
         } else {
             out.println(Json.compact(json));
@@ -90,7 +93,7 @@ public final class Console {
     public void raw(byte[] bytes) {
         out.write(bytes, 0, bytes.length);
         boolean ended = bytes.length > 0 && bytes[bytes.length - 1] == '\n';
-        if (CliContext.isTerminal() && !ended) {
+        if (isTerminal() && !ended) {
             out.println();
         }
         out.flush();
@@ -113,7 +116,7 @@ public final class Console {
 
     /** Writes an informational message, unless {@code --quiet} is set. */
     public void note(String text) {
-        if (!options.quiet) {
+        if (!options.get().quiet()) {
             err.println(text);
         }
     }
@@ -125,7 +128,7 @@ public final class Console {
 
     /** Writes a message only with {@code --verbose}. */
     public void detail(String text) {
-        if (options.verbose) {
+        if (options.get().verbose()) {
             err.println(text);
         }
     }
@@ -152,27 +155,42 @@ public final class Console {
 
     /** The stream for progress bars: stderr if it is a terminal and {@code --quiet} is not set. */
     Optional<PrintStream> progress() {
-        return options.quiet || !Boolean.getBoolean("gramme.errTerminal") ? Optional.empty() : Optional.of(err);
+        return options.get().quiet() || !Boolean.getBoolean("gramme.errTerminal") ? Optional.empty() : Optional.of(err);
     }
 
     public String good(String text) {
-        return coloured(options.isColoured(), "32", text);
+        return coloured(isColoured(), "32", text);
     }
 
     String bad(String text) {
-        return coloured(options.isColoured(), "31", text);
+        return coloured(isColoured(), "31", text);
     }
 
     public String bold(String text) {
-        return coloured(options.isColoured(), "1", text);
+        return coloured(isColoured(), "1", text);
     }
 
     private String dim(String text) {
         return coloured(isErrColoured(), "2", text);
     }
 
+    /** Whether stdout is a terminal, as detected by the start script. */
+    public static boolean isTerminal() {
+        return Boolean.getBoolean("gramme.terminal");
+    }
+
+    /** False if {@code --no-color} or {@code NO_COLOR} is set. */
+    private boolean mayColour() {
+        String refused = System.getenv("NO_COLOR");
+        return !options.get().noColor() && (refused == null || refused.isEmpty());
+    }
+
+    private boolean isColoured() {
+        return mayColour() && isTerminal();
+    }
+
     private boolean isErrColoured() {
-        return options.mayColour() && Boolean.getBoolean("gramme.errTerminal");
+        return mayColour() && Boolean.getBoolean("gramme.errTerminal");
     }
 
     private static String coloured(boolean wanted, String code, String text) {

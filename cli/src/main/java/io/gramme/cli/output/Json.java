@@ -7,8 +7,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.cli.api.CliResponse;
-import io.gramme.client.transport.StoredJson;
 import java.io.IOException;
 import java.util.Map;
 
@@ -40,15 +38,6 @@ public final class Json {
 
     public static JsonNode read(String text) throws IOException {
         return MAPPER.readTree(text);
-    }
-
-    /** Parses a response that contains stored values, which {@link StoredJson} preserves exactly. */
-    public static JsonNode stored(CliResponse answer) {
-        try {
-            return StoredJson.read(answer.body());
-        } catch (IOException notJson) {
-            return answer.json();
-        }
     }
 
     /** Formats a document on one line. */
