@@ -1,7 +1,8 @@
 /**
  * Membership and failure detection: SWIM (Das, Gupta, Motivala 2002) with suspicion and Lifeguard (Dadgar, Phillips,
  * Currey 2017), implemented as one state machine, {@link io.gramme.gossip.Gossip}. It depends only on the JDK and
- * performs no I/O: the host application supplies time and randomness, and executes the returned effects.
+ * {@code common.bytes}, and performs no I/O: the host application supplies time and randomness, and executes the
+ * returned effects.
  *
  * <p>Invariants: a member's entry only grows in the order (boot counter, incarnation, state); only a process itself
  * creates its alive entries; a message that is not signed with the cluster's key is never parsed; a datagram never

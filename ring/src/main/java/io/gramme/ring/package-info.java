@@ -3,7 +3,7 @@
  *
  * <p>{@link io.gramme.ring.Ring} is the central value, and {@link io.gramme.ring.Key} provides the hash that places a
  * key. Planning is in {@code ring.plan}, the transitions between versions are in {@code ring.change}, and the wire
- * format is in {@code ring.codec}. The module depends only on the JDK.
+ * format is in {@code ring.codec}. The module depends only on the JDK and {@code common.bytes}.
  *
  * <p>Invariants: a replica set has at most N owners, all distinct; a node index is never reused; a replica set changes
  * only in a newly decided ring version. Replica sets come from an explicit table, not from walking the ring (Dynamo

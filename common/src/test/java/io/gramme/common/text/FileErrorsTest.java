@@ -62,7 +62,7 @@ class FileErrorsTest {
     @Test
     void aBarePathInsideAMessageIsReplaced() {
         AccessDeniedException denied = new AccessDeniedException("/data/lock");
-        String words = "/data/lock may not be opened by this user (" + USER + "): permission denied";
+        String words = "/data/lock cannot be opened by this user (" + USER + "): permission denied";
         assertThat(FileErrors.words(denied)).isEqualTo(words);
         assertThat(FileErrors.words(new IOException("the index: /data/lock", denied)))
                 .isEqualTo("the index: " + words);

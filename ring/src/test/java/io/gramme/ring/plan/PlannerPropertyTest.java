@@ -41,7 +41,7 @@ class PlannerPropertyTest {
             } catch (AssertionError | RuntimeException failure) {
                 throw new AssertionError(
                         "seed " + seed
-                                + "; repeat: ./mvnw test -pl ring -Dtest='PlannerPropertyTest#every*' -Dring.seed="
+                                + "; repeat: ./mvnw test -pl ring -am -Dsurefire.failIfNoSpecifiedTests=false -Dtest='PlannerPropertyTest#every*' -Dring.seed="
                                 + seed + " -Dring.histories=1",
                         failure);
             }
