@@ -17,6 +17,7 @@ import io.gramme.node.replication.coordinator.list.PartitionListing.Candidate;
 import io.gramme.node.replication.coordinator.list.PartitionListing.Kind;
 import io.gramme.node.replication.coordinator.list.PartitionListing.Merged;
 import io.gramme.node.replication.coordinator.quorum.Quorums;
+import io.gramme.node.replication.coordinator.shard.PeerFailure;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.ring.Partitions;
@@ -185,7 +186,7 @@ public final class ListOperation {
             }
 
             @Override
-            public void onFailure(String reason, boolean ambiguous) {
+            public void onFailure(PeerFailure failure) {
                 listing.onFailure(owner, round);
                 turn();
             }

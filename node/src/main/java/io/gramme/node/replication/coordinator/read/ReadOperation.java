@@ -21,6 +21,7 @@ import io.gramme.node.replication.coordinator.read.ReadEffect.Ask;
 import io.gramme.node.replication.coordinator.read.ReadEffect.Repair;
 import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.LocalCopy;
+import io.gramme.node.replication.coordinator.shard.PeerFailure;
 import io.gramme.node.replication.coordinator.shard.RequestTimer;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
@@ -170,10 +171,10 @@ public final class ReadOperation implements RequestTimer.Timed {
             }
 
             @Override
-            public void onFailure(String reason, boolean ambiguous) {
-                asked.failed(shard.nowNanos(), reason);
-                if (!reason.equals(Shard.NEWER_RING) || !awaitRing()) {
-                    apply(core.onError(ask.node(), reason));
+            public void onFailure(PeerFailure failure) {
+                asked.failed(shard.nowNanos(), failure.reason());
+                if (failure.kind() != PeerFailure.Kind.STALE_RING || !awaitRing()) {
+                    apply(core.onError(ask.node(), failure.reason()));
                 }
             }
         });
@@ -267,8 +268,8 @@ public final class ReadOperation implements RequestTimer.Timed {
                 }
 
                 @Override
-                public void onFailure(String reason, boolean ambiguous) {
-                    asked.failed(shard.nowNanos(), reason);
+                public void onFailure(PeerFailure failure) {
+                    asked.failed(shard.nowNanos(), failure.reason());
                     repaired(repair.node(), false);
                 }
             });

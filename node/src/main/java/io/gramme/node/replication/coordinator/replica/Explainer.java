@@ -13,6 +13,7 @@ import io.gramme.node.replication.coordinator.KeyReplicaState.Copy;
 import io.gramme.node.replication.coordinator.KeyReplicaState.Version;
 import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.shard.HintStore;
+import io.gramme.node.replication.coordinator.shard.PeerFailure;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.causality.KeyRecord;
@@ -192,8 +193,8 @@ public final class Explainer {
                 }
 
                 @Override
-                public void onFailure(String reason, boolean ambiguous) {
-                    answer(at, node, null, reason);
+                public void onFailure(PeerFailure failure) {
+                    answer(at, node, null, failure.reason());
                 }
             });
         }

@@ -2,12 +2,12 @@ package io.gramme.node.replication.coordinator.replica;
 
 import io.gramme.node.base.traces.OpenSpan;
 import io.gramme.node.cluster.transport.Refusal;
-import io.gramme.node.cluster.transport.Refusal.NotServed;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadUnreadable;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteAck;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteStatus;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Transport.Responder;
+import io.gramme.node.replication.coordinator.shard.PeerFailure;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.ring.NodeId;
@@ -65,7 +65,7 @@ final class TracedReplica implements Responder {
 
     @Override
     public void refuse(Refusal refusal) {
-        end(refusal instanceof NotServed why ? why.reason().text() : Shard.NEWER_RING);
+        end(PeerFailure.of(refusal).reason());
         responder.refuse(refusal);
     }
 

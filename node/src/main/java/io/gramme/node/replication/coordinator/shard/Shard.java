@@ -42,8 +42,6 @@ public final class Shard {
     private static final int MAX_REPAIRS = 64;
     /** Maximum requests that wait for a newer ring. */
     private static final int MAX_AWAITING_RING = 1024;
-    /** The failure reason for a request that was rejected because its ring is stale. */
-    public static final String NEWER_RING = "newer ring";
 
     public final CoordinatorPorts ports;
     public final CoordinatorSettings settings;
@@ -210,12 +208,11 @@ public final class Shard {
         return node < outstanding.length ? outstanding[node] : 0;
     }
 
-    /** Receives the result of a request to a member: a {@link Reply} or a short failure reason. */
+    /** Receives the result of a request to a member: a {@link Reply} or a {@link PeerFailure}. */
     public interface OnAnswer {
         void onReply(Reply reply);
 
-        /** @param ambiguous whether the member may have executed the request despite the failure */
-        void onFailure(String reason, boolean ambiguous);
+        void onFailure(PeerFailure failure);
     }
 
     /** Attaches the trace context to a request, if it is traced and all members support tracing. */
@@ -236,7 +233,7 @@ public final class Shard {
     public void ask(Ring ring, int node, Request request, long budgetMillis, OnAnswer onAnswer) {
         Member member = ring.member(node);
         if (member == null) {
-            onAnswer.onFailure("no member", false);
+            onAnswer.onFailure(new PeerFailure(PeerFailure.Kind.NOT_EXECUTED, "no member"));
             return;
         }
         if (node >= outstanding.length) {
@@ -263,7 +260,7 @@ public final class Shard {
             if (outcome instanceof Reply reply) {
                 onAnswer.onReply(reply);
             } else {
-                onAnswer.onFailure(reasonOf((Failure) outcome), isAmbiguous((Failure) outcome));
+                onAnswer.onFailure(PeerFailure.of((Failure) outcome));
             }
         }
 
@@ -283,25 +280,6 @@ public final class Shard {
                 views.peerOutcome(id, false);
             }
         }
-    }
-
-    private static boolean isAmbiguous(Failure failure) {
-        return failure instanceof Failure.Lost || failure instanceof Failure.TimedOut;
-    }
-
-    private static String reasonOf(Failure failure) {
-        if (failure instanceof Failure.Unreachable) {
-            return "unreachable";
-        } else if (failure instanceof Failure.Lost) {
-            return "connection lost";
-        } else if (failure instanceof Failure.TimedOut) {
-            return "timed out";
-        } else if (failure instanceof Failure.Overloaded) {
-            return "too many requests queued for this node";
-        } else if (failure instanceof Failure.Refused refused && refused.refusal() instanceof Refusal.NotServed why) {
-            return why.reason().text();
-        }
-        return NEWER_RING;
     }
 
     /** Admits a read repair: one per key, for a bounded number of keys. */

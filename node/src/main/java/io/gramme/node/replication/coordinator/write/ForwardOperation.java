@@ -18,6 +18,7 @@ import io.gramme.node.replication.coordinator.quorum.PreferenceList;
 import io.gramme.node.replication.coordinator.quorum.QuorumResult;
 import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.shard.Failures;
+import io.gramme.node.replication.coordinator.shard.PeerFailure;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.causality.MalformedRecordException;
@@ -206,11 +207,11 @@ public final class ForwardOperation {
         }
 
         @Override
-        public void onFailure(String reason, boolean ambiguous) {
-            asked.failed(shard.nowNanos(), reason);
+        public void onFailure(PeerFailure failure) {
+            asked.failed(shard.nowNanos(), failure.reason());
             answered();
-            doubtful |= ambiguous;
-            follow(reason);
+            doubtful |= failure.kind() == PeerFailure.Kind.AMBIGUOUS;
+            follow(failure.reason());
         }
 
         private void answered() {

@@ -15,6 +15,7 @@ import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.HintStore;
 import io.gramme.node.replication.coordinator.shard.LocalCopy;
+import io.gramme.node.replication.coordinator.shard.PeerFailure;
 import io.gramme.node.replication.coordinator.shard.RequestTimer;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.write.WriteEffect.Answer;
@@ -207,13 +208,15 @@ final class Replication implements RequestTimer.Timed {
                     }
 
                     @Override
-                    public void onFailure(String reason, boolean ambiguous) {
-                        asked.failed(shard.nowNanos(), reason);
-                        if (isCurrent(current) && !(reason.equals(Shard.NEWER_RING) && awaitRing(node))) {
+                    public void onFailure(PeerFailure failure) {
+                        boolean staleRing = failure.kind() == PeerFailure.Kind.STALE_RING;
+                        boolean ambiguous = failure.kind() == PeerFailure.Kind.AMBIGUOUS;
+                        asked.failed(shard.nowNanos(), failure.reason());
+                        if (isCurrent(current) && !(staleRing && awaitRing(node))) {
                             apply(
                                     marked
                                             ? current.core.onMarked(node, false)
-                                            : current.core.onFailed(node, reason, ambiguous));
+                                            : current.core.onFailed(node, failure.reason(), ambiguous));
                         }
                     }
                 });
@@ -290,7 +293,7 @@ final class Replication implements RequestTimer.Timed {
             return;
         }
         if (before.core.isAnswered() || next == null) {
-            waiting.forEach(node -> apply(before.core.onRefused(node, Shard.NEWER_RING)));
+            waiting.forEach(node -> apply(before.core.onRefused(node, PeerFailure.STALE_RING.reason())));
             return;
         }
         boolean sameRole =
