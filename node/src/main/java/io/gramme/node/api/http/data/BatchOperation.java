@@ -3,9 +3,9 @@ package io.gramme.node.api.http.data;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.api.http.exchange.Access;
 import io.gramme.node.api.http.exchange.Conditions;
-import io.gramme.node.api.http.exchange.Durations;
 import io.gramme.node.api.http.exchange.HttpText;
 import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.api.http.exchange.Query;
 import io.gramme.node.api.http.exchange.RequestIds;
 import io.gramme.node.api.http.exchange.VerbatimJson;
 import io.gramme.node.base.config.GrammeConfig.Permission;
@@ -13,16 +13,15 @@ import io.gramme.node.base.requests.Phases;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.access.Grant;
 import io.gramme.node.replication.coordinator.Mutation;
-import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.store.causality.CausalContext;
-import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.EncodedContexts;
 import io.gramme.node.store.causality.RequestId;
-import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.ring.Key;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -32,13 +31,13 @@ import org.jspecify.annotations.Nullable;
  * One operation of a batch, parsed from JSON. An invalid operation fails alone, without failing the batch.
  *
  * @param name get, put or delete; empty if the operation's name is invalid
- * @param quorum r or w, or {@code null} for the default
+ * @param r the read quorum of a get, or {@code null} for the default
  * @param problem the reason why the operation cannot run, or {@code null}
  */
 record BatchOperation(
         String name,
         @Nullable Key key,
-        @Nullable Integer quorum,
+        @Nullable Integer r,
         @Nullable Mutation mutation,
         @Nullable CausalContext context,
         @Nullable RequestId id,
@@ -116,63 +115,67 @@ record BatchOperation(
 
     private static BatchOperation read(JsonNode json, String name, Key key, Terms terms) throws Refused {
         if (name.equals("get")) {
-            Integer r = number(json, "r", 1);
+            Query query = new Query(integers(json, "r"));
+            Integer r = query.number("r", 1, DataServices.MAX_QUORUM);
+            check(query.problem());
             return new BatchOperation(name, key, r, null, null, null, WriteRequest.Options.DEFAULT, null);
         }
-        ContextHeader context = ContextHeader.of(terms.tokens, key, json.has("context") ? text(json, "context") : null);
-        Conditions conditions = Conditions.ofWrite(
-                json.has("ifMatch") ? text(json, "ifMatch") : null,
-                json.has("ifNoneMatch") ? text(json, "ifNoneMatch") : null);
-        Problem problem = context.problem() != null ? context.problem() : conditions.problem();
-        boolean force = json.path("force").asBoolean(false);
+        ContextHeader context = ContextHeader.of(terms.tokens, key, optional(json, "context"));
+        Conditions conditions = Conditions.ofWrite(optional(json, "ifMatch"), optional(json, "ifNoneMatch"));
+        // In a batch, an invalid context takes precedence over invalid options.
+        check(context.problem());
+        boolean put = name.equals("put");
+        WriteOptions parsed = WriteOptions.parse(parameters(json, put), context, conditions, terms.nowMillis);
+        check(parsed.problem());
+        Mutation mutation = put ? put(json, parsed, terms.nowMillis) : parsed.delete(terms.nowMillis);
+        RequestId id = json.has("idempotencyKey") ? RequestIds.ofName(text(json, "idempotencyKey")) : null;
+        return new BatchOperation(name, key, null, mutation, parsed.context(), id, parsed.options(), null);
+    }
+
+    private static void check(@Nullable Problem problem) throws Refused {
         if (problem != null) {
             throw new Refused(problem);
         }
-        WriteRequest.Options options = new WriteRequest.Options(
-                number(json, "w", 1),
-                number(json, "pw", 0),
-                new Preconditions(conditions.ifMatch(), conditions.ifNoneMatchAny(), rejects(json)),
-                false);
-        Content content = name.equals("put") ? content(json, terms.nowMillis) : Content.deletion(terms.nowMillis);
-        RequestId id = json.has("idempotencyKey") ? RequestIds.ofName(text(json, "idempotencyKey")) : null;
-        return new BatchOperation(
-                name, key, options.w(), Mutation.of(content, force), context.context(), id, options, null);
     }
 
-    private static boolean rejects(JsonNode json) throws Refused {
-        String siblings = json.has("siblings") ? text(json, "siblings") : "keep";
-        if (!siblings.equals("keep") && !siblings.equals("reject")) {
-            throw new Refused(Problem.invalidParameter("siblings=" + siblings + " is neither keep nor reject"));
+    /** Converts a write's members to the query parameters of the same names. A delete ignores {@code ttl}. */
+    private static Query parameters(JsonNode json, boolean put) throws Refused {
+        Map<String, String> parameters = integers(json, "w", "pw");
+        parameters.put("siblings", json.has("siblings") ? text(json, "siblings") : "keep");
+        parameters.put("force", Boolean.toString(json.path("force").asBoolean(false)));
+        if (put && json.has("ttl")) {
+            parameters.put("ttl", json.path("ttl").asText());
         }
-        return siblings.equals("reject");
+        return new Query(parameters);
     }
 
-    private static Content content(JsonNode json, long nowMillis) throws Refused {
+    /** Returns the members as text. Any value that is not a JSON integer is quoted, so that the parser rejects it. */
+    private static Map<String, String> integers(JsonNode json, String... fields) {
+        Map<String, String> texts = new HashMap<>();
+        for (String field : fields) {
+            JsonNode value = json.get(field);
+            if (value != null) {
+                texts.put(field, value.isInt() ? value.asText() : '"' + value.asText() + '"');
+            }
+        }
+        return texts;
+    }
+
+    private static Mutation put(JsonNode json, WriteOptions parsed, long nowMillis) throws Refused {
         int given = (json.has("value") ? 1 : 0) + (json.has("text") ? 1 : 0) + (json.has("base64") ? 1 : 0);
         if (given != 1) {
             throw new Refused(Problem.invalidParameter("a put takes exactly one of value, text and base64"));
         }
         String usual = json.has("value") ? "application/json" : json.has("text") ? "text/plain; charset=utf-8" : "";
         String type = json.has("contentType") ? text(json, "contentType") : usual;
-        if (type.length() > KvWrites.MAX_CONTENT_TYPE || !HttpText.isHeaderValue(type)) {
+        if (type.length() > WriteOptions.MAX_CONTENT_TYPE || !HttpText.isHeaderValue(type)) {
             throw new Refused(
                     Problem.invalidParameter("contentType must be a valid header value of at most 255 characters"));
         }
         byte[] value = json.has("value")
                 ? VerbatimJson.value(json).getBytes(StandardCharsets.UTF_8)
-                : json.has("text") ? text(json, "text").getBytes(StandardCharsets.UTF_8) : base64(json, "base64");
-        long expiry = 0;
-        if (json.has("ttl")) {
-            Long millis = Durations.lifetime(json.path("ttl").asText());
-            if (millis == null || millis < 1 || millis > KvWrites.MAX_TTL_MILLIS) {
-                throw new Refused(Problem.invalidParameter(
-                        "ttl must be a duration with a unit, such as \"30m\", up to 20 years"));
-            }
-            expiry = nowMillis + millis;
-        }
-        return Content.value(ValueBytes.of(value), type, nowMillis)
-                .withMetadata(metadata(json.path("metadata")))
-                .expiringAt(expiry);
+                : json.has("text") ? utf8(json, "text") : base64(json, "base64");
+        return parsed.put(value, type, metadata(json.path("metadata")), nowMillis);
     }
 
     private static Map<String, String> metadata(JsonNode json) throws Refused {
@@ -183,11 +186,9 @@ record BatchOperation(
                 throw new Refused(
                         Problem.invalidParameter("metadata entry is not a valid HTTP header: " + field.getKey()));
             }
-            metadata.put(field.getKey().toLowerCase(java.util.Locale.ROOT), value);
+            metadata.put(field.getKey().toLowerCase(Locale.ROOT), value);
         }
-        if (KvWrites.bytes(metadata) > KvWrites.MAX_METADATA_BYTES) {
-            throw new Refused(Problem.of(431, "headers-too-large", "metadata exceeds 8 KiB"));
-        }
+        check(WriteOptions.checkMetadata(metadata));
         return metadata;
     }
 
@@ -226,15 +227,8 @@ record BatchOperation(
         return value.asText();
     }
 
-    private static @Nullable Integer number(JsonNode json, String field, int from) throws Refused {
-        JsonNode value = json.path(field);
-        if (value.isMissingNode()) {
-            return null;
-        }
-        if (!value.isInt() || value.intValue() < from || value.intValue() > 16) {
-            throw new Refused(Problem.invalidParameter(field + " is not a whole number from " + from + " to 16"));
-        }
-        return value.intValue();
+    private static @Nullable String optional(JsonNode json, String field) throws Refused {
+        return json.has(field) ? text(json, field) : null;
     }
 
     boolean isGet() {

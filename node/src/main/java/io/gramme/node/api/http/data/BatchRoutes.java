@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
-import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.JsonLines;
 import io.gramme.node.api.http.exchange.Problem;
@@ -54,8 +53,7 @@ public final class BatchRoutes {
             return;
         }
         Query query = new Query(exchange.query(), PARAMETERS);
-        Long timeout = query.millis("timeout", 1, HttpSettings.MAX_TIMEOUT_MILLIS);
-        int budget = timeout == null ? services.settings().requestTimeoutMillis() : timeout.intValue();
+        int budget = services.budgetMillis(query);
         String sent = exchange.header(HttpHeaders.CONTENT_TYPE);
         boolean lines = sent != null && sent.startsWith(JsonLines.TYPE);
         List<String> offered = lines
@@ -225,8 +223,8 @@ public final class BatchRoutes {
                 end(at, key, failed(operation, Problem.of(413, "response-too-large", detail)));
                 return;
             }
-            ReadRequest request = new ReadRequest(
-                    key, operation.quorum(), null, left(), false, null, exchange.requestId(), phases[at]);
+            ReadRequest request =
+                    new ReadRequest(key, operation.r(), null, left(), false, null, exchange.requestId(), phases[at]);
             services.coordinator()
                     .execute(request, exchange.safely(result -> end(at, key, read(operation, key, result))));
         }

@@ -3,6 +3,7 @@ package io.gramme.node.api.http.data;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.api.http.exchange.Query;
 import io.gramme.node.base.requests.RecentRequests;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Randomness;
@@ -43,6 +44,9 @@ public record DataServices(
         Randomness randomness,
         RecentRequests recent,
         Tracer tracer) {
+    /** The largest R, W, PR or PW that a request may name. The coordinator checks the value against N. */
+    static final int MAX_QUORUM = 16;
+
     /** Creates the services with tracing disabled. */
     public DataServices(
             Coordinator coordinator,
@@ -56,6 +60,12 @@ public record DataServices(
             Randomness randomness,
             RecentRequests recent) {
         this(coordinator, views, buckets, shown, contextKeys, settings, clock, timers, randomness, recent, Tracer.OFF);
+    }
+
+    /** Returns a request's time budget: its {@code timeout} parameter, or the node's default. */
+    int budgetMillis(Query query) {
+        Long timeout = query.millis("timeout", 1, HttpSettings.MAX_TIMEOUT_MILLIS);
+        return timeout == null ? settings.requestTimeoutMillis() : timeout.intValue();
     }
 
     /** Returns the maximum value size for a bucket. */

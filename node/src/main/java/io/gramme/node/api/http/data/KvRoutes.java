@@ -4,7 +4,6 @@ import io.gramme.node.api.http.exchange.Access;
 import io.gramme.node.api.http.exchange.Etags;
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
-import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.api.http.exchange.KvPath;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
@@ -101,9 +100,9 @@ public final class KvRoutes {
     private void get(HttpExchange exchange, Key key) {
         exchange.named("/v1/kv", "get");
         Query query = new Query(exchange.query(), READ_PARAMETERS);
-        Integer r = query.number("r", 1, 16);
-        Integer pr = query.number("pr", 0, 16);
-        Long timeout = query.millis("timeout", 1, HttpSettings.MAX_TIMEOUT_MILLIS);
+        Integer r = query.number("r", 1, DataServices.MAX_QUORUM);
+        Integer pr = query.number("pr", 0, DataServices.MAX_QUORUM);
+        int budget = services.budgetMillis(query);
         boolean consistent = query.flag("consistent");
         Dot sibling = siblingOf(query);
         if (query.has("sibling") && sibling == null) {
@@ -119,7 +118,6 @@ public final class KvRoutes {
             exchange.problem(after.problem());
             return;
         }
-        int budget = timeout == null ? services.settings().requestTimeoutMillis() : timeout.intValue();
         ReadRequest request = new ReadRequest(
                 key, r, pr, budget, consistent, after.context(), exchange.requestId(), phases(exchange, key));
         boolean knows = exchange.header(HttpHeaders.IF_NONE_MATCH) != null && sibling == null;
@@ -162,17 +160,12 @@ public final class KvRoutes {
 
     private void answer(HttpExchange exchange, Key key, @Nullable Dot sibling, ReadResult result) {
         if (result instanceof RequestFailure failure) {
-            fail(exchange, key, failure);
+            services.fail(exchange, key, failure);
         } else if (result instanceof ReadResult.NotFound missing) {
             notFound(exchange, key, missing);
         } else {
             found(exchange, key, sibling, (ReadResult.Found) result);
         }
-    }
-
-    /** Responds with a failure, including its context if it has one. */
-    void fail(HttpExchange exchange, Key key, RequestFailure failure) {
-        services.fail(exchange, key, failure);
     }
 
     private void notFound(HttpExchange exchange, Key key, ReadResult.NotFound missing) {

@@ -1,21 +1,20 @@
 package io.gramme.node.api.http.data;
 
+import io.gramme.node.api.http.data.ValueResponses.Accepted;
 import io.gramme.node.api.http.exchange.Conditions;
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
-import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.api.http.exchange.KvPath;
 import io.gramme.node.api.http.exchange.PercentEncoding;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
 import io.gramme.node.api.http.exchange.RequestIds;
+import io.gramme.node.base.requests.Phases;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.replication.coordinator.Mutation;
-import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
-import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.RequestId;
 import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.ring.Key;
@@ -23,6 +22,7 @@ import io.vertx.core.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -32,24 +32,12 @@ final class KvWrites {
     private static final Set<String> PUT_PARAMETERS = Set.of("w", "pw", "timeout", "ttl", "returnbody", "siblings");
     private static final Set<String> POST_PARAMETERS = Set.of("w", "pw", "timeout", "ttl");
     private static final Set<String> DELETE_PARAMETERS = Set.of("w", "pw", "timeout", "force");
-    static final int MAX_CONTENT_TYPE = 255;
-    static final int MAX_METADATA_BYTES = 8 << 10;
-    static final long MAX_TTL_MILLIS = 20L * 366 * 86_400_000;
 
     private final DataServices services;
 
     KvWrites(DataServices services) {
         this.services = services;
     }
-
-    /** The options parsed from a write's headers and query. */
-    private record Head(
-            WriteRequest.Options options,
-            boolean force,
-            ContextHeader context,
-            @Nullable RequestId id,
-            long expiryMillis,
-            int budgetMillis) {}
 
     /** Stores a value under a generated key. */
     void post(HttpExchange exchange, byte[] bucket) {
@@ -64,63 +52,49 @@ final class KvWrites {
 
     private void write(HttpExchange exchange, Key key, Set<String> parameters, boolean created) {
         Query query = new Query(exchange.query(), parameters);
-        Head head = head(exchange, key, query);
-        String contentType = exchange.header(HttpHeaders.CONTENT_TYPE);
+        int budget = services.budgetMillis(query);
+        WriteOptions parsed = options(exchange, key, query);
+        String contentType = Objects.requireNonNullElse(exchange.header(HttpHeaders.CONTENT_TYPE), "");
         Map<String, String> metadata = metadata(exchange);
-        Problem problem = query.problem() != null ? query.problem() : head.context.problem();
-        if (problem == null) {
-            problem = WriteHeaders.judge(exchange);
-        }
+        Problem problem = parsed.problem() != null ? parsed.problem() : WriteHeaders.judge(exchange);
         if (problem != null && problem.status() == 415) {
             exchange.put(HttpHeaders.ACCEPT_ENCODING, "identity");
         }
-        if (problem == null && contentType != null && ValueBytes.of(contentType).length() > MAX_CONTENT_TYPE) {
+        if (problem == null && ValueBytes.of(contentType).length() > WriteOptions.MAX_CONTENT_TYPE) {
             problem = Problem.of(431, "headers-too-large", "Content-Type has more than 255 bytes");
         }
-        if (problem == null && bytes(metadata) > MAX_METADATA_BYTES) {
-            problem = Problem.of(431, "headers-too-large", "the Gramme-Meta-* headers exceed 8 KiB");
-        }
-        Problem refused = problem;
+        Problem refused = problem != null ? problem : WriteOptions.checkMetadata(metadata);
         BucketSettings bucket = services.buckets().settings(key.bucket());
         exchange.body(services.maxValueBytes(bucket), body -> {
             if (refused != null) {
                 exchange.problem(refused);
                 return;
             }
-            long now = services.clock().wallMillis();
-            Content content = Content.value(ValueBytes.of(body), contentType == null ? "" : contentType, now)
-                    .withMetadata(metadata)
-                    .expiringAt(head.expiryMillis);
-            send(exchange, request(exchange, key, content, head), created);
+            Mutation put =
+                    parsed.put(body, contentType, metadata, services.clock().wallMillis());
+            send(exchange, request(exchange, key, put, parsed, budget), created);
         });
     }
 
     void delete(HttpExchange exchange, Key key) {
         exchange.named("/v1/kv", "delete");
         Query query = new Query(exchange.query(), DELETE_PARAMETERS);
-        Head head = head(exchange, key, query);
-        Problem problem = query.problem() != null ? query.problem() : head.context.problem();
-        if (problem == null) {
-            problem = WriteHeaders.judgeMeaning(exchange);
-        }
+        int budget = services.budgetMillis(query);
+        WriteOptions parsed = options(exchange, key, query);
+        Problem problem = parsed.problem() != null ? parsed.problem() : WriteHeaders.judgeMeaning(exchange);
         if (problem != null) {
             exchange.problem(problem);
             return;
         }
-        Content content = Content.deletion(services.clock().wallMillis());
-        send(exchange, request(exchange, key, content, head), false);
+        send(exchange, request(exchange, key, parsed.delete(services.clock().wallMillis()), parsed, budget), false);
     }
 
-    private static WriteRequest request(HttpExchange exchange, Key key, Content content, Head head) {
+    private static WriteRequest request(
+            HttpExchange exchange, Key key, Mutation mutation, WriteOptions parsed, int budget) {
+        RequestId id = requestId(exchange);
+        Phases phases = exchange.timed().given(key.bucket(), key.name());
         return new WriteRequest(
-                key,
-                Mutation.of(content, head.force),
-                head.context.context(),
-                head.id,
-                head.options,
-                head.budgetMillis,
-                exchange.requestId(),
-                exchange.timed().given(key.bucket(), key.name()));
+                key, mutation, parsed.context(), id, parsed.options(), budget, exchange.requestId(), phases);
     }
 
     private void send(HttpExchange exchange, WriteRequest request, boolean created) {
@@ -143,14 +117,8 @@ final class KvWrites {
         }
         if (written.view() != null && !created && !written.view().isNotFound()) {
             // The write has already happened, so it can no longer be rejected with 406.
-            boolean document = Negotiation.ofView(exchange.header(HttpHeaders.ACCEPT), written.view())
-                    == ValueResponses.Accepted.DOCUMENT;
-            services.shown()
-                    .view(
-                            exchange,
-                            key,
-                            written.view(),
-                            document ? ValueResponses.Accepted.DOCUMENT : ValueResponses.Accepted.ANY);
+            Accepted accepted = Negotiation.ofView(exchange.header(HttpHeaders.ACCEPT), written.view());
+            services.shown().view(exchange, key, written.view(), accepted == Accepted.NONE ? Accepted.ANY : accepted);
             return;
         }
         services.shown().context(exchange, key, written.context());
@@ -158,31 +126,11 @@ final class KvWrites {
         exchange.empty(created ? 201 : 204);
     }
 
-    private Head head(HttpExchange exchange, Key key, Query query) {
-        Integer w = query.number("w", 1, 16);
-        Integer pw = query.number("pw", 0, 16);
-        Long timeout = query.millis("timeout", 1, HttpSettings.MAX_TIMEOUT_MILLIS);
-        Long ttl = query.lifetime("ttl", MAX_TTL_MILLIS);
-        String siblings = query.text("siblings", "keep");
-        boolean reject = "reject".equals(siblings);
+    private WriteOptions options(HttpExchange exchange, Key key, Query query) {
+        ContextHeader context = ContextHeader.of(services.shown().tokens(), key, exchange.header(Headers.CONTEXT));
         Conditions conditions =
                 Conditions.ofWrite(exchange.header(HttpHeaders.IF_MATCH), exchange.header(HttpHeaders.IF_NONE_MATCH));
-        WriteRequest.Options options = new WriteRequest.Options(
-                w,
-                pw,
-                new Preconditions(conditions.ifMatch(), conditions.ifNoneMatchAny(), reject),
-                query.flag("returnbody"));
-        ContextHeader context = ContextHeader.of(services.shown().tokens(), key, exchange.header(Headers.CONTEXT));
-        if (context.problem() == null && conditions.problem() != null) {
-            context = new ContextHeader(null, conditions.problem());
-        }
-        if (context.problem() == null && !reject && !"keep".equals(siblings)) {
-            context = new ContextHeader(
-                    null, Problem.invalidParameter("siblings=" + siblings + " is neither keep nor reject"));
-        }
-        long expiry = ttl == null ? 0 : services.clock().wallMillis() + ttl;
-        int budget = timeout == null ? services.settings().requestTimeoutMillis() : timeout.intValue();
-        return new Head(options, query.flag("force"), context, requestId(exchange), expiry, budget);
+        return WriteOptions.parse(query, context, conditions, services.clock().wallMillis());
     }
 
     private static @Nullable RequestId requestId(HttpExchange exchange) {
@@ -213,13 +161,5 @@ final class KvWrites {
             }
         });
         return metadata;
-    }
-
-    static int bytes(Map<String, String> metadata) {
-        int bytes = 0;
-        for (Map.Entry<String, String> entry : metadata.entrySet()) {
-            bytes += entry.getKey().length() + entry.getValue().length();
-        }
-        return bytes;
     }
 }

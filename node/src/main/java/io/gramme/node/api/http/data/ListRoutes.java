@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
-import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.JsonLines;
 import io.gramme.node.api.http.exchange.PercentEncoding;
@@ -58,8 +57,8 @@ final class ListRoutes {
         Query query = new Query(exchange.query(), PARAMETERS, "prefix");
         byte[] prefix = query.bytes("prefix");
         Integer limit = query.number("limit", 1, MOST);
-        Integer r = query.number("r", 1, 16);
-        Long timeout = query.millis("timeout", 1, HttpSettings.MAX_TIMEOUT_MILLIS);
+        Integer r = query.number("r", 1, DataServices.MAX_QUORUM);
+        int budget = services.budgetMillis(query);
         boolean values = query.flag("values");
         String token = query.text("cursor", null);
         Long from = token == null ? Long.valueOf(0) : cursors.decode(bucket, prefix, token);
@@ -74,7 +73,6 @@ final class ListRoutes {
         } else if (type == null) {
             exchange.problem(Problem.of(406, "not-acceptable", "offered: " + String.join(", ", offered)));
         } else {
-            int budget = timeout == null ? services.settings().requestTimeoutMillis() : timeout.intValue();
             ListParameters asked = new ListParameters(bucket, prefix, from, limit, values, r, budget);
             exchange.put(HttpHeaders.VARY, Headers.VARY_ACCEPT);
             if (type.equals(JsonLines.TYPE) && !exchange.isHead()) {

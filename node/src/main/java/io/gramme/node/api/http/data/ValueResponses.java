@@ -17,8 +17,6 @@ import io.gramme.ring.Key;
 import io.vertx.core.http.HttpHeaders;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Renders values, siblings and quorum results as response headers and bodies. Confined to one event loop, because the
@@ -152,44 +150,6 @@ public final class ValueResponses {
         /** Only the siblings document, even for a single value. */
         DOCUMENT,
         /** None of the available representations. */
-        NONE;
-
-        /** Negotiates the response to a write, which has already happened and cannot be rejected with 406. */
-        static Accepted afterWrite(HttpExchange exchange) {
-            Accepted accepted = of(exchange.header(HttpHeaders.ACCEPT), "");
-            return accepted == DOCUMENT ? DOCUMENT : ANY;
-        }
-
-        /** Parses an {@code Accept} header for a value of the given type. */
-        static Accepted of(@Nullable String accept, @Nullable String valueType) {
-            if (accept == null || accept.equals("*/*") || accept.isBlank()) {
-                return ANY;
-            }
-            if (accept.equals(Headers.SIBLINGS_JSON)) {
-                return DOCUMENT;
-            }
-            boolean document = false;
-            for (String range : accept.toLowerCase(Locale.ROOT).split(",", -1)) {
-                String type = range.split(";", -1)[0].strip();
-                if (range.replace(" ", "").contains(";q=0")
-                        && !range.replace(" ", "").contains(";q=0.")) {
-                    continue;
-                }
-                document |= type.equals(Headers.SIBLINGS_JSON);
-                if (type.equals("*/*") || matches(type, valueType)) {
-                    return ANY;
-                }
-            }
-            return document ? DOCUMENT : NONE;
-        }
-
-        private static boolean matches(String range, @Nullable String valueType) {
-            if (valueType == null || valueType.isEmpty()) {
-                return range.equals("application/octet-stream") || range.equals("application/*");
-            }
-            String type = valueType.toLowerCase(Locale.ROOT).split(";", -1)[0].strip();
-            return range.equals(type)
-                    || (range.endsWith("/*") && type.startsWith(range.substring(0, range.length() - 1)));
-        }
+        NONE
     }
 }

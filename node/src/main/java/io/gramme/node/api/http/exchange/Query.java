@@ -42,6 +42,12 @@ public final class Query {
         }
     }
 
+    /** Wraps parameters that are already decoded, such as the members of a batch operation. */
+    public Query(Map<String, String> decoded) {
+        this.bytesName = "";
+        values.putAll(decoded);
+    }
+
     private void add(String pair, Set<String> known) {
         int equals = pair.indexOf('=');
         String name = text(equals < 0 ? pair : pair.substring(0, equals));

@@ -1,0 +1,71 @@
+package io.gramme.node.api.http.data;
+
+import io.gramme.node.api.http.exchange.Conditions;
+import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.api.http.exchange.Query;
+import io.gramme.node.replication.coordinator.Mutation;
+import io.gramme.node.replication.coordinator.Preconditions;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.Content;
+import io.gramme.node.store.causality.ValueBytes;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The validated options of a write. HTTP, client streams and batches share this parser: the first two pass the
+ * request's query and headers, and a batch passes the members of one operation.
+ *
+ * @param context the causal context that the client sent, or {@code null}
+ * @param expiryMillis the wall-clock time at which a put's value expires, or 0 if the client gave no TTL
+ * @param problem the first error, or {@code null} if the options are valid
+ */
+record WriteOptions(
+        WriteRequest.Options options,
+        @Nullable CausalContext context,
+        long expiryMillis,
+        boolean force,
+        @Nullable Problem problem) {
+    static final int MAX_CONTENT_TYPE = 255;
+    private static final int MAX_METADATA_BYTES = 8 << 10;
+    private static final long MAX_TTL_MILLIS = 20L * 366 * 86_400_000;
+
+    static WriteOptions parse(Query query, ContextHeader context, Conditions conditions, long nowMillis) {
+        Integer w = query.number("w", 1, DataServices.MAX_QUORUM);
+        Integer pw = query.number("pw", 0, DataServices.MAX_QUORUM);
+        Long ttl = query.lifetime("ttl", MAX_TTL_MILLIS);
+        String siblings = query.text("siblings", "keep");
+        boolean reject = "reject".equals(siblings);
+        Preconditions required = new Preconditions(conditions.ifMatch(), conditions.ifNoneMatchAny(), reject);
+        WriteRequest.Options options = new WriteRequest.Options(w, pw, required, query.flag("returnbody"));
+        boolean force = query.flag("force");
+        Problem problem = query.problem() != null ? query.problem() : context.problem();
+        if (problem == null) {
+            problem = conditions.problem();
+        }
+        if (problem == null && !reject && !"keep".equals(siblings)) {
+            problem = Problem.invalidParameter("siblings=" + siblings + " is neither keep nor reject");
+        }
+        return new WriteOptions(options, context.context(), ttl == null ? 0 : nowMillis + ttl, force, problem);
+    }
+
+    /** Returns the error for metadata that is too large, otherwise {@code null}. */
+    static @Nullable Problem checkMetadata(Map<String, String> metadata) {
+        int bytes = 0;
+        for (Map.Entry<String, String> entry : metadata.entrySet()) {
+            bytes += entry.getKey().length() + entry.getValue().length();
+        }
+        return bytes > MAX_METADATA_BYTES
+                ? Problem.of(431, "headers-too-large", "the metadata (Gramme-Meta-* headers) exceeds 8 KiB")
+                : null;
+    }
+
+    Mutation put(byte[] value, String contentType, Map<String, String> metadata, long nowMillis) {
+        Content content = Content.value(ValueBytes.of(value), contentType, nowMillis);
+        return new Mutation.Put(content.withMetadata(metadata).expiringAt(expiryMillis));
+    }
+
+    Mutation delete(long nowMillis) {
+        return new Mutation.Delete(nowMillis, force);
+    }
+}

@@ -1,0 +1,85 @@
+package io.gramme.node.api.http.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.api.http.exchange.VerbatimJson;
+import io.gramme.node.cluster.access.Grant;
+import io.gramme.node.replication.coordinator.Mutation;
+import io.gramme.node.replication.coordinator.Preconditions;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.store.causality.EncodedContexts;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks how the members of a batch operation reach the parser that it shares with HTTP. */
+class BatchOperationTest {
+    private static final long NOW = 1_000;
+
+    private static BatchOperation read(String op, String members) throws VerbatimJson.Unreadable {
+        String json = "{'op':'" + op + "','bucket':'b','key':'k'," + members + "}";
+        byte[] line = json.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+        EncodedContexts contexts = new EncodedContexts(List.of(new byte[32]));
+        return BatchOperation.read(
+                VerbatimJson.lines(line, 1).get(0), new BatchOperation.Terms(contexts, Grant.EVERYTHING, NOW));
+    }
+
+    @Test
+    void parsesTheOptionsOfAPut() throws VerbatimJson.Unreadable {
+        BatchOperation put = read("put", "'text':'v','w':2,'pw':0,'ttl':'2s','siblings':'reject','ifNoneMatch':'*'");
+        assertThat(put.options())
+                .isEqualTo(new WriteRequest.Options(2, 0, new Preconditions(List.of(), true, true), false));
+        assertThat(put.mutation())
+                .isInstanceOfSatisfying(
+                        Mutation.Put.class,
+                        value -> assertThat(value.content().expiryMillis()).isEqualTo(NOW + 2_000));
+    }
+
+    @Test
+    void parsesAForcedDeleteAndIgnoresItsTtl() throws VerbatimJson.Unreadable {
+        assertThat(read("delete", "'force':true,'ttl':'never'").mutation()).isEqualTo(new Mutation.Delete(NOW, true));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'w':0",
+                "'w':17",
+                "'w':'2'",
+                "'w':2.0",
+                "'w':null",
+                "'pw':-1",
+                "'ttl':30",
+                "'ttl':'0s'",
+                "'siblings':'lww'",
+                "'siblings':1",
+                "'ifNoneMatch':'x'"
+            })
+    void rejectsAnInvalidOption(String member) throws VerbatimJson.Unreadable {
+        assertThat(read("put", "'text':'v'," + member).problem())
+                .extracting(Problem::type)
+                .isEqualTo("invalid-parameter");
+    }
+
+    @Test
+    void validatesTheReadQuorum() throws VerbatimJson.Unreadable {
+        assertThat(read("get", "'r':2").r()).isEqualTo(2);
+        assertThat(read("get", "'r':'2'").problem()).extracting(Problem::type).isEqualTo("invalid-parameter");
+    }
+
+    @Test
+    void reportsAnInvalidContextBeforeAnInvalidOption() throws VerbatimJson.Unreadable {
+        assertThat(read("delete", "'w':0,'context':'x'").problem())
+                .extracting(Problem::type)
+                .isEqualTo("invalid-context");
+    }
+
+    @Test
+    void rejectsOversizedMetadata() throws VerbatimJson.Unreadable {
+        BatchOperation put = read("put", "'text':'v','metadata':{'a':'" + "x".repeat(8_192) + "'}");
+        assertThat(put.problem()).extracting(Problem::status).isEqualTo(431);
+    }
+}
