@@ -15,6 +15,7 @@ import io.gramme.node.app.LoopPorts;
 import io.gramme.node.app.Node;
 import io.gramme.node.app.NodePorts;
 import io.gramme.node.base.metrics.HttpMetrics;
+import io.gramme.node.base.traces.Tracer;
 import io.gramme.node.replication.coordinator.Coordinator;
 import io.gramme.node.replication.coordinator.Explanation;
 import io.gramme.node.replication.coordinator.KeyRequest;
@@ -61,7 +62,8 @@ final class StreamService {
                 ports.clock(),
                 loop.timers(),
                 ports.randomness().fork("http"),
-                node.recent(0));
+                node.recent(0),
+                Tracer.OFF);
         DataApi api = new DataApi(
                 services,
                 new BucketRoutes(services, node.bucketEditor(0)),

@@ -5,8 +5,8 @@ import io.gramme.node.base.requests.Phases;
 import io.gramme.ring.Key;
 
 /**
- * A client's request for one key, with result type {@code R}. A {@link Coordinator} needs no more than this to
- * move the request to its key's shard, admit it, route it and measure it.
+ * A client's request for one key, with result type {@code R}. A {@link Coordinator} needs no more than this to move the
+ * request to its key's shard, admit it, route it and measure it.
  */
 public interface KeyRequest<R> {
     Key key();

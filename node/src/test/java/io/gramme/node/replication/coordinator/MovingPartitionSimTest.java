@@ -172,7 +172,7 @@ class MovingPartitionSimTest {
         cluster.runFor(50);
         CoordinationSimTest.written(result.get());
         cluster.runFor(10_000);
-        assertThat(writer.coordinator.underWay()).isZero();
+        assertThat(writer.shard.underWay()).isZero();
     }
 
     /** The other owner is enough for W; the newer ring comes long after the answer. */
@@ -188,7 +188,7 @@ class MovingPartitionSimTest {
         cluster.runFor(3_000);
         assertThat(ahead.held(KEY)).isNull();
         assertThat(writer.hints.lookup(KEY)).isInstanceOf(HintStore.Held.class);
-        assertThat(writer.coordinator.underWay()).isZero();
+        assertThat(writer.shard.underWay()).isZero();
     }
 
     @Test
@@ -206,7 +206,7 @@ class MovingPartitionSimTest {
         cluster.runFor(50);
         assertThat(CoordinationSimTest.values(result.get())).containsExactly("v");
         cluster.runFor(3_000);
-        assertThat(reader.coordinator.underWay()).isZero();
+        assertThat(reader.shard.underWay()).isZero();
     }
 
     @Test

@@ -410,7 +410,7 @@ class OperationsSimTest {
         cluster.runFor(3_000);
         for (TestNode node : cluster.nodes) {
             assertThat(node.gate.clients()).isZero();
-            assertThat(node.coordinator.underWay()).isZero();
+            assertThat(node.shard.underWay()).isZero();
         }
     }
 

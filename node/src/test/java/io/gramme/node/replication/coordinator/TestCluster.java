@@ -16,6 +16,7 @@ import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.transport.Transport;
+import io.gramme.node.replication.coordinator.service.Coordinators;
 import io.gramme.node.replication.coordinator.service.ShardCoordinator;
 import io.gramme.node.replication.coordinator.shard.CoordinatorPorts;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
@@ -161,7 +162,8 @@ public final class TestCluster {
         final MapHints hints;
         public final SimClock clock = new SimClock(loop);
         final AdmissionGate gate = new AdmissionGate(1_000, 1_000, AdmissionMetrics.NONE);
-        final ShardCoordinator coordinator;
+        final ShardCoordinator shard;
+        final Coordinator coordinator;
         final List<Epoch> wanted = new ArrayList<>();
         final List<Integer> missed = new ArrayList<>();
         boolean refusesMarks;
@@ -190,7 +192,7 @@ public final class TestCluster {
             this.records = new RecordStore(treed, identity, TREE_KEY, RecordStore.LedgerLookup.NONE);
             this.hints = new MapHints(executor, identity);
             this.view = makeView();
-            this.coordinator = new ShardCoordinator(
+            this.shard = new ShardCoordinator(
                     new CoordinatorPorts(
                             clock,
                             timers,
@@ -205,7 +207,8 @@ public final class TestCluster {
                     settings);
             ShardActorNumbers epochs = new ShardActorNumbers();
             epochs.refill(new CounterRangeAllocator.Granted(0, 1_000_000));
-            coordinator.open(new ShardStore(records, hints, epochs, (partition, onNoted) -> {
+            this.coordinator = new Coordinators(0, this, List.of(executor), List.of(shard));
+            shard.open(new ShardStore(records, hints, epochs, (partition, onNoted) -> {
                 missed.add(partition);
                 onNoted.accept(!refusesMarks);
             }));
@@ -226,7 +229,7 @@ public final class TestCluster {
         public void seat(RecordStore other) {
             ShardActorNumbers epochs = new ShardActorNumbers();
             epochs.refill(new CounterRangeAllocator.Granted(0, 1_000_000));
-            coordinator.open(new ShardStore(other, hints, epochs, TargetMisses.NONE));
+            shard.open(new ShardStore(other, hints, epochs, TargetMisses.NONE));
         }
 
         /** The epochs whose rings this node has requested. */

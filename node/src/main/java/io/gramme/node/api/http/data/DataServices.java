@@ -47,21 +47,6 @@ public record DataServices(
     /** The largest R, W, PR or PW that a request may name. The coordinator checks the value against N. */
     static final int MAX_QUORUM = 16;
 
-    /** Creates the services with tracing disabled. */
-    public DataServices(
-            Coordinator coordinator,
-            ClusterViews views,
-            BucketViews buckets,
-            ValueResponses shown,
-            List<byte[]> contextKeys,
-            HttpSettings settings,
-            Clock clock,
-            Timers timers,
-            Randomness randomness,
-            RecentRequests recent) {
-        this(coordinator, views, buckets, shown, contextKeys, settings, clock, timers, randomness, recent, Tracer.OFF);
-    }
-
     /** Returns a request's time budget: its {@code timeout} parameter, or the node's default. */
     int budgetMillis(Query query) {
         Long timeout = query.millis("timeout", 1, HttpSettings.MAX_TIMEOUT_MILLIS);

@@ -60,11 +60,6 @@ public final class Watches {
         return new Watch(exchange, clock.monotonicNanos() + seconds * 1_000_000_000L);
     }
 
-    /** Returns the number of active watches. */
-    int waiting() {
-        return waiting;
-    }
-
     /** One waiting request. */
     final class Watch {
         private final HttpExchange exchange;

@@ -6,7 +6,6 @@ import io.gramme.node.cluster.transport.AdminMessage.Scan;
 import io.gramme.node.cluster.transport.ForwardMessage.Forward;
 import io.gramme.node.cluster.transport.TraceMessage.Traced;
 import io.gramme.node.cluster.transport.Transport.Responder;
-import io.gramme.node.replication.coordinator.Coordinator;
 import io.gramme.node.replication.coordinator.CoordinatorSettings;
 import io.gramme.node.replication.coordinator.Explanation;
 import io.gramme.node.replication.coordinator.KeyRequest;
@@ -37,9 +36,10 @@ import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Coordinates the requests for the keys of one shard: admits each request, routes it, and passes it to the {@link RequestHandler} for its type. Confined to the shard's event loop.
+ * Coordinates the requests for the keys of one shard: admits each request, routes it, and passes it to the {@link
+ * RequestHandler} for its type. Requests arrive through {@link Coordinators}. Confined to the shard's event loop.
  */
-public final class ShardCoordinator implements Coordinator {
+public final class ShardCoordinator {
     /** Maximum concurrent listings per shard, because each one sends many requests. */
     private static final int MAX_LISTINGS = 8;
 
@@ -83,27 +83,8 @@ public final class ShardCoordinator implements Coordinator {
         explainer.lastRepair(millisOfPartition);
     }
 
-    @Override
-    public void explain(Key key, int budgetMillis, Consumer<@Nullable Explanation> onExplained) {
+    void explain(Key key, int budgetMillis, Consumer<@Nullable Explanation> onExplained) {
         explainer.explain(key, budgetMillis, onExplained);
-    }
-
-    @Override
-    public void list(ListRequest request, Consumer<ListResult> onResult) {
-        list(
-                request,
-                new OtherShards() {
-                    @Override
-                    public Coordinator coordinator() {
-                        return ShardCoordinator.this;
-                    }
-
-                    @Override
-                    public void scan(Scan scan, Consumer<@Nullable ScanPage> onPage) {
-                        onPage.accept(ShardCoordinator.this.scan(scan));
-                    }
-                },
-                onResult);
     }
 
     /** Scans a range of a partition of this shard; returns {@code null} if it is not owned or not readable. */
@@ -144,8 +125,7 @@ public final class ShardCoordinator implements Coordinator {
         return shard.timer.size();
     }
 
-    @Override
-    public <R> void execute(KeyRequest<R> request, Consumer<R> onResult) {
+    <R> void execute(KeyRequest<R> request, Consumer<R> onResult) {
         Consumer<R> finish = admission.admit(request, onResult);
         if (finish == null) {
             onResult.accept(request.failed(admission.rejected()));

@@ -8,11 +8,13 @@ import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.quorum.QuorumResult;
 import io.gramme.node.replication.coordinator.quorum.QuorumTracker;
 import io.gramme.node.replication.coordinator.quorum.Route;
+import io.gramme.node.store.causality.CausalContext;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Builds the failures that are returned to clients. */
 public final class Failures {
@@ -43,53 +45,31 @@ public final class Failures {
             case STALE -> "no reachable replica has the versions that the read must include";
             default -> "only " + result.got() + " of " + result.needed() + " replicas responded";
         };
-        int retry = reason == Reason.QUORUM_TIMEOUT ? 0 : RETRY_MILLIS;
-        return new RequestFailure(
-                reason,
-                result.needed(),
-                result.got(),
-                withUnreachable(failed, route),
-                result.outcome(),
-                detail,
-                null,
-                null,
-                retry,
-                route.epoch());
+        return of(result, detail, failed, route);
     }
 
     /** This node's clock is too far ahead to coordinate the write, and no other coordinator is reachable. */
     public static RequestFailure clockAhead(List<FailedNode> failed, Route route) {
         String detail = "this node's clock is far ahead of its peers' clocks, and no other coordinator can be reached";
-        return new RequestFailure(
-                Reason.NOT_ENOUGH_REPLICAS,
-                1,
-                0,
-                withUnreachable(failed, route),
-                Outcome.NONE,
-                detail,
-                null,
-                null,
-                RETRY_MILLIS,
-                route.epoch());
+        return of(new QuorumResult(Reason.NOT_ENOUGH_REPLICAS, 1, 0, Outcome.NONE), detail, failed, route);
     }
 
     /** No eligible coordinator has disk space for the write; nothing was applied. */
     public static RequestFailure diskFull(List<FailedNode> failed, Route route, boolean delete) {
+        String each = withUnreachable(failed, route).stream()
+                .map(node -> node.node() + ": " + node.reason())
+                .collect(Collectors.joining("; "));
+        String detail = "no node that can coordinate this write has enough disk space (" + each + "); "
+                + (delete ? "reads still work" : "reads and deletes still work");
+        return of(new QuorumResult(Reason.DISK_FULL, 0, 0, Outcome.NONE), detail, failed, route);
+    }
+
+    private static RequestFailure of(QuorumResult result, String detail, List<FailedNode> failed, Route route) {
+        Reason reason = result.failure() == null ? Reason.QUORUM_FAILED : result.failure();
+        int retry = reason == Reason.QUORUM_TIMEOUT ? 0 : RETRY_MILLIS;
         List<FailedNode> all = withUnreachable(failed, route);
-        String each =
-                all.stream().map(node -> node.node() + ": " + node.reason()).collect(Collectors.joining("; "));
         return new RequestFailure(
-                Reason.DISK_FULL,
-                0,
-                0,
-                all,
-                Outcome.NONE,
-                "no node that can coordinate this write has enough disk space (" + each + "); "
-                        + (delete ? "reads still work" : "reads and deletes still work"),
-                null,
-                null,
-                RETRY_MILLIS,
-                route.epoch());
+                reason, result.needed(), result.got(), all, result.outcome(), detail, null, null, retry, route.epoch());
     }
 
     /** Lists each node once with its last failure, unreachable owners first. */
@@ -118,6 +98,12 @@ public final class Failures {
             case STALE -> Miss.STALE;
             default -> Miss.QUORUM_FAILED;
         };
+    }
+
+    /** A rejection because of the key's current versions, with the context and ETag that a retry needs. */
+    public static RequestFailure conflict(
+            Reason reason, String detail, CausalContext context, @Nullable String etag, Route route) {
+        return new RequestFailure(reason, 0, 0, List.of(), Outcome.NONE, detail, context, etag, 0, route.epoch());
     }
 
     /** A rejection before anything was sent or applied. */

@@ -3,7 +3,6 @@ package io.gramme.node.replication.coordinator.write;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.replication.coordinator.Mutation;
-import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.WriteRequest;
@@ -26,12 +25,12 @@ import io.gramme.node.store.causality.Write;
 import io.gramme.node.store.causality.WriteOutcome;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Reservation;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates a write's new version: applies its {@link Mutation} to the coordinator's copy, checks the preconditions, reserves space and issues the dot. Everything from the lookup to the store runs in one event loop task, so no other operation on the key can
- * interleave.
+ * Creates a write's new version: applies its {@link Mutation} to the coordinator's copy, checks the preconditions,
+ * reserves space and issues the dot. Everything from the lookup to the store runs in one event loop task, so no other
+ * operation on the key can interleave.
  */
 final class VersionAssigner {
     /** Space for the siblings that a write replaces and retires, of which at most 8 are remembered. */
@@ -141,17 +140,7 @@ final class VersionAssigner {
         String detail = "the write would leave " + crowded.siblings() + " siblings"
                 + (crowded.recordBytes() > 0 ? " and " + crowded.recordBytes() + " bytes" : "")
                 + "; read, merge and write with the context";
-        return new Refused(new RequestFailure(
-                Reason.TOO_MANY_SIBLINGS,
-                0,
-                0,
-                List.of(),
-                Outcome.NONE,
-                detail,
-                crowded.context(),
-                null,
-                0,
-                route.epoch()));
+        return new Refused(Failures.conflict(Reason.TOO_MANY_SIBLINGS, detail, crowded.context(), null, route));
     }
 
     /** Applies the request's mutation to the current record, and returns the version to add. Stores nothing. */

@@ -1,7 +1,6 @@
 package io.gramme.node.replication.coordinator.write;
 
 import io.gramme.node.replication.coordinator.Mutation;
-import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
@@ -73,8 +72,6 @@ final class WriteConditions {
     }
 
     private static RequestFailure failed(Reason reason, String detail, LiveView view, Route route) {
-        String etag = view.isNotFound() ? null : view.etag();
-        return new RequestFailure(
-                reason, 0, 0, List.of(), Outcome.NONE, detail, view.context(), etag, 0, route.epoch());
+        return Failures.conflict(reason, detail, view.context(), view.isNotFound() ? null : view.etag(), route);
     }
 }

@@ -22,6 +22,7 @@ import io.gramme.node.base.runtime.sim.SimExecutor;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.base.runtime.sim.SimTimers;
+import io.gramme.node.base.traces.Tracer;
 import io.gramme.node.cluster.access.OpenBook;
 import io.gramme.node.cluster.buckets.BucketEditor;
 import io.gramme.node.cluster.buckets.BucketSettings;
@@ -76,7 +77,8 @@ final class StreamBench implements Coordinator {
                 clock,
                 timers,
                 new SeededRandomness(1),
-                new RecentRequests(ServiceLevels.USUAL, ObjectiveMetrics.NONE));
+                new RecentRequests(ServiceLevels.USUAL, ObjectiveMetrics.NONE),
+                Tracer.OFF);
         BucketEditor noSettings = null;
         DataApi api = new DataApi(
                 services,
