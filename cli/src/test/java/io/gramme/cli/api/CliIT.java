@@ -3,6 +3,7 @@ package io.gramme.cli.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.gramme.cli.ClosedPort;
 import io.gramme.cli.FakeNode;
 import io.gramme.cli.Gramme;
 import io.gramme.cli.command.CliDirectory;
@@ -170,7 +171,7 @@ class CliIT {
     @Test
     void anAddressNobodyListensAtIsPassedOver() {
         node.on("GET /v1/kv/b/k", 200, Map.of(), "v");
-        assertThat(run("get", "b/k", "-e", "http://127.0.0.1:9")).isZero();
+        assertThat(run("get", "b/k", "-e", "http://" + ClosedPort.ADDRESS)).isZero();
         assertThat(shown()).isEqualTo("v");
     }
 
@@ -179,7 +180,8 @@ class CliIT {
         String member = "{\"index\":0,\"name\":\"n1\",\"state\":\"%s\",\"data\":\"%s\",\"admin\":\"%s\",\"zone\":\"a\","
                 + "\"weight\":1.0,\"partitions\":256}";
         String alive = member.formatted("alive", node.address(), node.address());
-        String dead = member.formatted("dead", "127.0.0.1:9", "127.0.0.1:9").replace("n1", "n2");
+        String dead =
+                member.formatted("dead", ClosedPort.ADDRESS, ClosedPort.ADDRESS).replace("n1", "n2");
         node.on("GET /v1/ring", 200, Map.of(), "{\"members\":[" + alive + "]}");
         node.on(
                 "GET /v1/admin/cluster",
@@ -209,8 +211,8 @@ class CliIT {
             LocalCluster.create(CliDirectory.local(), 2, 7070);
             String member = "{\"name\":\"%s\",\"state\":\"%s\",\"data\":\"%s\",\"admin\":\"%s\"}";
             String alive = member.formatted("n1", "alive", node.address(), node.address());
-            String here = member.formatted("n2", "dead", "127.0.0.1:7170", "127.0.0.1:9");
-            String elsewhere = member.formatted("n3", "dead", "10.0.0.3:7070", "127.0.0.1:9");
+            String here = member.formatted("n2", "dead", "127.0.0.1:7170", ClosedPort.ADDRESS);
+            String elsewhere = member.formatted("n3", "dead", "10.0.0.3:7070", ClosedPort.ADDRESS);
             String trouble = "{\"member\":\"%s\",\"reason\":\"dead\",\"since\":\"2026-01-01T00:00:00Z\","
                     + "\"text\":\"it is dead\",\"next\":\"look at %s\"}";
             node.on("GET /v1/ring", 200, Map.of(), "{\"members\":[" + alive + "]}");

@@ -3,6 +3,7 @@ package io.gramme.cli.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.gramme.cli.ClosedPort;
 import io.gramme.cli.FakeNode;
 import io.gramme.cli.InProcess;
 import io.gramme.cli.command.ExitCodes;
@@ -160,17 +161,17 @@ class NodeSelectionIT {
 
     @Test
     void whereNoAdminAddressCanBeReachedThatIsSaid() {
-        cluster("127.0.0.1:9", "127.0.0.1:9");
+        cluster(ClosedPort.ADDRESS, ClosedPort.ADDRESS);
         InProcess.Ran ran = run("node", "drain", "n2");
         assertThat(ran.code()).isEqualTo(ExitCodes.UNAVAILABLE);
         assertThat(ran.err())
-                .contains("no admin address of the cluster can be reached from here: 127.0.0.1:9")
+                .contains("no admin address of the cluster can be reached from here: " + ClosedPort.ADDRESS)
                 .contains("--admin");
     }
 
     @Test
     void waitingFromAnotherMachineGoesByTheDataPorts() {
-        cluster("127.0.0.1:9", "127.0.0.1:9");
+        cluster(ClosedPort.ADDRESS, ClosedPort.ADDRESS);
         assertThat(run("cluster", "wait", "--timeout", "1m").code()).isZero();
         n2.on("GET /v1/ring", 503, Map.of(), "{\"type\":\"x/starting\",\"detail\":\"no ring yet\"}");
         InProcess.Ran ran = run("cluster", "wait", "--timeout", "100ms");
@@ -180,7 +181,7 @@ class NodeSelectionIT {
 
     @Test
     void oneAdminAddressThatCanBeReachedIsEnough() {
-        cluster("127.0.0.1:9", n1.address());
+        cluster(ClosedPort.ADDRESS, n1.address());
         assertThat(run("node", "drain", "n1").code()).isZero();
         assertThat(changes(n1)).containsExactly("POST /v1/admin/drain for " + FIRST);
     }

@@ -3,6 +3,7 @@ package io.gramme.cli.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gramme.cli.ClosedPort;
 import io.gramme.cli.InProcess;
 import io.gramme.cli.InProcess.Ran;
 import io.gramme.cli.TlsNode;
@@ -121,7 +122,7 @@ class TlsIT {
                     .contains("does not use TLS");
             answered.join();
         }
-        assertThat(run("get", "b/k", "-e", "https://127.0.0.1:9", "--ca", "/nonexistent/ca.crt")
+        assertThat(run("get", "b/k", "-e", "https://" + ClosedPort.ADDRESS, "--ca", "/nonexistent/ca.crt")
                         .err())
                 .contains("/nonexistent/ca.crt does not exist");
     }
