@@ -111,11 +111,6 @@ final class Nodes implements NodeNews {
         return false;
     }
 
-    @Nullable
-    RingView ring() {
-        return routes.ring;
-    }
-
     /** Requests a refresh if a response carries a different epoch. */
     void onEpoch(@Nullable String epoch) {
         RingView view = routes.ring;

@@ -124,13 +124,6 @@ public final class Gossip {
         return step(now);
     }
 
-    /** Replaces the seeds and contacts them immediately. */
-    public Step onSeeds(long now, List<Address> seeds) {
-        begin(now);
-        stateExchange.seeds(seeds, now);
-        return step(now);
-    }
-
     /** Sets the ring members (current and target owners), which are never forgotten and retried indefinitely. */
     public Step onRingMembers(long now, Collection<NodeId> members) {
         begin(now);

@@ -36,15 +36,4 @@ public record Meta(
     public boolean has(MemberFlag flag) {
         return (flags & flag.mask()) != 0;
     }
-
-    /** A copy with the flag set or cleared. */
-    public Meta with(MemberFlag flag, boolean set) {
-        int changed = set ? flags | flag.mask() : flags & ~flag.mask();
-        return new Meta(name, peer, data, admin, zone, weight, ring, features, changed);
-    }
-
-    /** A copy with another ring version. */
-    public Meta withRing(RingVersionId newest) {
-        return new Meta(name, peer, data, admin, zone, weight, newest, features, flags);
-    }
 }

@@ -9,13 +9,6 @@ public record NodeId(long high, long low) implements Comparable<NodeId> {
         Bounds.require((high | low) != 0, "a node id must not be zero");
     }
 
-    /** Parses the 32 hexadecimal digits that {@link #toString()} produces. */
-    public static NodeId parse(String hex) {
-        Bounds.require(hex.length() == 32, "a node id must have 32 hexadecimal digits");
-        return new NodeId(
-                Long.parseUnsignedLong(hex.substring(0, 16), 16), Long.parseUnsignedLong(hex.substring(16), 16));
-    }
-
     @Override
     public int compareTo(NodeId other) {
         int order = Long.compareUnsigned(high, other.high);

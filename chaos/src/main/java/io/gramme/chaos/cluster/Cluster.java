@@ -225,22 +225,6 @@ public final class Cluster {
                         result -> {});
     }
 
-    /** Deletes the versions that the context covers. */
-    public Call<WriteResult> delete(int machine, Key key, @Nullable CausalContext context) {
-        Content content = Content.deletion(machines.get(machine).clock().wallMillis());
-        return node(machine)
-                .write(
-                        new WriteRequest(
-                                key,
-                                Mutation.of(content, false),
-                                context,
-                                null,
-                                WriteRequest.Options.DEFAULT,
-                                BUDGET_MILLIS,
-                                "delete"),
-                        result -> {});
-    }
-
     /** Reads with the default options. */
     public Call<ReadResult> read(int machine, Key key) {
         return node(machine).read(new ReadRequest(key, null, null, BUDGET_MILLIS, false, null, "read"), result -> {});

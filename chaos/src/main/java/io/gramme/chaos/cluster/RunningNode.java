@@ -96,11 +96,6 @@ public final class RunningNode {
         return open;
     }
 
-    /** The alarms raised since the start. */
-    public List<String> alarms() {
-        return launched.alarms();
-    }
-
     /** Sends a write to this node. The result arrives asynchronously, or never. */
     public Call<WriteResult> write(WriteRequest request, Consumer<WriteResult> then) {
         Call<WriteResult> call = new Call<>(machine, time.nowNanos(), request.budgetMillis());

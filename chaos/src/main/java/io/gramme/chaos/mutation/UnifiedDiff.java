@@ -82,11 +82,6 @@ final class UnifiedDiff {
         }
     }
 
-    /** The changed files, relative to the root of the source tree. */
-    Iterable<String> files() {
-        return hunksByFile.keySet();
-    }
-
     /** Reads the text of a file. */
     @FunctionalInterface
     interface Source {

@@ -60,10 +60,6 @@ public final class LogicalWrite {
             this.budgetNanos = budgetMillis * 1_000_000L;
         }
 
-        public State state() {
-            return state;
-        }
-
         /** The dot in the response. */
         public @Nullable Dot dot() {
             return dot;
@@ -71,10 +67,6 @@ public final class LogicalWrite {
 
         public @Nullable AchievedQuorum achieved() {
             return achieved;
-        }
-
-        public long beganNanos() {
-            return beganNanos;
         }
 
         /** The time of the acknowledgement. */
@@ -101,10 +93,6 @@ public final class LogicalWrite {
         this.context = wish.context;
         this.id = wish.id;
         this.judged = wish.judged && wish.context == null;
-    }
-
-    public int number() {
-        return number;
     }
 
     public Key key() {

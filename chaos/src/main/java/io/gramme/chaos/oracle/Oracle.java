@@ -60,11 +60,6 @@ public final class Oracle {
         return List.copyOf(histories.keySet());
     }
 
-    /** The number of writes so far. */
-    public int writes() {
-        return writes;
-    }
-
     KeyHistory history(Key key) {
         return histories.computeIfAbsent(
                 key, unused -> new KeyHistory(key, new KeyHistory.Kind(isLww(key), promises), this::problem));

@@ -48,11 +48,6 @@ public final class Trace {
         }
     }
 
-    /** Hash of everything so far; equal for equal runs. */
-    public long hash() {
-        return hash;
-    }
-
     /** The hash as 16 hex digits. */
     public String hashText() {
         return String.format("%016x", hash);

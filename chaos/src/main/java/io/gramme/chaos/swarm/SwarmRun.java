@@ -113,10 +113,6 @@ final class SwarmRun {
         return cluster;
     }
 
-    Oracle oracle() {
-        return oracle;
-    }
-
     Simulation simulation() {
         return simulation;
     }

@@ -22,10 +22,6 @@ public record Credentials(
         @Nullable Path key) {
     public static final Credentials NONE = new Credentials(null, null, null, null);
 
-    static Credentials ofToken(@Nullable String token) {
-        return new Credentials(token, null, null, null);
-    }
-
     /** Whether any TLS-specific option is set. */
     boolean areForTls() {
         return ca != null || cert != null;

@@ -8,10 +8,8 @@ import io.gramme.client.GrammeException;
 import io.gramme.client.tls.TlsFault;
 import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.RawRequest;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.io.Serial;
 import java.net.ConnectException;
@@ -28,7 +26,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
-import java.util.function.Predicate;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
@@ -151,33 +148,6 @@ public final class NodeHttp {
         return new CommandFailure(
                 ask.method().equals("GET") ? ExitCodes.UNAVAILABLE : ExitCodes.TIMEOUT,
                 trimmed(base) + " dropped the connection: " + broken.getMessage());
-    }
-
-    /**
-     * Reads a streaming response (server-sent events, NDJSON) line by line, until either side stops.
-     *
-     * @param line consumes a line and returns whether to continue
-     * @return the response without its body
-     */
-    CliResponse lines(URI base, CliRequest ask, Predicate<String> line) {
-        try {
-            HttpURLConnection connection = opened(base, ask);
-            connection.setReadTimeout(0);
-            int status = connection.getResponseCode();
-            if (status >= 400) {
-                return answer(base, connection);
-            }
-            try (BufferedReader reader =
-                    new BufferedReader(new InputStreamReader(connection.getInputStream(), StandardCharsets.UTF_8))) {
-                String next = reader.readLine();
-                while (next != null && line.test(next)) {
-                    next = reader.readLine();
-                }
-            }
-            return new CliResponse(base, status, headers(connection), NOTHING);
-        } catch (IOException broken) {
-            throw broken(base, ask, broken);
-        }
     }
 
     private CliResponse sent(URI base, CliRequest ask) throws IOException {

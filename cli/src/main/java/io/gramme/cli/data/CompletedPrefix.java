@@ -52,9 +52,4 @@ public final class CompletedPrefix {
     synchronized long number() {
         return last;
     }
-
-    /** The number of completed pieces, including those beyond a gap. */
-    synchronized long pieces() {
-        return pieces;
-    }
 }

@@ -162,10 +162,6 @@ public final class Console {
         return coloured(isColoured(), "32", text);
     }
 
-    String bad(String text) {
-        return coloured(isColoured(), "31", text);
-    }
-
     public String bold(String text) {
         return coloured(isColoured(), "1", text);
     }

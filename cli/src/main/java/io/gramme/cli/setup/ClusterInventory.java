@@ -109,10 +109,6 @@ final class ClusterInventory {
                 folder.resolve(FILE), kept, "The machines of this cluster; add one with gramme init --add HOST");
     }
 
-    List<Machine> machines() {
-        return List.copyOf(machines);
-    }
-
     /** The default zone of the machine with the given number: a, b, c and so on. */
     static String zone(int number) {
         return number < LETTERS ? Character.toString('a' + number) : "z" + number;

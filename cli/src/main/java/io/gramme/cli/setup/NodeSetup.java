@@ -32,9 +32,4 @@ record NodeSetup(Cluster cluster, String name, String zone, String host, byte[] 
     boolean isInitialMember() {
         return cluster.initialMembers().contains(host);
     }
-
-    /** The address of one of the node's ports: 0 for data, 1 for admin, 2 for peers. */
-    String address(int port) {
-        return HostName.at(host, cluster.basePort() + port);
-    }
 }

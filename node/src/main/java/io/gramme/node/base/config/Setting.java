@@ -16,10 +16,6 @@ record Setting<T>(String key, ValueType<T> type, String standard, boolean secret
         return key.substring(0, key.indexOf('.'));
     }
 
-    String name() {
-        return key.substring(key.indexOf('.') + 1);
-    }
-
     /** The environment variable: {@code GRAMME_SECTION_NAME}, with {@code _} between the words of the name. */
     String environment() {
         return environment(key);

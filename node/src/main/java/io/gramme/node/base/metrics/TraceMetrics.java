@@ -2,9 +2,6 @@ package io.gramme.node.base.metrics;
 
 /** Metrics of span export. Thread-safe. */
 public interface TraceMetrics {
-    /** Records nothing. */
-    TraceMetrics NONE = new TraceMetrics() {};
-
     /** The collector accepted spans. */
     default void sent(int spans) {}
 

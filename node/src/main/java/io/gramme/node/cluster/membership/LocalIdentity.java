@@ -50,11 +50,6 @@ public final class LocalIdentity {
         return durable;
     }
 
-    /** A random number that differs at each start. */
-    public long nonce() {
-        return nonce;
-    }
-
     /** Node, boot counter and nonce, as peers see them. */
     public Hello.ProcessId process() {
         return new Hello.ProcessId(durable.node(), durable.bootCounter(), nonce);

@@ -44,10 +44,6 @@ public final class RingProposer {
         return keeper;
     }
 
-    RingRegister register() {
-        return register;
-    }
-
     /** Returns the members that are dead, or restored and not named by a later ring version. */
     public Set<Integer> unreliable(Ring ring) {
         ClusterView view = board.current();

@@ -52,11 +52,6 @@ public record SeedList(List<PeerAddress> seeds, int expect) {
         return new Id(hash("founders " + expect + " " + text), hash("list " + expect + " " + text));
     }
 
-    /** The hash sent in the handshake to detect different lists. */
-    public long hash() {
-        return id().high();
-    }
-
     private static long hash(String text) {
         return KeyHash.murmur3(text.getBytes(StandardCharsets.UTF_8));
     }

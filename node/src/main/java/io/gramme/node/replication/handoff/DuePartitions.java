@@ -5,7 +5,4 @@ package io.gramme.node.replication.handoff;
 public interface DuePartitions {
     /** Called on the shard's event loop. Cheap enough to call often. */
     void markDue(int partition);
-
-    /** Does nothing; for use without anti-entropy. */
-    DuePartitions NONE = partition -> {};
 }

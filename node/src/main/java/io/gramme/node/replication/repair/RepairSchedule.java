@@ -95,14 +95,6 @@ final class RepairSchedule {
                 .forEach(state -> markDue(state, nowNanos));
     }
 
-    /** Marks one pair as due, because data may be missing. */
-    void markDue(Pair pair, long nowNanos) {
-        State state = pairs.get(pair);
-        if (state != null) {
-            markDue(state, nowNanos);
-        }
-    }
-
     private void markDue(State state, long nowNanos) {
         state.dueAgain = state.running;
         if (!state.due) {
@@ -198,9 +190,5 @@ final class RepairSchedule {
             rows.add(new Row(pair, state.due, state.running, ago, state.last));
         });
         return rows;
-    }
-
-    boolean isEmpty() {
-        return pairs.isEmpty();
     }
 }

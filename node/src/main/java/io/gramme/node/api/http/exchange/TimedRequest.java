@@ -77,11 +77,6 @@ public final class TimedRequest {
         return begins;
     }
 
-    /** Returns the latest phases, or {@code null} if the request never reached the coordinator. */
-    public @Nullable Phases phases() {
-        return phases;
-    }
-
     /** Counts received or sent body bytes. */
     void moved(int more) {
         bytes += more;

@@ -82,10 +82,6 @@ final class Connection implements Pipe.Events {
         return handshake;
     }
 
-    boolean isOpen() {
-        return state == State.OPEN;
-    }
-
     String remote() {
         return pipe.remote();
     }

@@ -39,11 +39,6 @@ public record LogSettings(
                 mode, segmentBytes, batchBytes, outstandingBytes, maxPayloadBytes, intervalMillis, preallocate, disk);
     }
 
-    public LogSettings withSegmentBytes(int bytes) {
-        return new LogSettings(
-                sync, bytes, batchBytes, outstandingBytes, maxPayloadBytes, intervalMillis, preallocate, disk);
-    }
-
     /** Scales the limits to a volume, so that the writes in flight can never consume the whole reserve. */
     public LogSettings fitting(long volumeBytes, int shards) {
         long reserve = disk.reserveBytes(volumeBytes);

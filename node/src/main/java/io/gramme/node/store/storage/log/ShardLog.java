@@ -94,11 +94,6 @@ public final class ShardLog {
         return settings.sync() == SyncMode.INTERVAL ? Durability.BUFFERED : Durability.DURABLE;
     }
 
-    /** The bytes that are reserved or written but not yet committed. */
-    public long outstandingBytes() {
-        return outstanding;
-    }
-
     /** Every frame of this shard before this position has been committed and its ticket called. */
     public long committedEnd() {
         return committedEnd;
