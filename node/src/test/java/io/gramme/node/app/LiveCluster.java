@@ -9,8 +9,6 @@ import io.gramme.node.cluster.transport.ClockMessage.ClockRequest;
 import io.gramme.node.cluster.transport.Outcome;
 import io.gramme.ring.NodeId;
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -25,8 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -35,7 +31,7 @@ import java.util.stream.Stream;
 
 /** Real nodes in this process: event loops, sockets, disk. Founded, ready and connected when {@link #start} returns. */
 public final class LiveCluster implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int PORTS = 50;
     /** Below the ports that the system hands out, and apart from those of the test JVM beside this one: they stay free. */
     private static final int FIRST_PORT =
@@ -48,12 +44,6 @@ public final class LiveCluster implements AutoCloseable {
     private final Map<String, String> settings;
     private final List<NodeProcess.Running> nodes = new ArrayList<>();
     private final Set<NodeProcess.Running> stopped = new HashSet<>();
-    /** Above the watermark, with room left for what ends in less data. */
-    private static final long NEARLY_NONE = 1L << 30;
-
-    private static final long ALL = 1L << 40;
-
-    private final Set<Integer> fullDisks = ConcurrentHashMap.newKeySet();
 
     private LiveCluster(Path directory, int[] peerPorts, Map<String, String> settings) {
         this.directory = directory;
@@ -81,7 +71,7 @@ public final class LiveCluster implements AutoCloseable {
     }
 
     private void begin(int node) throws Exception {
-        nodes.add(NodeProcess.start(config(node), disk -> onDisk(node, disk)));
+        nodes.add(NodeProcess.start(config(node)));
     }
 
     private static int[] freePorts(int size) {
@@ -147,6 +137,9 @@ public final class LiveCluster implements AutoCloseable {
         flags.put("listen.peer", "127.0.0.1:" + peerPorts[i]);
         flags.put("replication.partitions", "16");
         flags.put("storage.segment", "1MiB");
+        // A busy machine must not turn a request into a timeout.
+        flags.put("timeouts.request", "60s");
+        flags.put("timeouts.replica", "50s");
         flags.put(
                 "cluster.seeds",
                 IntStream.of(peerPorts).mapToObj(port -> "127.0.0.1:" + port).collect(Collectors.joining(",")));
@@ -163,44 +156,6 @@ public final class LiveCluster implements AutoCloseable {
             throw new IllegalArgumentException(rejected.faults().toString());
         }
         return (ConfigResult.Loaded) result;
-    }
-
-    /** The disk of a node, which says that it is above the watermark while {@link #fullDisks} says so. */
-    private io.gramme.node.base.runtime.Files onDisk(int node, io.gramme.node.base.runtime.Files disk) {
-        return (io.gramme.node.base.runtime.Files) Proxy.newProxyInstance(
-                LiveCluster.class.getClassLoader(),
-                new Class<?>[] {io.gramme.node.base.runtime.Files.class},
-                (proxy, method, arguments) -> {
-                    if (method.getName().equals("space") && fullDisks.contains(node)) {
-                        return new io.gramme.node.base.runtime.Files.Space(NEARLY_NONE, ALL);
-                    }
-                    try {
-                        return method.invoke(disk, arguments);
-                    } catch (InvocationTargetException thrown) {
-                        throw thrown.getCause();
-                    }
-                });
-    }
-
-    /** From the next look at their disks on, these nodes, from 0, find them above the watermark, and no others do. */
-    public void fullDisks(Integer... full) {
-        fullDisks.clear();
-        fullDisks.addAll(List.of(full));
-    }
-
-    /** Starts the first of so many nodes alone: it looks for the others, in vain. */
-    public static LiveCluster startLonely(int size) throws Exception {
-        LiveCluster cluster = new LiveCluster(Files.createTempDirectory("gramme-live"), freePorts(size), Map.of());
-        cluster.begin(0);
-        return cluster;
-    }
-
-    private void awaitReady(NodeProcess.Running node) throws InterruptedException {
-        CountDownLatch ready = new CountDownLatch(1);
-        node.node().onReady(ready::countDown);
-        if (!ready.await(20, TimeUnit.SECONDS)) {
-            throw new AssertionError("a node was not ready within 20 s");
-        }
     }
 
     public int size() {
@@ -227,12 +182,6 @@ public final class LiveCluster implements AutoCloseable {
         if (stopped.add(nodes.get(node))) {
             nodes.get(node).stop();
         }
-    }
-
-    /** Starts a stopped node again in its directory, on new ports for HTTP. */
-    public void startAgain(int node) throws Exception {
-        nodes.set(node, NodeProcess.start(config(node), disk -> onDisk(node, disk)));
-        awaitReady(nodes.get(node));
     }
 
     /** The node itself, for what no route shows. */

@@ -13,9 +13,6 @@ final class ClassCluster implements BeforeAllCallback, AfterAllCallback {
     /** How long a test waits for a condition. Only a failing test waits this long. */
     static final Duration WAIT = Duration.ofMinutes(2);
 
-    /** On a busy machine, a large write can take longer than the default timeouts allow. */
-    private static final Map<String, String> LONG_TIMEOUTS = Map.of("timeouts.request", "8s", "timeouts.replica", "7s");
-
     private final int size;
     private LiveCluster cluster;
 
@@ -25,7 +22,7 @@ final class ClassCluster implements BeforeAllCallback, AfterAllCallback {
 
     @Override
     public void beforeAll(ExtensionContext context) throws Exception {
-        cluster = LiveCluster.start(size, LONG_TIMEOUTS);
+        cluster = LiveCluster.start(size, Map.of());
     }
 
     @Override

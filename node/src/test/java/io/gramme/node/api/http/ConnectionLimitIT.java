@@ -26,7 +26,9 @@ class ConnectionLimitIT {
                         ClassCluster.WAIT,
                         () -> connect(port, open),
                         count -> count == LIMIT);
-                StatusTableTest.assertProblem(RawHttp.get(port, "/v1/ring"), 503, "overloaded", "none");
+                Response rejected =
+                        ServerTimeout.race(ServerTimeout.EXCESS_CONNECTION_MILLIS, () -> RawHttp.get(port, "/v1/ring"));
+                StatusTableTest.assertProblem(rejected, 503, "overloaded", "none");
                 try (RawHttp silent = new RawHttp(port)) {
                     assertThat(silent.isClosed())
                             .as("an excess connection that sends nothing")

@@ -18,11 +18,12 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.BufferedReader;
-import java.io.InputStream;
+import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -32,8 +33,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How long connections are kept, with a server whose patience is short; the same by plain HTTP and by TLS. */
+/** When the server closes connections, over plain HTTP and over TLS. */
 class ConnectionTimeoutsIT {
+    private static final int WAIT_MILLIS = (int) ClassCluster.WAIT.toMillis();
+
+    /** Longer than any wait of a test, so that this timeout cannot be the reason why a connection closes. */
+    private static final int NEVER_MILLIS = 10 * WAIT_MILLIS;
+
     private static final int LARGE = 24 << 20;
     private static final int IDLE_MILLIS = 800;
     private static final TestAuthority CA = new TestAuthority("ca");
@@ -43,7 +49,7 @@ class ConnectionTimeoutsIT {
 
     @AfterEach
     void close() throws Exception {
-        vertx.close().toCompletionStage().toCompletableFuture().get(10, TimeUnit.SECONDS);
+        vertx.close().toCompletionStage().toCompletableFuture().get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private int listen(Consumer<HttpServerRequest> answer, int connections, boolean encrypted) throws Exception {
@@ -91,17 +97,17 @@ class ConnectionTimeoutsIT {
             }
         };
         return new HttpServers(vertx, List.of(loop), parts, 16, tls)
-                .with(new ConnectionTimeouts(idleMillis, 5_000, 10_000))
+                .with(new ConnectionTimeouts(idleMillis, NEVER_MILLIS, NEVER_MILLIS))
                 .listenData("127.0.0.1", 0)
                 .toCompletableFuture()
-                .get(10, TimeUnit.SECONDS);
+                .get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private static Socket connect(int port, boolean encrypted) throws Exception {
         Socket socket = new Socket();
         socket.setReceiveBufferSize(64 << 10);
-        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 10_000);
-        socket.setSoTimeout(10_000);
+        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), WAIT_MILLIS);
+        socket.setSoTimeout(WAIT_MILLIS);
         if (!encrypted) {
             return socket;
         }
@@ -116,73 +122,88 @@ class ConnectionTimeoutsIT {
     }
 
     /**
-     * Reads slowly, for twice the patience; the server wrote all in one piece at the start. It sees bytes flow only when the
-     * kernel has room for a megabyte or two again, and half the patience has to be ample for that on a busy machine.
+     * The server writes the response at once, and the client takes twice the idle timeout to read it. The server sees
+     * progress only when the kernel has room for another megabyte or two, and must see it every half timeout.
      */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aDownloadGoesOnAsLongAsBytesFlow(boolean encrypted) throws Exception {
+    void aSlowDownloadIsNotIdle(boolean encrypted) throws Exception {
         idleMillis = 2_000;
         int port = listen(request -> request.response().end(Buffer.buffer(new byte[LARGE])), 10, encrypted);
+        byte[] piece = new byte[LARGE / 40];
+        List<Long> readNanos = new ArrayList<>(List.of(System.nanoTime()));
         try (Socket socket = connect(port, encrypted)) {
             ask(socket);
-            InputStream in = socket.getInputStream();
-            long read = 0;
-            long start = System.nanoTime();
-            while (read < LARGE) {
-                int got = in.readNBytes(new byte[LARGE / 40], 0, LARGE / 40);
-                if (got == 0) {
-                    break;
-                }
-                read += got;
+            for (int i = 0; i < 40; i++) {
+                assertThat(socket.getInputStream().readNBytes(piece, 0, piece.length))
+                        .isEqualTo(piece.length);
+                readNanos.add(System.nanoTime());
                 TimeUnit.MILLISECONDS.sleep(idleMillis / 20);
             }
-            assertThat(read).isGreaterThanOrEqualTo(LARGE);
-            assertThat(System.nanoTime() - start).isGreaterThan(idleMillis * 2_000_000L);
+        } catch (IOException | AssertionError closed) {
+            readNanos.add(System.nanoTime());
+            for (int i = 1; i < readNanos.size(); i++) {
+                ServerTimeout.skipIfExceeded(idleMillis / 2, readNanos.get(i) - readNanos.get(Math.max(0, i - 4)));
+            }
+            throw closed;
         }
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aConnectionOnWhichNothingMovesEnds(boolean encrypted) throws Exception {
+    void closesAnIdleConnection(boolean encrypted) throws Exception {
         int port = listen(request -> request.response().end("x"), 10, encrypted);
-        try (Socket socket = connect(port, encrypted)) {
+        try (Socket socket = ServerTimeout.race(IDLE_MILLIS, () -> connect(port, encrypted))) {
             assertThat(socket.getInputStream().read()).isEqualTo(-1);
         }
     }
 
+    /** Counts the heartbeats of three idle timeouts. One event loop runs both timers, so a stall cannot reorder them. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aQuietEventStreamSaysThatItIsStillThere(boolean encrypted) throws Exception {
+    void heartbeatsKeepAQuietEventStreamOpen(boolean encrypted) throws Exception {
         Clock clock = new SystemClock();
         EventRoutes events = new EventRoutes(new ClusterEvents(clock), IDLE_MILLIS / 8);
         int port =
                 listen(request -> events.get(new HttpExchange(request, "1", HttpMetrics.NONE, clock)), 10, encrypted);
-        try (Socket socket = connect(port, encrypted)) {
-            socket.getOutputStream().write("GET / HTTP/1.1\r\nHost: a\r\nAccept: text/event-stream\r\n\r\n".getBytes());
+        try (Socket socket = ServerTimeout.race(IDLE_MILLIS, () -> openEventStream(port, encrypted))) {
             BufferedReader lines = new BufferedReader(new InputStreamReader(socket.getInputStream()));
-            long start = System.nanoTime();
-            while (System.nanoTime() - start < 3 * IDLE_MILLIS * 1_000_000L) {
-                assertThat(lines.readLine()).isNotNull();
-            }
+            assertThat(lines.lines().filter(": still here"::equals).limit(3 * 8).count())
+                    .isEqualTo(3 * 8);
         }
     }
 
-    /** Its body is on the way when the answer comes: closed at once, the connection would be reset. */
+    private static Socket openEventStream(int port, boolean encrypted) throws Exception {
+        Socket socket = connect(port, encrypted);
+        socket.getOutputStream().write("GET / HTTP/1.1\r\nHost: a\r\nAccept: text/event-stream\r\n\r\n".getBytes());
+        assertThat(socket.getInputStream().read()).isEqualTo('H');
+        return socket;
+    }
+
+    /** The body is still in flight when the server responds, so closing immediately would reset the connection. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void oneConnectionTooManyIsToldSo(boolean encrypted) throws Exception {
+    void respondsToAConnectionBeyondTheLimit(boolean encrypted) throws Exception {
+        idleMillis = NEVER_MILLIS;
         int port = listen(request -> request.response().end("x"), 1, encrypted);
-        try (Socket first = connect(port, encrypted);
-                Socket second = connect(port, encrypted)) {
+        try (Socket first = connect(port, encrypted)) {
             ask(first);
             assertThat(first.getInputStream().read()).isEqualTo('H');
-            second.getOutputStream().write("PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: 9000000\r\n\r\n".getBytes());
+            ServerTimeout.race(
+                    ServerTimeout.EXCESS_CONNECTION_MILLIS,
+                    () -> assertThat(upload(port, encrypted))
+                            .startsWith("HTTP/1.1 503")
+                            .contains("overloaded"));
+        }
+    }
+
+    private static String upload(int port, boolean encrypted) throws Exception {
+        try (Socket socket = connect(port, encrypted)) {
+            socket.getOutputStream().write("PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: 9000000\r\n\r\n".getBytes());
             for (int i = 0; i < 90; i++) {
-                second.getOutputStream().write(new byte[100_000]);
+                socket.getOutputStream().write(new byte[100_000]);
             }
-            String answer = new String(second.getInputStream().readAllBytes());
-            assertThat(answer).startsWith("HTTP/1.1 503").contains("overloaded");
+            return new String(socket.getInputStream().readAllBytes());
         }
     }
 }

@@ -196,10 +196,13 @@ class HttpSemanticsIT {
     @Test
     void aRefusalIsReadThoughItsBodyIsStillOnTheWay() throws Exception {
         try (RawHttp http = new RawHttp(NODES.data())) {
-            http.write("PUT /v1/kv/semantics/late HTTP/1.1\r\nHost: a\r\nHost: b\r\nContent-Length: 9000000\r\n\r\n"
-                    .getBytes());
-            http.write(new byte[6_000_000]);
-            assertThat(http.read(false).status()).isEqualTo(400);
+            Response rejected = ServerTimeout.race(ProtocolGuard.ConnectionTimeouts.USUAL.farewellMillis(), () -> {
+                http.write("PUT /v1/kv/semantics/late HTTP/1.1\r\nHost: a\r\nHost: b\r\nContent-Length: 9000000\r\n\r\n"
+                        .getBytes());
+                http.write(new byte[6_000_000]);
+                return http.read(false);
+            });
+            assertThat(rejected.status()).isEqualTo(400);
         }
     }
 

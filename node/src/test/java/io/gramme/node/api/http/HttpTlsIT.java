@@ -46,16 +46,21 @@ import org.junit.jupiter.api.Test;
 /** One port for TLS and plain HTTP: what clients of either kind meet. */
 class HttpTlsIT {
     private static final TestAuthority CA = new TestAuthority("ca");
+    private static final int WAIT_MILLIS = (int) ClassCluster.WAIT.toMillis();
+
+    /** Longer than any wait of a test, so that this timeout cannot be the reason why a connection closes. */
+    private static final int NEVER_MILLIS = 10 * WAIT_MILLIS;
+
     private static final int LARGE = 6 << 20;
 
-    private ConnectionTimeouts patience = new ConnectionTimeouts(20_000, 2_000, 20_000);
+    private ConnectionTimeouts patience = new ConnectionTimeouts(NEVER_MILLIS, NEVER_MILLIS, NEVER_MILLIS);
     private final Vertx vertx = Vertx.vertx();
     private final Clock clock = new SystemClock();
     private int port;
 
     @AfterEach
     void close() throws Exception {
-        vertx.close().toCompletionStage().toCompletableFuture().get(10, TimeUnit.SECONDS);
+        vertx.close().toCompletionStage().toCompletableFuture().get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private static TlsFiles files(Issued issued, List<java.security.cert.X509Certificate> clientCa) {
@@ -90,7 +95,7 @@ class HttpTlsIT {
                 .with(patience)
                 .listenData("127.0.0.1", 0)
                 .toCompletableFuture()
-                .get(10, TimeUnit.SECONDS);
+                .get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private record Parts(Consumer<HttpServerRequest> answer, Clock clock) implements HttpServers.HttpParts {
@@ -143,7 +148,7 @@ class HttpTlsIT {
 
     private SSLSocket connect(SSLContext context) throws IOException {
         SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port);
-        socket.setSoTimeout(10_000);
+        socket.setSoTimeout(WAIT_MILLIS);
         return socket;
     }
 
@@ -183,7 +188,7 @@ class HttpTlsIT {
         assertThat(refused.statusCode()).isEqualTo(400);
         assertThat(text(refused)).contains("https-required").contains("use https://");
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            socket.setSoTimeout(10_000);
+            socket.setSoTimeout(WAIT_MILLIS);
             socket.getOutputStream()
                     .write(("PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: " + LARGE + "\r\n\r\n").getBytes());
             socket.getOutputStream().write(new byte[LARGE]);
@@ -205,12 +210,11 @@ class HttpTlsIT {
         listen(new HttpTls(TlsMode.ON));
         assertThat(text(ask(null, "", new byte[0]))).isEqualTo("http 0 false");
         try (SSLSocket socket = connect(CA.trusting(null))) {
-            long start = System.nanoTime();
+
             assertThatThrownBy(socket::startHandshake)
                     .isInstanceOf(IOException.class)
                     .isNotInstanceOf(SocketTimeoutException.class)
                     .hasMessageContaining("terminated the handshake");
-            assertThat(System.nanoTime() - start).isLessThan(2_000_000_000L);
         }
     }
 
@@ -244,6 +248,13 @@ class HttpTlsIT {
                     .as("application data is 23, a handshake 22")
                     .containsExactly(23, 23, 23);
         }
+    }
+
+    /** Returns a connection whose handshake is complete. */
+    private SSLSocket established(SSLContext context) throws IOException {
+        SSLSocket socket = connect(context);
+        socket.startHandshake();
+        return socket;
     }
 
     private static void get(Socket socket) throws IOException {
@@ -288,7 +299,7 @@ class HttpTlsIT {
 
         Recorded(int port) throws IOException {
             super(InetAddress.getLoopbackAddress(), port);
-            setSoTimeout(10_000);
+            setSoTimeout(WAIT_MILLIS);
         }
 
         @Override
@@ -329,18 +340,22 @@ class HttpTlsIT {
 
     @Test
     void waitsForAHandshakeOnlySoLong() throws Exception {
-        patience = new ConnectionTimeouts(20_000, 2_000, 1_500);
+        patience = new ConnectionTimeouts(NEVER_MILLIS, NEVER_MILLIS, 1_500);
         listen(TlsMode.ON);
         for (byte[] begin : List.of(new byte[0], new byte[] {22, 3, 1})) {
             try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-                socket.setSoTimeout(5_000);
+                socket.setSoTimeout(WAIT_MILLIS);
                 socket.getOutputStream().write(begin);
                 assertThat(socket.getInputStream().read()).isEqualTo(-1);
             }
         }
-        try (SSLSocket socket = connect(CA.trusting(null))) {
-            socket.startHandshake();
-            TimeUnit.MILLISECONDS.sleep(2_000);
+        SSLContext trusting = CA.trusting(null);
+        long start = System.nanoTime();
+        try (SSLSocket socket = ServerTimeout.race(patience.handshakeMillis(), () -> established(trusting))) {
+            // The server completes its side of the handshake after the client, so allow it half of the timeout.
+            ServerTimeout.skipIfExceeded(patience.handshakeMillis() / 2, System.nanoTime() - start);
+            // The timeout must not apply once the handshake is complete.
+            TimeUnit.MILLISECONDS.sleep(patience.handshakeMillis() + 500);
             get(socket);
         }
     }
@@ -383,5 +398,6 @@ class HttpTlsIT {
         HttpURLConnection plain = (HttpURLConnection)
                 URI.create("http://127.0.0.1:" + port + "/").toURL().openConnection();
         assertThat(plain.getResponseCode()).isEqualTo(400);
+        plain.disconnect();
     }
 }

@@ -87,7 +87,7 @@ public final class RawHttp implements AutoCloseable {
         return new Response(code, headers, body);
     }
 
-    private byte[] body(Map<String, String> headers) throws IOException {
+    byte[] body(Map<String, String> headers) throws IOException {
         if (headers.containsKey("content-length")) {
             return exactly(Integer.parseInt(headers.get("content-length")));
         }

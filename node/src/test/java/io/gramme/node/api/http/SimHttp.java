@@ -168,7 +168,9 @@ public final class SimHttp {
 
         /** Sends a request and advances virtual time until its response is complete. */
         public Response request(String method, String target, Map<String, String> headers, byte[] body) {
-            return await(begin(method, target, headers, body));
+            SimRequest request = begin(method, target, headers, body);
+            runUntil("the response is complete", request::isDone);
+            return request.response();
         }
 
         /** Sends a request without advancing virtual time. */
@@ -184,12 +186,6 @@ public final class SimHttp {
                 }
             }));
             return request;
-        }
-
-        /** Advances virtual time until the response is complete. */
-        Response await(SimRequest request) {
-            runUntil("the response is complete", request::isDone);
-            return request.response();
         }
     }
 }

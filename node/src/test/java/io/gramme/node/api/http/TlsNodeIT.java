@@ -16,7 +16,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -127,7 +126,7 @@ class TlsNodeIT {
     private static void awaitHealth(Predicate<String> wanted) throws Exception {
         Awaiting.until(
                 "the cluster's health",
-                Duration.ofSeconds(40),
+                ClassCluster.WAIT,
                 () -> ask(null, cluster.adminPort(0), "/health/cluster").body(),
                 wanted);
     }

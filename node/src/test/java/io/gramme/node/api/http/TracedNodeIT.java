@@ -9,7 +9,6 @@ import io.gramme.common.stream.Frame;
 import io.gramme.node.app.Awaiting;
 import io.gramme.node.app.LiveCluster;
 import io.gramme.node.base.traces.Collector;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -51,7 +50,7 @@ class TracedNodeIT {
         Map<String, JsonNode> spans = new HashMap<>();
         Awaiting.until(
                 "the spans of trace " + trace,
-                Duration.ofSeconds(10),
+                ClassCluster.WAIT,
                 () -> {
                     spans.clear();
                     for (String body : collector.bodies()) {

@@ -19,13 +19,20 @@ class WatchRouteTest {
         return watch;
     }
 
+    /** Returns the response of a watch, which must complete within five seconds. */
+    private Response completed(SimRequest watch) {
+        cluster.run(Duration.ofSeconds(5));
+        assertThat(watch.isDone()).isTrue();
+        return watch.response();
+    }
+
     @Test
     void aChangeThroughAnotherNodeEndsTheWait() {
         Response first = cluster.data(0).send("PUT", "/v1/kv/watched/k", "one");
         SimRequest change = waiting("k", first.header("ETag"), 30);
         Map<String, String> context = Map.of("Gramme-Context", first.header("Gramme-Context"));
         cluster.data(1).request("PUT", "/v1/kv/watched/k", context, "two".getBytes());
-        Response seen = cluster.data(0).await(change);
+        Response seen = completed(change);
         assertThat(seen.status()).isEqualTo(200);
         assertThat(seen.text()).isEqualTo("two");
         assertThat(seen.header("Preference-Applied")).isEqualTo("wait=30");
@@ -34,7 +41,7 @@ class WatchRouteTest {
     @Test
     void withoutAChangeTheWaitEndsIn304() {
         Response first = cluster.data(0).send("PUT", "/v1/kv/watched/still", "one");
-        Response end = cluster.data(0).await(waiting("still", first.header("ETag"), 1));
+        Response end = completed(waiting("still", first.header("ETag"), 1));
         assertThat(end.status()).isEqualTo(304);
         assertThat(end.header("Preference-Applied")).isEqualTo("wait=1");
     }
@@ -45,10 +52,10 @@ class WatchRouteTest {
         assertThat(absent.status()).isEqualTo(404);
         SimRequest birth = waiting("later", absent.header("ETag"), 30);
         Response put = cluster.data(0).send("PUT", "/v1/kv/watched/later", "born");
-        assertThat(cluster.data(0).await(birth).text()).isEqualTo("born");
+        assertThat(completed(birth).text()).isEqualTo("born");
         SimRequest death = waiting("later", put.header("ETag"), 30);
         cluster.data(0).send("DELETE", "/v1/kv/watched/later?force=true", "");
-        assertThat(cluster.data(0).await(death).status()).isEqualTo(404);
+        assertThat(completed(death).status()).isEqualTo(404);
     }
 
     @Test

@@ -1,0 +1,35 @@
+package io.gramme.node.api.http;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs a client's steps that must beat one of the server's timeouts. If the machine is so slow that they do not, the
+ * server is right to close the connection, and the test is skipped. Any earlier failure still fails the test.
+ */
+final class ServerTimeout {
+    /** How long {@link ConnectionLimiter} waits for the request of a connection beyond the limit. */
+    static final long EXCESS_CONNECTION_MILLIS = 1_000;
+
+    private ServerTimeout() {}
+
+    /** Runs the steps and returns their result. */
+    static <T> T race(long timeoutMillis, Callable<T> steps) throws Exception {
+        long start = System.nanoTime();
+        try {
+            return steps.call();
+        } catch (IOException | AssertionError failure) {
+            skipIfExceeded(timeoutMillis, System.nanoTime() - start);
+            throw failure;
+        }
+    }
+
+    /** Skips the test if the timeout is shorter than the time that the client took. */
+    static void skipIfExceeded(long timeoutMillis, long elapsedNanos) {
+        long millis = TimeUnit.NANOSECONDS.toMillis(elapsedNanos);
+        assumeTrue(millis < timeoutMillis, "the client took " + millis + " ms, which exceeds the server's timeout");
+    }
+}

@@ -1,0 +1,322 @@
+package io.gramme.node.api.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.common.stream.Fields;
+import io.gramme.common.stream.Frame;
+import io.gramme.node.base.runtime.DurableCell;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Access tokens that are created and revoked while two nodes run, their rate limits, and the audit log. */
+class TokenRouteTest {
+    private static final String TOKENS = "/v1/admin/tokens";
+
+    private final SimHttp cluster = SimHttp.start(2, Map.of("replication.n", "2"));
+    private String root = "";
+
+    private static Map<String, String> with(String token) {
+        return token.isEmpty() ? Map.of() : Map.of("Authorization", "Bearer " + token);
+    }
+
+    private Response admin(int node, String token, String method, String target, String body) {
+        byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
+        return cluster.admin(node).request(method, target, with(token), bytes);
+    }
+
+    private Response data(int node, String token, String method, String target) {
+        return cluster.data(node).request(method, target, with(token), "x".getBytes(StandardCharsets.UTF_8));
+    }
+
+    private String create(String wish) {
+        Response made = admin(0, root, "POST", TOKENS, wish);
+        assertThat(made.status()).as(made.text()).isEqualTo(201);
+        assertThat(made.json().path("pendingNodes")).isEmpty();
+        return made.json().path("token").asText();
+    }
+
+    /** Creates the first token, after which every request needs one. */
+    private void createRoot() {
+        root = create("{\"name\": \"root\", \"allow\": \"admin\"}");
+    }
+
+    /** Starts a watch on an absent key and checks that it is waiting. */
+    private SimRequest watching(String token, String key) {
+        Map<String, String> headers = new HashMap<>(with(token));
+        Response absent = cluster.data(1).request("GET", "/v1/kv/b/" + key, headers, new byte[0]);
+        headers.put("If-None-Match", String.valueOf(absent.header("ETag")));
+        headers.put("Prefer", "wait=30");
+        SimRequest watch = cluster.data(1).begin("GET", "/v1/kv/b/" + key, headers, new byte[0]);
+        cluster.run(Duration.ofMillis(500));
+        assertThat(watch.isDone()).isFalse();
+        return watch;
+    }
+
+    /** Returns the response of a watch that must end long before its 30 seconds are over. */
+    private Response endsEarly(SimRequest watch) {
+        cluster.run(Duration.ofSeconds(5));
+        assertThat(watch.isDone()).isTrue();
+        return watch.response();
+    }
+
+    private List<JsonNode> audit(int node) {
+        List<JsonNode> events = new ArrayList<>();
+        admin(node, root, "GET", "/v1/admin/audit?since=1h", "")
+                .json()
+                .path("events")
+                .forEach(events::add);
+        return events;
+    }
+
+    private JsonNode last(int node, String what) {
+        List<JsonNode> events = audit(node);
+        for (int i = events.size() - 1; i >= 0; i--) {
+            if (events.get(i).path("what").asText().startsWith(what)) {
+                return events.get(i);
+            }
+        }
+        throw new AssertionError("no event " + what + " among " + events);
+    }
+
+    @Test
+    void theFirstTokenClosesTheClusterSoItHasToAdminister() {
+        Response refused = admin(0, "", "POST", TOKENS, "{\"name\": \"app\", \"allow\": [\"read\", \"write\"]}");
+        assertThat(refused.status()).isEqualTo(409);
+        assertThat(refused.problem()).isEqualTo("no-admin-left");
+        Response part =
+                admin(0, "", "POST", TOKENS, "{\"name\": \"app\", \"allow\": \"admin\", \"buckets\": \"cart\"}");
+        assertThat(part.problem()).isEqualTo("no-admin-left");
+
+        SimRequest watch = watching("", "first");
+        Response made = admin(0, "", "POST", TOKENS, "{\"name\": \"root\", \"allow\": \"Admin\"}");
+        assertThat(made.status()).isEqualTo(201);
+        assertThat(made.json().path("notes").get(0).asText()).contains("every request now needs one");
+        root = made.json().path("token").asText();
+        assertThat(root).matches("gt_[A-Za-z0-9_-]{43}");
+        assertThat(endsEarly(watch).status()).isEqualTo(401);
+        for (int node = 0; node < 2; node++) {
+            assertThat(data(node, "", "GET", "/v1/kv/b/k").status()).isEqualTo(401);
+            assertThat(admin(node, "", "GET", "/v1/admin/cluster", "").status()).isEqualTo(401);
+            assertThat(admin(node, root, "GET", "/v1/admin/cluster", "").status())
+                    .isEqualTo(200);
+        }
+    }
+
+    @Test
+    void aRevokedTokenStopsEverywhereAlsoOnOpenConnectionsAndNoOtherDoes() {
+        createRoot();
+        String app = create("{\"name\": \"app\", \"allow\": [\"read\", \"write\"]}");
+        String other = create("{\"name\": \"other\", \"allow\": [\"read\", \"write\"], \"buckets\": [\"b\"]}");
+        SimHttp.Port port = cluster.data(1);
+        assertThat(port.request("PUT", "/v1/kv/b/k", with(app), new byte[1]).status())
+                .isEqualTo(204);
+        assertThat(port.request("GET", "/v1/kv/b/k", with(other), new byte[0]).status())
+                .isEqualTo(200);
+        assertThat(port.request("GET", "/v1/kv/c/k", with(other), new byte[0]).status())
+                .isEqualTo(403);
+        SimRequest ends = watching(app, "watched");
+        SimRequest goesOn = watching(other, "watched");
+        assertThat(data(1, app, "GET", "/v1/kv/b/watched").status()).isEqualTo(404);
+        SimStream stream = cluster.stream(1, "Bearer " + app);
+        assertThat(stream.ask("GET", "/v1/kv/b/k", "").status()).isEqualTo(200);
+        Response revoked = admin(0, root, "DELETE", TOKENS + "/app", "");
+        assertThat(stream.ask("GET", "/v1/kv/b/k", "").status()).isEqualTo(401);
+        Fields own = new Fields().add("authorization", "Bearer " + other);
+        stream.send(new Frame.Request(3, "GET", "/v1/kv/b/k", own, new byte[0]));
+        assertThat(stream.answer(3).status()).as("a request's own token counts").isEqualTo(200);
+
+        assertThat(revoked.status()).as(revoked.text()).isEqualTo(200);
+        Response refused = port.request("GET", "/v1/kv/b/k", with(app), new byte[0]);
+        assertThat(refused.status()).isEqualTo(401);
+        assertThat(refused.json().path("detail").asText()).isEqualTo("the token app was revoked");
+        assertThat(endsEarly(ends).status()).isEqualTo(401);
+        assertThat(port.request("GET", "/v1/kv/b/k", with(other), new byte[0]).status())
+                .isEqualTo(200);
+        assertThat(goesOn.isDone()).isFalse();
+        data(0, other, "PUT", "/v1/kv/b/watched");
+        assertThat(endsEarly(goesOn).status()).isEqualTo(200);
+        assertThat(admin(1, root, "DELETE", TOKENS + "/app", "").status()).isEqualTo(404);
+        Response last = admin(1, root, "DELETE", TOKENS + "/root", "");
+        assertThat(last.problem()).isEqualTo("no-admin-left");
+    }
+
+    @Test
+    void theConsolesPortGivesATokenItsOwnRightsToKeysAndTellsThem() {
+        createRoot();
+        String guest = create("{\"name\": \"guest\", \"allow\": [\"read\"], \"buckets\": [\"shop\"]}");
+        JsonNode rights = admin(0, guest, "GET", "/v1/whoami", "").json();
+        assertThat(rights.toString())
+                .isEqualTo("{\"name\":\"guest\",\"open\":false,\"allow\":[\"read\"],\"buckets\":[\"shop\"]}");
+        assertThat(admin(0, "", "GET", "/v1/whoami", "").status()).isEqualTo(401);
+        assertThat(admin(0, "", "GET", "/ui/", "").status()).isEqualTo(200);
+        assertThat(admin(0, "", "GET", "/v1/kv/shop/k", "").status()).isEqualTo(401);
+        assertThat(admin(0, guest, "GET", "/v1/kv/shop/k", "").status()).isEqualTo(404);
+        assertThat(admin(0, guest, "GET", "/v1/kv/b/k", "").status()).isEqualTo(403);
+        assertThat(admin(0, guest, "PUT", "/v1/kv/shop/k", "x").status()).isEqualTo(403);
+        assertThat(admin(0, guest, "PATCH", "/v1/buckets/shop", "{}").status()).isEqualTo(403);
+        assertThat(admin(0, root, "PUT", "/v1/kv/shop/k", "x").status())
+                .as("who administers writes no values")
+                .isEqualTo(403);
+    }
+
+    @Test
+    void aListSaysWhatEachIsGoodFor() {
+        createRoot();
+        create("{\"name\": \"other\", \"allow\": \"read\"}");
+        create("{\"name\": \"ci\", \"allow\": \"write\", \"expires\": \"90d\", \"requests\": \"100/s\","
+                + " \"bytes\": \"10MB/s\"}");
+        List<JsonNode> tokens = new ArrayList<>();
+        admin(1, root, "GET", TOKENS, "").json().path("tokens").forEach(tokens::add);
+        assertThat(tokens.stream().map(token -> token.path("name").asText()))
+                .containsSubsequence("ci", "other", "root");
+        JsonNode ci = tokens.get(0);
+        assertThat(ci.path("requests").asText()).isEqualTo("100/s");
+        assertThat(ci.path("bytes").asText()).isEqualTo("10MiB/s");
+        assertThat(ci.path("createdBy").asText()).isEqualTo("root");
+        assertThat(ci.path("state").asText()).isEqualTo("active");
+        assertThat(ci.has("token")).isFalse();
+        assertThat(tokens.get(tokens.size() - 1).has("lastUsed")).isTrue();
+    }
+
+    @Test
+    void badWishesAreRefusedWithTheCause() {
+        createRoot();
+        Map<String, String> wrong = Map.of(
+                "{\"name\": \"x\"}", "allow is missing",
+                "{\"name\": \"x y\", \"allow\": \"read\"}", "name must be",
+                "{\"name\": \"x\", \"allow\": \"reed\"}", "allow contains the unknown permission \"reed\"",
+                "{\"name\": \"x\", \"allow\": \"read\", \"expires\": \"90\"}", "expires must be",
+                "{\"name\": \"x\", \"allow\": \"read\", \"requests\": \"fast\"}", "requests must be",
+                "{\"name\": \"x\", \"allow\": \"read\", \"bytes\": \"1/s\"}", "bytes must be",
+                "{\"name\": \"x\", \"allow\": \"read\", \"bucket\": \"b\"}", "no field bucket");
+        for (Map.Entry<String, String> one : wrong.entrySet()) {
+            Response answer = admin(0, root, "POST", TOKENS, one.getKey());
+            assertThat(answer.status()).isEqualTo(400);
+            assertThat(answer.json().path("detail").asText()).contains(one.getValue());
+        }
+    }
+
+    @Test
+    void anExpiredTokenSaysSo() {
+        createRoot();
+        String brief = create("{\"name\": \"brief\", \"allow\": \"read\", \"expires\": \"1s\"}");
+        cluster.await(
+                "it has expired",
+                () -> data(1, brief, "GET", "/v1/kv/b/k"),
+                answer -> answer.status() == 401
+                        && answer.json().path("detail").asText().equals("the token brief has expired"));
+    }
+
+    @Test
+    void beyondItsLimitsATokenIsToldWhenThereIsMore() {
+        createRoot();
+        String slow = create("{\"name\": \"slow\", \"allow\": [\"read\", \"write\"], \"requests\": \"2/s\"}");
+        Response limited = null;
+        for (int i = 0; i < 100 && (limited == null || limited.status() != 429); i++) {
+            limited = data(1, slow, "GET", "/v1/kv/b/slow");
+        }
+        assertThat(limited.status()).isEqualTo(429);
+        assertThat(limited.problem()).isEqualTo("rate-limited");
+        assertThat(limited.header("Retry-After")).isEqualTo("1");
+        assertThat(limited.json().path("outcome").asText()).isEqualTo("none");
+        assertThat(limited.json().path("retryable").asBoolean()).isTrue();
+        assertThat(data(1, root, "GET", "/v1/kv/b/slow").status()).isEqualTo(404);
+        cluster.await(
+                "there is more", () -> data(1, slow, "GET", "/v1/kv/b/slow").status(), status -> status == 404);
+
+        String narrow = create("{\"name\": \"narrow\", \"allow\": [\"read\", \"write\"], \"bytes\": \"64KiB/s\"}");
+        byte[] large = new byte[300 << 10];
+        assertThat(cluster.data(1)
+                        .request("PUT", "/v1/kv/b/large", with(narrow), large)
+                        .status())
+                .isEqualTo(204);
+        Response debt = data(1, narrow, "GET", "/v1/kv/b/slow");
+        assertThat(debt.status()).isEqualTo(429);
+        assertThat(Integer.parseInt(String.valueOf(debt.header("Retry-After")))).isBetween(2, 4);
+    }
+
+    @Test
+    void whoChangedWhatIsToldOnceByTheNodeThatDidIt() {
+        createRoot();
+        create("{\"name\": \"ci\", \"allow\": \"write\"}");
+        admin(1, root, "DELETE", TOKENS + "/root", "");
+        Map<String, String> disguised = new HashMap<>(with(root));
+        disguised.put("X-Forwarded-For", "10.9.9.9");
+        disguised.put("Gramme-Asked-By", "somebody");
+        byte[] none = new byte[0];
+        assertThat(cluster.admin(0)
+                        .request("POST", "/v1/admin/repair?node=n2", disguised, none)
+                        .status())
+                .isEqualTo(202);
+        JsonNode repair = last(1, "repair");
+        assertThat(repair.path("who").asText()).isEqualTo("root");
+        assertThat(repair.path("from").asText()).isEqualTo("127.0.0.1");
+        assertThat(repair.path("node").asText()).isEqualTo("n2");
+        assertThat(audit(0)).noneMatch(event -> event.path("what").asText().startsWith("repair"));
+
+        cluster.data(1)
+                .request("PATCH", "/v1/buckets/b%20c", with(root), "{\"r\": 1}".getBytes(StandardCharsets.UTF_8));
+        assertThat(last(1, "bucket set").path("what").asText()).isEqualTo("bucket set b c r=1");
+        admin(0, root, "POST", "/v1/admin/plan/weight", "{\"node\": \"n2\", \"weight\": 2}");
+        String plan = String.valueOf(admin(0, root, "GET", "/v1/admin/plan", "").header("ETag"));
+        Map<String, String> committing = new HashMap<>(with(root));
+        committing.put("If-Match", plan);
+        cluster.admin(0).request("POST", "/v1/admin/plan/commit", committing, none);
+        assertThat(last(0, "plan commit").path("what").asText())
+                .startsWith("plan commit (")
+                .contains("n2");
+        assertThat(last(0, "token create ci").path("outcome").asText()).isEqualTo("done");
+        assertThat(audit(0).toString()).doesNotContain(root).doesNotContain("gt_");
+        JsonNode refused = last(1, "token revoke root");
+        assertThat(refused.path("outcome").asText()).isEqualTo("failed");
+        assertThat(refused.path("why").asText()).startsWith("no-admin-left: ");
+    }
+
+    @Test
+    void attemptsOfWhoMayNotAreToldWithABound() {
+        createRoot();
+        for (int i = 0; i < 40; i++) {
+            assertThat(admin(1, "gt_guessed", "POST", "/v1/admin/drain", "").status())
+                    .isEqualTo(401);
+        }
+        List<JsonNode> refused = audit(1).stream()
+                .filter(event -> event.path("what").asText().equals("node drain"))
+                .toList();
+        assertThat(refused).hasSizeBetween(1, 10);
+        assertThat(refused.get(0).path("outcome").asText()).isEqualTo("refused");
+        assertThat(refused.get(0).path("who").asText()).isEqualTo("anyone");
+    }
+
+    @Test
+    void tokensAndEventsOutliveARestart() {
+        createRoot();
+        admin(1, root, "POST", "/v1/admin/repair", "");
+        int before = audit(1).size();
+        assertThat(before).isPositive();
+        cluster.nodes().stop(1);
+        cluster.startNodes(1);
+        cluster.await(
+                "it knows its tokens", () -> admin(1, root, "GET", TOKENS, "").status(), status -> status == 200);
+        assertThat(admin(1, "", "GET", TOKENS, "").status()).isEqualTo(401);
+        assertThat(audit(1)).hasSize(before);
+    }
+
+    @Test
+    void aDirectoryThatWasMadeFromASnapshotSaysSo() throws IOException {
+        createRoot();
+        cluster.nodes().stop(1);
+        new DurableCell(cluster.nodes().disk(1), "", "RESTORED").write(new byte[] {1});
+        cluster.startNodes(1);
+        cluster.await(
+                "it is told",
+                () -> admin(1, root, "GET", "/v1/admin/audit", "").text(),
+                text -> text.contains("\"what\":\"snapshot restore\""));
+    }
+}
