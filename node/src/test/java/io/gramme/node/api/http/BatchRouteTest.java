@@ -86,7 +86,7 @@ class BatchRouteTest {
     }
 
     @Test
-    void whatIsWrongWithOneOperationIsItsOwnResult() {
+    void anInvalidOperationFailsAlone() {
         JsonNode results = results(
                 "7",
                 "{}",
@@ -112,7 +112,7 @@ class BatchRouteTest {
     }
 
     @Test
-    void linesGoInAndComeOut() throws IOException {
+    void acceptsAndReturnsJsonLines() throws IOException {
         String body = op("put", "line", ",\"text\":\"v\"") + "\n\n" + op("get", "line", "") + "\n";
         Map<String, String> headers = Map.of("Content-Type", "application/x-ndjson");
         Response answer = cluster.data(0).request("POST", "/v1/batch", headers, body.getBytes(StandardCharsets.UTF_8));
@@ -125,7 +125,7 @@ class BatchRouteTest {
     }
 
     @Test
-    void aThousandIsTheMostAndWhatIsNoBatchIsRefused() {
+    void rejectsMalformedBatchesAndMoreThanAThousandOperations() {
         String[] thousand = new String[1_000];
         java.util.Arrays.setAll(thousand, i -> op("get", "k" + i, ""));
         assertThat(results(thousand)).hasSize(1_000);

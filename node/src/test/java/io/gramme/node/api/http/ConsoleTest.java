@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The console as a node serves it. What it does in a browser: {@code build/try-console}. */
+/** How a node serves the console. {@code build/try-console} tests it in a browser. */
 class ConsoleTest {
     private static final long MOST_BYTES = 200_000;
     private static final byte[] NOTHING = {};
@@ -41,7 +41,7 @@ class ConsoleTest {
     }
 
     @Test
-    void everyFileThatThePageNamesIsServedWithItsType() throws Exception {
+    void servesEveryFileWithItsType() throws Exception {
         Path folder = Path.of(Objects.requireNonNull(ConsoleRoutes.class.getResource(ConsoleRoutes.FOLDER))
                 .toURI());
         Map<String, String> types =
@@ -57,7 +57,7 @@ class ConsoleTest {
     }
 
     @Test
-    void nothingRunsThatIsNotOfTheConsole() {
+    void allowsOnlyItsOwnScripts() {
         Response page = get("/ui/", Map.of());
         assertThat(page.header("Content-Security-Policy"))
                 .contains("default-src 'none'", "script-src 'self';", "frame-ancestors 'none'")
@@ -67,7 +67,7 @@ class ConsoleTest {
     }
 
     @Test
-    void aBrowserKeepsFilesAndAsksWhetherTheyStillHold() {
+    void filesAreCachedAndRevalidated() {
         Response first = get("/ui/main.js", Map.of());
         assertThat(first.header("Cache-Control")).isEqualTo("no-cache");
         String tag = String.valueOf(first.header("ETag"));
@@ -90,7 +90,7 @@ class ConsoleTest {
     }
 
     @Test
-    void whoOpensThePortIsLedToTheConsole() {
+    void redirectsTheRootToTheConsole() {
         for (String path : List.of("/", "/ui")) {
             Response answer = get(path, Map.of());
             assertThat(answer.status()).isEqualTo(307);
@@ -98,9 +98,9 @@ class ConsoleTest {
         }
     }
 
-    /** Else a page that somebody stored would do there whatever the console may. */
+    /** Otherwise a stored page could act with the console's privileges. */
     @Test
-    void aStoredPageIsCagedOnThePortOfTheConsole() {
+    void sandboxesStoredPagesOnTheAdminPort() {
         byte[] page = "<script>fetch('/v1/admin/drain', {method: 'POST'})</script>".getBytes();
         Map<String, String> html = Map.of("Content-Type", "text/html");
         assertThat(cluster.admin(0)
@@ -114,7 +114,7 @@ class ConsoleTest {
     }
 
     @Test
-    void keysAndBucketsAreWithinReachOfThePageAndNothingElseOfTheDataPort() {
+    void theAdminPortServesOnlyTheDataRoutesThatTheConsoleNeeds() {
         assertThat(get("/v1/locate/pages/evil", Map.of()).status()).isEqualTo(200);
         assertThat(get("/v1/buckets", Map.of()).status()).isEqualTo(200);
         assertThat(get("/v1/ring", Map.of()).problem()).isEqualTo("no-such-route");

@@ -25,13 +25,13 @@ import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
-/** openapi.yaml against a simulated cluster: every example is replayed, and no route, method or status is missing from it. */
+/** Replays every example of openapi.yaml, and checks that it lacks no route, method or status. */
 class ContractTest {
     private static final Set<String> METHODS = Set.of("get", "head", "put", "post", "delete", "patch");
 
     private static final Set<String> ADMIN_TAGS = Set.of("health", "operations");
 
-    /** Statuses that take a fault, a token or a connection's end: {@link StatusTableTest} and others reach them. */
+    /** Statuses that need a fault, a token or a real connection; see {@link StatusTableTest}. */
     private static final Set<String> ELSEWHERE =
             Set.of("401", "403", "405", "414", "428", "429", "431", "503", "504", "507");
 
@@ -79,7 +79,7 @@ class ContractTest {
     }
 
     @Test
-    void everyExampleHappensAsPrinted() {
+    void everyExampleMatchesTheActualResponse() {
         Map<String, Set<String>> reached = new TreeMap<>();
         for (Operation operation : operations()) {
             List<Map<String, Object>> examples = list(operation.body.get("x-examples"));
@@ -154,9 +154,9 @@ class ContractTest {
         return filled;
     }
 
-    /** A comma in plain text of a flow mapping ends the text: what follows becomes a field without a value. */
+    /** In a YAML flow mapping, a comma ends an unquoted text, and the rest becomes a field without a value. */
     @Test
-    void noCommaHasCutATextInTwo() {
+    void noUnquotedCommaSplitsAText() {
         assertThat(withoutValue("", document)).isEmpty();
     }
 
@@ -176,7 +176,7 @@ class ContractTest {
     }
 
     @Test
-    void everyMethodThatARouteTakesIsDescribedAndNoOther() {
+    void documentsExactlyTheAllowedMethods() {
         Map<String, Set<String>> described = new TreeMap<>();
         Map<String, Boolean> admin = new HashMap<>();
         for (Operation operation : operations()) {
@@ -203,7 +203,7 @@ class ContractTest {
     }
 
     @Test
-    void everyRouteOfTheNodeIsDescribed() {
+    void documentsEveryRoute() {
         Set<String> described = new TreeSet<>();
         operations().forEach(operation -> described.add(operation.path));
         for (String route : cluster.adminPaths()) {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A node as a browser meets it on behalf of a page (Fetch standard). */
+/** Cross-origin requests from a browser (Fetch standard). */
 class CrossOriginTest {
     private static final String PAGE = "https://app.example.org";
     private static final byte[] NOTHING = {};
@@ -23,7 +23,7 @@ class CrossOriginTest {
     }
 
     @Test
-    void allowedPagesMayAskSendAndRead() {
+    void allowsConfiguredOrigins() {
         Map<String, String> settings = Map.of("listen.allowedOrigins", PAGE + "/, http://LOCALHOST:5173");
         SimHttp cluster = SimHttp.start(1, settings);
         for (SimHttp.Port port : List.of(cluster.data(0), cluster.admin(0))) {
@@ -54,7 +54,7 @@ class CrossOriginTest {
     }
 
     @Test
-    void noPageIsAllowedByDefault() {
+    void allowsNoOriginByDefault() {
         SimHttp.Port port = SimHttp.start(1).data(0);
         Response asked = preflight(port, PAGE);
         assertThat(asked.headers()).doesNotContainKey("access-control-allow-origin");

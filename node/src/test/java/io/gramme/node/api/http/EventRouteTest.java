@@ -10,7 +10,7 @@ class EventRouteTest {
     private final SimHttp cluster = SimHttp.start(3);
 
     @Test
-    void showsWhatHappenedOldestFirstAndResumes() {
+    void listsEventsOldestFirstAndResumes() {
         JsonNode events = cluster.admin(0).get("/v1/admin/events").json().path("events");
         assertThat(events.size()).isPositive();
         long first = events.get(0).path("sequence").asLong();
@@ -23,7 +23,7 @@ class EventRouteTest {
     }
 
     @Test
-    void drainIsATaskAndReadinessSaysSo() {
+    void drainingIsATaskAndFailsReadiness() {
         SimHttp.Port admin = cluster.admin(2);
         SimHttp.Port data = cluster.data(2);
         Response accepted = admin.send("POST", "/v1/admin/drain", "");

@@ -33,7 +33,7 @@ class ExplainRouteTest {
     }
 
     @Test
-    void saysWhatIsAbsentAndRefusesWhatIsNoKey() {
+    void reportsAbsentKeysAndRejectsInvalidOnes() {
         JsonNode json = cluster.admin(0)
                 .get("/v1/admin/explain/explained/never%2Fthere%FF")
                 .json();
@@ -48,7 +48,7 @@ class ExplainRouteTest {
     }
 
     @Test
-    void tellsWhenTheReplicasLastComparedThePartition() {
+    void reportsThePartitionsLastRepair() {
         cluster.data(0).send("PUT", "/v1/kv/explained/repaired", "v");
         String path = "/v1/admin/explain/explained/repaired";
         int partition = cluster.admin(0).get(path).json().path("partition").asInt();

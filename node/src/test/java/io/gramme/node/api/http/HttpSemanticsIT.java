@@ -37,7 +37,7 @@ class HttpSemanticsIT {
     }
 
     @Test
-    void rawBytesInAPathAreTheKeyTheyLookLike() throws Exception {
+    void acceptsUnescapedUtf8InAPath() throws Exception {
         assertThat(put("/v1/kv/semantics/café", "v").status()).isEqualTo(204);
         assertThat(RawHttp.get(NODES.data(), "/v1/kv/semantics/caf%C3%A9").text())
                 .isEqualTo("v");
@@ -46,7 +46,7 @@ class HttpSemanticsIT {
     }
 
     @Test
-    void aRequestNamesOneHost() throws Exception {
+    void requiresExactlyOneHost() throws Exception {
         String line = "GET /v1/ring HTTP/1.1";
         assertRefused(raw(line, "Host: a", "Host: b"), 400, "malformed-request", "Host is given twice");
         assertRefused(raw(line, "Accept: */*"), 400, "malformed-request", "Host");
@@ -58,7 +58,7 @@ class HttpSemanticsIT {
     }
 
     @Test
-    void aBodyHasOneLengthAndOneCoding() throws Exception {
+    void requiresOneLengthOrOneTransferCoding() throws Exception {
         String line = "PUT /v1/kv/semantics/framing HTTP/1.1";
         assertThat(raw(line, "Host: a", "Content-Length: 2", "Content-Length: 2")
                         .status())
@@ -77,7 +77,7 @@ class HttpSemanticsIT {
     }
 
     @Test
-    void linesOfOneNameAreReadTogether() throws Exception {
+    void combinesRepeatedHeaders() throws Exception {
         String path = "/v1/kv/semantics/lines";
         String tag = put(path, "v", "Gramme-Meta-Colour: red", "gramme-meta-colour: blue")
                 .header("ETag");
@@ -102,7 +102,7 @@ class HttpSemanticsIT {
     }
 
     @Test
-    void everyAnswerHasADateAndSaysWhatCachesMayDo() throws Exception {
+    void setsDateAndCacheControl() throws Exception {
         put("/v1/kv/semantics/cached", "v");
         for (String path : new String[] {"/v1/kv/semantics/cached", "/v1/kv/semantics/none", "/v1/ring", "/nowhere"}) {
             Response answer = RawHttp.get(NODES.data(), path);
@@ -119,7 +119,7 @@ class HttpSemanticsIT {
     }
 
     @Test
-    void whoAsksBeforeSendingIsToldAtOnce() throws Exception {
+    void respondsToExpectContinueBeforeTheBody() throws Exception {
         String[] lines = {"PUT /v1/kv/semantics/asked HTTP/1.1", "Host: a", "Expect: 100-continue", "Content-Length: "};
         try (RawHttp http = new RawHttp(NODES.data())) {
             http.write((String.join("\r\n", lines) + "30000000\r\n\r\n").getBytes());
@@ -137,7 +137,7 @@ class HttpSemanticsIT {
 
     /** The body that was announced may never come: the next request would be taken for it. */
     @Test
-    void whoIsRefusedBeforeSendingGetsANewConnection() throws Exception {
+    void closesTheConnectionAfterRejectingAnExpectedBody() throws Exception {
         String lines = "PUT /nowhere HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\n";
         for (String body : new String[] {"Content-Length: 5", "Transfer-Encoding: chunked"}) {
             try (RawHttp http = new RawHttp(NODES.data())) {
@@ -158,7 +158,7 @@ class HttpSemanticsIT {
 
     /** Clients of HTTP/1.0 know no answer before the answer (RFC 9110 §10.1.1). */
     @Test
-    void anExpectationOfHttpOneDotZeroIsPassedOver() throws Exception {
+    void ignoresExpectInHttp10() throws Exception {
         String[] lines = {"PUT /v1/kv/semantics/older HTTP/1.0", "Expect: 100-continue", "Content-Length: 1", "", "v"};
         try (RawHttp http = new RawHttp(NODES.data())) {
             http.write(String.join("\r\n", lines).getBytes(StandardCharsets.US_ASCII));
@@ -167,7 +167,7 @@ class HttpSemanticsIT {
     }
 
     @Test
-    void optionsTellsWhatIsPossible() throws Exception {
+    void optionsListsTheAllowedMethods() throws Exception {
         Response key = raw("OPTIONS /v1/kv/semantics/k HTTP/1.1", "Host: a");
         assertThat(key.status()).isEqualTo(204);
         assertThat(key.header("Allow")).isEqualTo("GET, HEAD, PUT, DELETE");
@@ -177,7 +177,7 @@ class HttpSemanticsIT {
     }
 
     @Test
-    void aConnectionEndsWhenAnyOptionSaysSo() throws Exception {
+    void closesIfAnyConnectionOptionIsClose() throws Exception {
         try (RawHttp http = new RawHttp(NODES.data())) {
             http.write("GET /v1/ring HTTP/1.1\r\nHost: a\r\nConnection: TE, Close\r\nTE: trailers\r\n\r\n".getBytes());
             assertThat(http.read(false).status()).isEqualTo(200);
@@ -186,7 +186,7 @@ class HttpSemanticsIT {
     }
 
     @Test
-    void linesOfJsonEndForHttpOneDotZeroToo() throws Exception {
+    void endsJsonLinesByClosingInHttp10() throws Exception {
         put("/v1/kv/semantics/old", "v");
         Response lines = raw(
                 "GET /v1/kv/semantics?prefix=old HTTP/1.0", "Accept: application/x-ndjson", "Connection: keep-alive");
@@ -194,7 +194,7 @@ class HttpSemanticsIT {
     }
 
     @Test
-    void aRefusalIsReadThoughItsBodyIsStillOnTheWay() throws Exception {
+    void deliversARejectionWhileTheBodyIsInFlight() throws Exception {
         try (RawHttp http = new RawHttp(NODES.data())) {
             Response rejected = ServerTimeout.race(ProtocolGuard.ConnectionTimeouts.USUAL.farewellMillis(), () -> {
                 http.write("PUT /v1/kv/semantics/late HTTP/1.1\r\nHost: a\r\nHost: b\r\nContent-Length: 9000000\r\n\r\n"
@@ -208,7 +208,7 @@ class HttpSemanticsIT {
 
     /** A letter beyond ASCII takes two bytes where it is stored. */
     @Test
-    void whatIsAcceptedCanBeReadAgain() throws Exception {
+    void parsesAndReturnsTheLargestAcceptedMetadata() throws Exception {
         String path = "/v1/kv/semantics/bounds";
         String tooLong = "Content-Type: text/" + "\u00e9".repeat(100);
         assertRefused(put(path, "v", tooLong), 431, "headers-too-large", "Content-Type");
@@ -224,7 +224,7 @@ class HttpSemanticsIT {
     }
 
     @Test
-    void whatIsTooLargeOrNotAcceptableIsRefusedAndTheConnectionGoesOn() throws IOException {
+    void rejectsOversizedRequestsAndKeepsTheConnectionIfPossible() throws IOException {
         try (RawHttp http = new RawHttp(NODES.data())) {
             Response large = http.request("PUT", "/v1/kv/values/large", Map.of(), new byte[(1 << 20) + 1]);
             assertThat(large.status()).isEqualTo(413);
@@ -261,7 +261,7 @@ class HttpSemanticsIT {
     }
 
     @Test
-    void aBodyBeyondAllMeasureIsReadThrownAwayAndAnswered() throws IOException {
+    void discardsAHugeBodyAndKeepsTheConnection() throws IOException {
         try (RawHttp http = new RawHttp(NODES.data())) {
             long length = 30L << 20;
             http.write(("PUT /v1/kv/values/huge HTTP/1.1\r\nHost: x\r\nContent-Length: " + length + "\r\n\r\n")

@@ -34,7 +34,7 @@ class HttpSemanticsTest {
     }
 
     @Test
-    void aDeleteWithAConditionThatIsNotFollowedDeletesNothing() {
+    void aDeleteWithAnUnsupportedHeaderDeletesNothing() {
         String path = "/v1/kv/semantics/kept";
         put(path, "v");
         String target = path + "?force=true";
@@ -45,7 +45,7 @@ class HttpSemanticsTest {
     }
 
     @Test
-    void headersThatChangeWhatAWriteMeansAreRefusedByName() {
+    void rejectsHeadersThatChangeTheMeaningOfAWrite() {
         String path = "/v1/kv/semantics/meaning";
         String type = "unsupported-header";
         assertRefused(put(path, "tail", "Content-Range: bytes 5-8/9"), 400, type, "Content-Range");
@@ -64,7 +64,7 @@ class HttpSemanticsTest {
     }
 
     @Test
-    void conditionsCompareAsTheGrammarHasIt() {
+    void comparesEntityTagsAsSpecified() {
         String path = "/v1/kv/semantics/conditions";
         String tag = put(path, "v").header("ETag");
         assertThat(put(path, "w", "If-Match: W/" + tag).status()).as("weak").isEqualTo(412);
@@ -84,7 +84,7 @@ class HttpSemanticsTest {
     }
 
     @Test
-    void theDocumentAndTheValueHaveValidatorsOfTheirOwn() {
+    void theSiblingsDocumentHasItsOwnETag() {
         String path = "/v1/kv/semantics/representations";
         put(path, "v");
         Response document = cluster.data(0).request("GET", path, Map.of("Accept", DOCUMENT), new byte[0]);
@@ -99,7 +99,7 @@ class HttpSemanticsTest {
     }
 
     @Test
-    void theRingIsValidatedAsAValueIs() {
+    void theRingSupportsConditionalRequests() {
 
         String tag = send("GET", "/v1/ring", "").header("ETag");
         assertThat(send("GET", "/v1/ring", "", "If-None-Match: \"x\", W/" + tag).status())

@@ -166,7 +166,7 @@ class HttpTlsIT {
     }
 
     @Test
-    void speaksTheTwoVersionsThatAreSafeAndHttp11() throws Exception {
+    void negotiatesTls12Tls13AndHttp11() throws Exception {
         listen(TlsMode.ON);
         for (String version : List.of("TLSv1.2", "TLSv1.3")) {
             try (SSLSocket socket = connect(CA.trusting(null))) {
@@ -199,14 +199,14 @@ class HttpTlsIT {
     }
 
     @Test
-    void takesBothWhileClientsAreMoved() throws Exception {
+    void optionalModeAcceptsBothProtocols() throws Exception {
         listen(TlsMode.OPTIONAL);
         assertThat(text(ask(null, "", new byte[5]))).isEqualTo("http 5 false");
         assertThat(text(ask(CA.trusting(null), "", new byte[5]))).isEqualTo("https 5 true");
     }
 
     @Test
-    void closesOnATlsClientWhereThereIsNoCertificate() throws Exception {
+    void closesATlsConnectionIfThereIsNoCertificate() throws Exception {
         listen(new HttpTls(TlsMode.ON));
         assertThat(text(ask(null, "", new byte[0]))).isEqualTo("http 0 false");
         try (SSLSocket socket = connect(CA.trusting(null))) {
@@ -219,7 +219,7 @@ class HttpTlsIT {
     }
 
     @Test
-    void newConnectionsSeeTheNewCertificateAndOldOnesGoOn() throws Exception {
+    void aNewCertificateAppliesOnlyToNewConnections() throws Exception {
         HttpTls tls = listen(TlsMode.ON);
         TestAuthority next = new TestAuthority("next");
         try (SSLSocket socket = connect(CA.trusting(null))) {
@@ -233,7 +233,7 @@ class HttpTlsIT {
 
     /** What a request costs with TLS: no second handshake, and no record or packet for the head alone. */
     @Test
-    void answersWithOneRecordEachOnAKeptConnection() throws Exception {
+    void sendsOneTlsRecordPerResponse() throws Exception {
         listen(TlsMode.ON);
         try (Recorded below = new Recorded(port);
                 SSLSocket socket =
@@ -271,7 +271,7 @@ class HttpTlsIT {
 
     /** A client that sends on when it is refused reads the refusal, and an end that it knows for one. */
     @Test
-    void saysGoodByeAfterARefusal() throws Exception {
+    void sendsCloseNotifyAfterARejection() throws Exception {
         listen(TlsMode.ON);
         for (String version : List.of("TLSv1.2", "TLSv1.3")) {
             try (Recorded below = new Recorded(port);
@@ -339,7 +339,7 @@ class HttpTlsIT {
     }
 
     @Test
-    void waitsForAHandshakeOnlySoLong() throws Exception {
+    void timesOutAnIncompleteHandshake() throws Exception {
         patience = new ConnectionTimeouts(NEVER_MILLIS, NEVER_MILLIS, 1_500);
         listen(TlsMode.ON);
         for (byte[] begin : List.of(new byte[0], new byte[] {22, 3, 1})) {
@@ -361,7 +361,7 @@ class HttpTlsIT {
     }
 
     @Test
-    void takesCertificatesOfItsAuthoritiesAlone() throws Exception {
+    void acceptsOnlyClientCertificatesOfItsAuthorities() throws Exception {
         HttpTls tls = new HttpTls(TlsMode.ON);
         Issued server = CA.server("127.0.0.1");
         TestAuthority clients = new TestAuthority("clients");
@@ -393,7 +393,7 @@ class HttpTlsIT {
     }
 
     @Test
-    void anHttpsUrlConnectionIsNoPlainOne() throws Exception {
+    void rejectsAPlainUrlConnection() throws Exception {
         listen(TlsMode.ON);
         HttpURLConnection plain = (HttpURLConnection)
                 URI.create("http://127.0.0.1:" + port + "/").toURL().openConnection();

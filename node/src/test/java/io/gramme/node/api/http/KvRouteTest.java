@@ -27,7 +27,7 @@ class KvRouteTest {
     }
 
     @Test
-    void anAnswerSaysWhatWasReached() {
+    void reportsDurabilityAndVersionInHeaders() {
         Response put = put("told", "v");
         assertThat(put.status()).isEqualTo(204);
         assertThat(put.header("Gramme-Durable")).matches("[23]; owners=[23]; hinted=0");
@@ -50,7 +50,7 @@ class KvRouteTest {
     }
 
     @Test
-    void metadataTypesAndOddKeysComeBackAsTheyWere() {
+    void preservesMetadataTypesAndUnusualKeys() {
         for (String key : new String[] {".", "..", "%2F", "a%2Fb", "%FF%00", "%", "%C3%A9"}) {
             if (key.equals("%")) {
                 assertThat(ask("PUT", key, Map.of(), "x").problem()).isEqualTo("invalid-parameter");
@@ -66,7 +66,7 @@ class KvRouteTest {
     }
 
     @Test
-    void concurrentWritesAreShownAsSiblingsAndResolvedByTheirContext() {
+    void showsConcurrentWritesAsSiblingsAndResolvesThemByContext() {
         put("twice", "one");
         ask("PUT", "twice", Map.of("Content-Type", "application/json"), "{\"n\":2}");
         Response both = get("twice", Map.of());
@@ -98,7 +98,7 @@ class KvRouteTest {
     }
 
     @Test
-    void returnbodyShowsTheSiblingsThatAWriteLeft() {
+    void returnbodyIncludesTheRemainingSiblings() {
         put("body", "one");
         Response both = ask("PUT", "body?returnbody=true", Map.of(), "two");
         assertThat(both.status()).isEqualTo(300);
@@ -109,7 +109,7 @@ class KvRouteTest {
     }
 
     @Test
-    void conditionsAreJudgedOnBothSides() {
+    void evaluatesConditionsOnReadsAndWrites() {
         Response first = put("if", "one");
         String etag = first.header("ETag");
         assertThat(get("if", Map.of("If-None-Match", etag)).status()).isEqualTo(304);
@@ -143,7 +143,7 @@ class KvRouteTest {
     }
 
     @Test
-    void rejectedSiblingsAndMissingContextsAreToldWithTheContextToGoOnWith() {
+    void conflictsAndTombstonesReturnAContext() {
         put("reject", "one");
         Response conflict = ask("PUT", "reject?siblings=reject", Map.of(), "two");
         assertThat(conflict.status()).isEqualTo(409);
@@ -163,7 +163,7 @@ class KvRouteTest {
     }
 
     @Test
-    void aContextIsGoodForItsKeyAndItsClusterOnly() {
+    void rejectsAForgedContextOrThatOfAnotherKey() {
         String context = put("mine", "v").header("Gramme-Context");
         assertThat(ask("PUT", "yours", Map.of("Gramme-Context", context), "v").problem())
                 .isEqualTo("invalid-context");
@@ -178,7 +178,7 @@ class KvRouteTest {
     }
 
     @Test
-    void anEmptyKeyIsRefusedWithWhatAKeyIs() {
+    void rejectsAnEmptyKey() {
         for (String method : new String[] {"PUT", "DELETE"}) {
             Response empty = cluster.data(0).send(method, "/v1/kv/values/", "");
             assertThat(empty.status()).as(method).isEqualTo(400);
@@ -189,7 +189,7 @@ class KvRouteTest {
     }
 
     @Test
-    void whatCurlSendsWithoutATypeIsShownAsText() {
+    void showsCurlsDefaultContentTypeAsText() {
         Map<String, String> form = Map.of("Content-Type", "application/x-www-form-urlencoded");
         assertThat(ask("PUT", "form", form, "apples").status()).isEqualTo(204);
         Response shown = get("form", Map.of("Accept", SIBLINGS));
@@ -197,7 +197,7 @@ class KvRouteTest {
     }
 
     @Test
-    void aTimeToLiveEndsInNotFound() {
+    void anExpiredValueIsNotFound() {
         assertThat(ask("PUT", "short?ttl=1ms", Map.of(), "v").status()).isEqualTo(204);
         cluster.await("the value's time is over", () -> get("short", Map.of()).status(), status -> status == 404);
         assertThat(ask("PUT", "short?ttl=0", Map.of(), "v").problem()).isEqualTo("invalid-parameter");
@@ -207,7 +207,7 @@ class KvRouteTest {
     }
 
     @Test
-    void aPostMakesAKeyAndTheSameOneForTheSameIdempotencyKey() {
+    void postGeneratesTheSameKeyForTheSameIdempotencyKey() {
         Map<String, String> id = Map.of("Idempotency-Key", "order-1");
         Response first = cluster.data(0).request("POST", "/v1/kv/posted", id, "v".getBytes());
         Response again = cluster.data(0).request("POST", "/v1/kv/posted", id, "v".getBytes());
@@ -220,7 +220,7 @@ class KvRouteTest {
     }
 
     @Test
-    void whatIsShownInlineIsWhatWasStoredAndWhatCannotBeIsShownAsBytes() {
+    void inlinesJsonVerbatimAndFallsBackToBase64() {
         Map<String, String> json = Map.of("Content-Type", "application/json");
         Map<String, String> siblings = Map.of("Accept", SIBLINGS);
         ask("PUT", "digits", json, "{\"a\": 0.12345678901234567890123,\n \"b\": 1e400, \"b\": 12345678901234567890}");

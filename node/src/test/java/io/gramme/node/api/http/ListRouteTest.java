@@ -37,7 +37,7 @@ class ListRouteTest {
     }
 
     @Test
-    void pagesFollowEachOtherToTheEndWithoutDeletedKeys() {
+    void pagesCoverAllLiveKeysOnce() {
         TreeSet<String> seen = new TreeSet<>();
         int pages = 0;
         String cursor = "";
@@ -67,7 +67,7 @@ class ListRouteTest {
     }
 
     @Test
-    void aPrefixIsOfBytesAndValuesComeWithTheirContext() {
+    void filtersByBytePrefixAndReturnsValuesWithContexts() {
         JsonNode even = list("?prefix=even&values=true&limit=1000").json();
         assertThat(even.path("keys")).hasSize(13);
         for (JsonNode key : even.path("keys")) {
@@ -81,7 +81,7 @@ class ListRouteTest {
     }
 
     @Test
-    void linesOfJsonRunToTheEndAndSaySo() throws IOException {
+    void jsonLinesEndWithASummary() throws IOException {
         Map<String, String> lines = Map.of("Accept", "application/x-ndjson");
         Response answer = cluster.data(0).request("GET", "/v1/kv/listed", lines, new byte[0]);
         assertThat(answer.status()).isEqualTo(200);
@@ -102,7 +102,7 @@ class ListRouteTest {
     }
 
     @Test
-    void aCursorIsGoodForItsBucketAndPrefixOnly() {
+    void aCursorIsValidOnlyForItsBucketAndPrefix() {
         String cursor = list("?limit=2").json().path("cursor").asText();
         assertThat(list("?limit=2&cursor=" + cursor).status()).isEqualTo(200);
         assertThat(list("?prefix=e&cursor=" + cursor).problem()).isEqualTo("invalid-parameter");
@@ -119,7 +119,7 @@ class ListRouteTest {
     }
 
     @Test
-    void whatCannotBeMeantIsRefused() {
+    void rejectsInvalidRequests() {
         assertThat(list("?limit=0").problem()).isEqualTo("invalid-parameter");
         assertThat(list("?limit=1001").problem()).isEqualTo("invalid-parameter");
         assertThat(list("?r=4").problem()).isEqualTo("invalid-parameter");

@@ -12,7 +12,7 @@ class OperatorRouteTest {
     private final SimHttp cluster = SimHttp.start(3);
 
     @AfterEach
-    void quiet() {
+    void resetLogLevel() {
         Logging.level("", LogLevel.WARN);
     }
 
@@ -30,7 +30,7 @@ class OperatorRouteTest {
     }
 
     @Test
-    void aSnapshotIsTakenListedAndLiesWhereItSays() {
+    void takesAndListsASnapshot() {
         cluster.data(0).send("PUT", "/v1/kv/snapped/k", "v");
         JsonNode task = ended(post("snapshot", "{\"name\":\"before-lunch\"}"));
         assertThat(task.path("state").asText()).as(task.toString()).isEqualTo("done");
@@ -53,7 +53,7 @@ class OperatorRouteTest {
     }
 
     @Test
-    void aCompactionComesToRestAndSaysWhatIsLeft() {
+    void compactionCompletesAndReportsTheRemainingSegments() {
         for (int i = 0; i < 20; i++) {
             cluster.data(0)
                     .request(
@@ -78,7 +78,7 @@ class OperatorRouteTest {
     }
 
     @Test
-    void theLogsLevelIsSetAndOnlyToOneThatThereIs() {
+    void setsTheLogLevelAndRejectsUnknownOnes() {
         assertThat(ended(post("loglevel", "{\"level\":\"error\"}"))
                         .path("state")
                         .asText())
@@ -90,7 +90,7 @@ class OperatorRouteTest {
     }
 
     @Test
-    void theConfigurationSaysWhereEachSettingComesFrom() {
+    void reportsTheOriginOfEachSetting() {
         JsonNode settings = cluster.admin(0).get("/v1/admin/config").json().path("settings");
         assertThat(settings.size()).isGreaterThan(30);
         for (JsonNode setting : settings) {
@@ -102,7 +102,7 @@ class OperatorRouteTest {
     }
 
     @Test
-    void tasksAreListedAndOneThatIsOverCannotBeCancelled() {
+    void listsTasksAndCannotCancelACompletedOne() {
         String id = ended(post("loglevel", "{\"level\":\"warn\"}")).path("id").asText();
         JsonNode tasks = cluster.admin(0).get("/v1/admin/tasks").json().path("tasks");
         assertThat(tasks.findValuesAsText("id")).contains(id);

@@ -16,7 +16,7 @@ class RequestRouteTest {
     private static final Map<String, String> TIMING = Map.of("Gramme-Timing", "1");
 
     @Test
-    void whoAsksIsToldWhereTheTimeWent() {
+    void reportsServerTimingOnRequest() {
         Response put = cluster.data(0).request("PUT", "/v1/kv/timing/a", TIMING, new byte[3]);
         assertThat(put.header("Server-Timing"))
                 .startsWith("receive;dur=")
@@ -30,7 +30,7 @@ class RequestRouteTest {
     }
 
     @Test
-    void aHotKeyAndItsBucketAreFoundAtOnce() {
+    void reportsHotKeysAndBuckets() {
         for (int i = 0; i < 50; i++) {
             cluster.data(0).get("/v1/kv/top/hot%00");
             cluster.data(0).send("PUT", "/v1/kv/top/cold" + i, "12345");

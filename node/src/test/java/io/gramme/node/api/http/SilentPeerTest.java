@@ -26,11 +26,11 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
-/** What a request for another node is answered when that node does not serve it. */
+/** The response to a forwarded admin request that the target node does not serve. */
 class SilentPeerTest {
     private final SimHttp cluster = SimHttp.start(3);
 
-    /** The way to peers that all end a request in the same way. */
+    /** Returns a transport that ends every request with this outcome. */
     private static Transport ending(Outcome outcome) {
         return (Transport) Proxy.newProxyInstance(
                 SilentPeerTest.class.getClassLoader(), new Class<?>[] {Transport.class}, (proxy, method, arguments) -> {
@@ -74,7 +74,7 @@ class SilentPeerTest {
         assertThat(problem.path("detail").asText()).contains("n2");
     }
 
-    /** An older release cannot read the message at all, and says so. */
+    /** An older release cannot decode the message, and reports it as malformed. */
     @Test
     void anOlderReleaseIsNamed() {
         JsonNode problem = answer("POST", new Failure.Refused(new NotServed(Refusal.Reason.MALFORMED)));
@@ -83,7 +83,7 @@ class SilentPeerTest {
     }
 
     @Test
-    void whatWasNotSentDidNotHappenAndWhatWasSentMayHave() {
+    void theOutcomeIsUnknownOnlyIfAChangeWasSent() {
         expect(answer("POST", Failure.Unreachable.UNREACHABLE), 503, "node-unreachable", "none");
         expect(answer("POST", Failure.TimedOut.TIMED_OUT), 504, "node-timeout", "unknown");
         expect(answer("POST", Failure.Lost.LOST), 504, "node-timeout", "unknown");

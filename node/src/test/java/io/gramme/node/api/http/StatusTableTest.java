@@ -23,9 +23,9 @@ class StatusTableTest {
         return port.request("PUT", target, headers, "v".getBytes(StandardCharsets.UTF_8));
     }
 
-    /** An answer, asked for again until it is the wanted one. */
+    /** Repeats a request until it returns the expected response. */
     private Response until(Predicate<Response> wanted, Supplier<Response> asking) {
-        return cluster.await("the wanted answer", asking, wanted);
+        return cluster.await("the expected response arrives", asking, wanted);
     }
 
     static void assertProblem(Response answer, int status, String type, String outcome) {
@@ -38,7 +38,7 @@ class StatusTableTest {
     }
 
     @Test
-    void twoOfThreeDeadAreNamedAndWhatIsStaleIsNotShown() {
+    void namesDeadReplicasAndRejectsStaleReads() {
         cluster = SimHttp.start(3);
         cluster.nodes().stop(1);
         cluster.nodes().stop(2);
@@ -76,7 +76,7 @@ class StatusTableTest {
     }
 
     @Test
-    void ownersThatMustAnswerAndDoNotAreNotReplacedByFallbacks() {
+    void fallbacksDoNotCountAsRequiredOwners() {
         cluster = SimHttp.start(4);
         String dead = "n4";
         cluster.nodes().stop(3);
@@ -107,20 +107,20 @@ class StatusTableTest {
         }
     }
 
-    /** Peers that are there and refuse: what was sent makes the difference to {@code not-enough-replicas}. */
+    /** The write was sent to reachable replicas, which distinguishes this from {@code not-enough-replicas}. */
     @Test
-    void aQuorumThatPeersRefuseHasFailedAndLeftAPart() {
+    void reportsAPartialWriteWhenReplicasRejectIt() {
         cluster = SimHttp.start(3);
         SimHttp.Port port = cluster.data(0);
 
         for (int full = 1; full <= 2; full++) {
-            // It looks at its disk when it starts.
+            // A node checks its free space at startup.
             cluster.nodes().stop(full);
             cluster.nodes().fillDisk(full);
             cluster.startNodes(full);
         }
         AtomicInteger tries = new AtomicInteger();
-        // Until its connections to them are there again, nothing is sent.
+        // The coordinator sends nothing until it has reconnected to the replicas.
         Response failed = until(
                 answer -> answer.status() == 503 && !answer.problem().equals("not-enough-replicas"),
                 () -> put(port, "/v1/kv/t/failed" + tries.incrementAndGet(), Map.of()));
@@ -167,7 +167,7 @@ class StatusTableTest {
     }
 
     @Test
-    void aFullDiskRefusesNewDataAndNothingElse() {
+    void aFullDiskRejectsOnlyNewData() {
         cluster = SimHttp.start(1);
         put(cluster.data(0), "/v1/kv/t/before", Map.of());
         cluster.nodes().stop(0);
@@ -186,7 +186,7 @@ class StatusTableTest {
     }
 
     @Test
-    void aNodeAloneIsStarting() {
+    void aNodeWithoutAClusterReportsStarting() {
         cluster = SimHttp.startFirstOf(3);
         assertProblem(put(cluster.data(0), "/v1/kv/t/k", Map.of()), 503, "starting", "none");
         assertThat(cluster.admin(0).get("/health/ready").status()).isEqualTo(503);

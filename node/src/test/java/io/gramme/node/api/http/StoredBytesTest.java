@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Values are bytes, also where they stand inside JSON; and how long they live can be read. */
+/** Values keep their exact bytes, even inside JSON documents, and their expiry is visible. */
 class StoredBytesTest {
     private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
     private static final Map<String, String> LINES = Map.of("Content-Type", "application/x-ndjson");
@@ -34,7 +34,7 @@ class StoredBytesTest {
         return cluster.data(0).get("/v1/kv/bytes/" + key).text();
     }
 
-    /** The siblings document as text, and its only sibling. */
+    /** Returns the siblings document of a key. */
     private Response document(String key) {
         return send("GET", "/v1/kv/bytes/" + key, Map.of("Accept", Headers.SIBLINGS_JSON), new byte[0]);
     }
@@ -63,7 +63,7 @@ class StoredBytesTest {
                 "\"\\u00e9\\/\"",
                 "null"
             })
-    void aValueOfOneLineStandsInTheDocumentToTheLetter(String value) {
+    void inlinesASingleLineValueVerbatim(String value) {
         put("line", value);
         Response document = document("line");
         assertThat(document.text()).contains("\"value\":" + value + "}");
@@ -72,7 +72,7 @@ class StoredBytesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"{\n  \"a\": 1.0\n}\n", " 7", "7 ", "[1,\r\n2]"})
-    void whatCannotStandThereToTheLetterHasItsBytesBesideIt(String value) {
+    void addsBase64WhenAValueCannotBeInlinedVerbatim(String value) {
         put("spaced", value);
         JsonNode sibling = only(document("spaced"));
         assertThat(sibling.has("value")).as("for readers of JSON").isTrue();
@@ -82,7 +82,7 @@ class StoredBytesTest {
     }
 
     @Test
-    void howLongAValueLivesCanBeReadEverywhere() {
+    void everyRepresentationShowsTheExpiry() {
         Instant before = Instant.ofEpochMilli(cluster.clock(0).wallMillis());
         send("PUT", "/v1/kv/lives/k?ttl=1h", JSON, utf8("1"));
         Instant after = Instant.ofEpochMilli(cluster.clock(0).wallMillis());
@@ -113,7 +113,7 @@ class StoredBytesTest {
                 "{\"value\":{\"value\":1e3}}",
                 "null"
             })
-    void aValueInABatchIsStoredToTheLetter(String value) {
+    void storesABatchValueVerbatim(String value) {
         send("DELETE", "/v1/kv/bytes/batch?force=true", Map.of(), new byte[0]);
         String operation = "{\"op\":\"put\",\"value\": " + value
                 + " ,\"bucket\":\"bytes\",\"metadata\":{\"value\":\"m\"},\"key\":\"batch\"}";
@@ -135,7 +135,7 @@ class StoredBytesTest {
     }
 
     @Test
-    void aBatchIsReadAsPeopleSaveIt() {
+    void acceptsByteOrderMarksAndCrLfInABatch() {
         String operation = "{\"op\":\"put\",\"bucket\":\"saved\",\"key\":\"K\",\"text\":\"Äpfel 🍏\"}";
         String document = "{\r\n\"operations\": [" + operation + "]\r\n}\r\n";
         String lines = "\r\n" + operation + "\r\n\r\n" + operation.replace("K", "K2") + "\r\n";
@@ -158,7 +158,7 @@ class StoredBytesTest {
     }
 
     @Test
-    void aBatchThatIsNoTextOrSaysAThingTwiceIsRefusedWithItsLine() {
+    void rejectsABatchWithInvalidUtf8OrDuplicateFields() {
         String operation = "{\"op\":\"put\",\"bucket\":\"saved\",\"key\":\"no\",\"text\":\"Äpfel\"}";
         byte[] windows = ("{\"op\":\"get\",\"bucket\":\"saved\",\"key\":\"no\"}\n" + operation)
                 .getBytes(Charset.forName("windows-1252"));

@@ -15,7 +15,7 @@ class StreamPageTest {
     }
 
     @Test
-    void itsExamplesAreTheFramesThatTheBuildKeeps() throws IOException {
+    void examplesMatchTheGoldenFrames() throws IOException {
         String page = page();
         for (String golden : Files.readAllLines(
                 Path.of("..", "common", "src", "test", "resources", "client-stream.txt"), StandardCharsets.UTF_8)) {

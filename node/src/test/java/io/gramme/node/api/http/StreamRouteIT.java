@@ -18,7 +18,7 @@ class StreamRouteIT {
     static final ClassCluster NODES = new ClassCluster(1);
 
     @Test
-    void whatIsSentWithTheUpgradeRequestIsAnswered() throws IOException {
+    void servesFramesSentWithTheUpgradeRequest() throws IOException {
         byte[] put = RawStream.encoded(RawStream.request(1, "PUT", "/v1/kv/streams/early", "bird"), new Frame.Ping(9));
         try (RawStream stream = new RawStream(RawStream.plain(NODES.data(), 0), "", put)) {
             assertThat(stream.next()).isInstanceOf(Frame.Limits.class);
@@ -31,7 +31,7 @@ class StreamRouteIT {
     }
 
     @Test
-    void oneWhoAsksForNoStreamIsToldHow() throws IOException {
+    void rejectsAnInvalidUpgradeRequest() throws IOException {
         Response plain = RawHttp.get(NODES.data(), "/v1/stream");
         assertThat(plain.status()).isEqualTo(426);
         assertThat(plain.header("Upgrade")).isEqualTo("gramme/1");
@@ -55,7 +55,7 @@ class StreamRouteIT {
     }
 
     @Test
-    void anUpgradeBehindAnotherRequestIsRefused() throws IOException {
+    void rejectsAPipelinedUpgrade() throws IOException {
         try (RawHttp http = new RawHttp(NODES.data())) {
             // A write waits for its fsync, so it is still in flight when the node decodes the upgrade.
             String first = "PUT /v1/kv/streams/first HTTP/1.1\r\nHost: h\r\nContent-Length: 1\r\n\r\nv";
@@ -67,7 +67,7 @@ class StreamRouteIT {
     }
 
     @Test
-    void aBrokenFrameIsAnsweredBeforeTheStreamEnds() throws IOException {
+    void respondsToAMalformedFrameAndEndsTheStream() throws IOException {
         try (RawStream stream = new RawStream(NODES.data())) {
             stream.write(new byte[] {0, 0, 0, 1, 1});
             Frame.Response answer = stream.answer(0);

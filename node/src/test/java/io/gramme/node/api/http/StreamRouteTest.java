@@ -13,7 +13,7 @@ class StreamRouteTest {
     private final SimHttp cluster = SimHttp.start(3);
 
     @Test
-    void anAnswerIsWhatHttpSaysWithoutWhatAFrameSaysItself() {
+    void responsesMatchThoseOfHttp() {
         cluster.data(0).send("PUT", "/v1/kv/streams/same", "v");
         Response http = cluster.data(0).get("/v1/kv/streams/same");
         SimStream stream = cluster.stream(0, null);
@@ -31,7 +31,7 @@ class StreamRouteTest {
     }
 
     @Test
-    void answersComeAsTheyAreReady() {
+    void responsesMayArriveOutOfOrder() {
         SimStream stream = cluster.stream(0, null);
         Frame.Response put = stream.ask("PUT", "/v1/kv/streams/watched", "1");
         Fields waits = new Fields()
@@ -45,7 +45,7 @@ class StreamRouteTest {
     }
 
     @Test
-    void aListComesInPagesOnly() {
+    void listsInPagesButNotAsJsonLines() {
         SimStream stream = cluster.stream(0, null);
         stream.ask("PUT", "/v1/kv/streamlist/a", "1");
         assertThat(RawStream.text(stream.ask("GET", "/v1/kv/streamlist", ""))).contains("\"a\"");

@@ -86,7 +86,7 @@ class TokenRouteTest {
     }
 
     @Test
-    void theFirstTokenClosesTheClusterSoItHasToAdminister() {
+    void theFirstTokenEnablesAuthenticationAndMustBeAnAdminToken() {
         Response refused = admin(0, "", "POST", TOKENS, "{\"name\": \"app\", \"allow\": [\"read\", \"write\"]}");
         assertThat(refused.status()).isEqualTo(409);
         assertThat(refused.problem()).isEqualTo("no-admin-left");
@@ -110,7 +110,7 @@ class TokenRouteTest {
     }
 
     @Test
-    void aRevokedTokenStopsEverywhereAlsoOnOpenConnectionsAndNoOtherDoes() {
+    void revocationAppliesToWatchesAndStreamsAndSparesOtherTokens() {
         createRoot();
         String app = create("{\"name\": \"app\", \"allow\": [\"read\", \"write\"]}");
         String other = create("{\"name\": \"other\", \"allow\": [\"read\", \"write\"], \"buckets\": [\"b\"]}");
@@ -148,7 +148,7 @@ class TokenRouteTest {
     }
 
     @Test
-    void theConsolesPortGivesATokenItsOwnRightsToKeysAndTellsThem() {
+    void theAdminPortEnforcesAndReportsATokensPermissions() {
         createRoot();
         String guest = create("{\"name\": \"guest\", \"allow\": [\"read\"], \"buckets\": [\"shop\"]}");
         JsonNode rights = admin(0, guest, "GET", "/v1/whoami", "").json();
@@ -167,7 +167,7 @@ class TokenRouteTest {
     }
 
     @Test
-    void aListSaysWhatEachIsGoodFor() {
+    void listsTokensWithoutTheirSecrets() {
         createRoot();
         create("{\"name\": \"other\", \"allow\": \"read\"}");
         create("{\"name\": \"ci\", \"allow\": \"write\", \"expires\": \"90d\", \"requests\": \"100/s\","
@@ -186,7 +186,7 @@ class TokenRouteTest {
     }
 
     @Test
-    void badWishesAreRefusedWithTheCause() {
+    void rejectsInvalidTokenRequests() {
         createRoot();
         Map<String, String> wrong = Map.of(
                 "{\"name\": \"x\"}", "allow is missing",
@@ -204,7 +204,7 @@ class TokenRouteTest {
     }
 
     @Test
-    void anExpiredTokenSaysSo() {
+    void rejectsAnExpiredToken() {
         createRoot();
         String brief = create("{\"name\": \"brief\", \"allow\": \"read\", \"expires\": \"1s\"}");
         cluster.await(
@@ -215,7 +215,7 @@ class TokenRouteTest {
     }
 
     @Test
-    void beyondItsLimitsATokenIsToldWhenThereIsMore() {
+    void aRateLimitedTokenReceivesRetryAfter() {
         createRoot();
         String slow = create("{\"name\": \"slow\", \"allow\": [\"read\", \"write\"], \"requests\": \"2/s\"}");
         Response limited = null;
@@ -243,7 +243,7 @@ class TokenRouteTest {
     }
 
     @Test
-    void whoChangedWhatIsToldOnceByTheNodeThatDidIt() {
+    void theExecutingNodeAuditsEachChangeOnce() {
         createRoot();
         create("{\"name\": \"ci\", \"allow\": \"write\"}");
         admin(1, root, "DELETE", TOKENS + "/root", "");
@@ -280,7 +280,7 @@ class TokenRouteTest {
     }
 
     @Test
-    void attemptsOfWhoMayNotAreToldWithABound() {
+    void auditsABoundedNumberOfRejectedAttempts() {
         createRoot();
         for (int i = 0; i < 40; i++) {
             assertThat(admin(1, "gt_guessed", "POST", "/v1/admin/drain", "").status())
@@ -295,7 +295,7 @@ class TokenRouteTest {
     }
 
     @Test
-    void tokensAndEventsOutliveARestart() {
+    void tokensAndAuditEventsSurviveARestart() {
         createRoot();
         admin(1, root, "POST", "/v1/admin/repair", "");
         int before = audit(1).size();
@@ -309,7 +309,7 @@ class TokenRouteTest {
     }
 
     @Test
-    void aDirectoryThatWasMadeFromASnapshotSaysSo() throws IOException {
+    void auditsARestoreFromASnapshot() throws IOException {
         createRoot();
         cluster.nodes().stop(1);
         new DurableCell(cluster.nodes().disk(1), "", "RESTORED").write(new byte[] {1});

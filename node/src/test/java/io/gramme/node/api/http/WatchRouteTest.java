@@ -47,7 +47,7 @@ class WatchRouteTest {
     }
 
     @Test
-    void aKeyThatIsNotThereYetCanBeWaitedForAndADeletionIsAChange() {
+    void creationAndDeletionEndTheWait() {
         Response absent = cluster.data(0).get("/v1/kv/watched/later");
         assertThat(absent.status()).isEqualTo(404);
         SimRequest birth = waiting("later", absent.header("ETag"), 30);
@@ -59,7 +59,7 @@ class WatchRouteTest {
     }
 
     @Test
-    void withoutAnETagOrAWishNobodyWaits() {
+    void doesNotWaitWithoutAnETag() {
         cluster.data(0).send("PUT", "/v1/kv/watched/now", "v");
         Map<String, String> prefer = Map.of("Prefer", "wait=30");
         Response answer = cluster.data(0).request("GET", "/v1/kv/watched/now", prefer, new byte[0]);

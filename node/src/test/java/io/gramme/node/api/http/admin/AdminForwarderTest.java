@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** One admin port is enough for all nodes: what names another node is done there, not here. */
+/** An admin request that names another node is executed on that node. */
 class AdminForwarderTest {
     private final SimHttp cluster = SimHttp.start(3);
 
@@ -26,7 +26,7 @@ class AdminForwarderTest {
     }
 
     @Test
-    void drainingByNameDrainsThatNodeAndNotTheOneThatIsAsked() {
+    void drainsTheNamedNodeAndNotTheReceivingOne() {
         Response accepted = admin(0).send("POST", "/v1/admin/drain?node=n2", "");
         try {
             assertThat(accepted.status()).isEqualTo(202);
@@ -51,7 +51,7 @@ class AdminForwarderTest {
     }
 
     @Test
-    void everyKindOfRouteAnswersForTheNodeThatIsNamed() {
+    void forwardsEveryKindOfRoute() {
         for (int node = 0; node < 3; node++) {
             String name = "n" + (node + 1);
             Response cluster = admin(0).get("/v1/admin/cluster?node=" + name);
@@ -74,7 +74,7 @@ class AdminForwarderTest {
     }
 
     @Test
-    void statusesAndProblemsOfTheOtherNodeComeBackAsTheyAre() {
+    void relaysStatusesAndProblemsUnchanged() {
         Response missing = admin(0).get("/v1/admin/tasks/none?node=n3");
         assertThat(missing.status()).isEqualTo(404);
         assertThat(missing.problem()).isEqualTo("no-such-task");
@@ -93,7 +93,7 @@ class AdminForwarderTest {
     }
 
     @Test
-    void aNameThatNobodyHasIsToldWithThoseThatThereAre() {
+    void listsTheMembersWhenTheNameIsUnknown() {
         Response answer = admin(0).send("POST", "/v1/admin/drain?node=n9", "");
         assertThat(answer.status()).isEqualTo(404);
         assertThat(answer.problem()).isEqualTo("no-such-member");
@@ -102,9 +102,9 @@ class AdminForwarderTest {
         assertThat(admin(0).get("/v1/admin/hints?node=").problem()).isEqualTo("invalid-parameter");
     }
 
-    /** A node of an older release does not know what only administrators may read. */
+    /** A node of an older release does not know which routes need admin permission. */
     @Test
-    void whatAProcessDoesInsideIsToldToNoReaderThatAnOlderReleaseLetsAsk() {
+    void deniesLogsAndThreadsToReadersOfAnOlderRelease() {
         assertThat(admin(0).get("/v1/admin/threads?node=n2").status()).isEqualTo(200);
         for (String target : List.of("/v1/admin/threads", "/v1/admin/log?x=1")) {
             ForwardedAdminReply answer = askedByAnOlderRelease(target);
@@ -113,9 +113,9 @@ class AdminForwarderTest {
         }
     }
 
-    /** It lets any token ask for metrics, and does not say which buckets that one may read. */
+    /** An older release lets any token read metrics, and does not forward its permissions. */
     @Test
-    void metricsNameNoBucketToAnOlderRelease() {
+    void redactsBucketsInMetricsForAnOlderRelease() {
         cluster.data(1).send("PUT", "/v1/kv/named/k", "v");
         assertThat(admin(0).get("/metrics?node=n2").text()).contains("bucket=\"named\"");
         assertThat(new String(askedByAnOlderRelease("/metrics").body(), StandardCharsets.UTF_8))
@@ -138,7 +138,7 @@ class AdminForwarderTest {
     }
 
     @Test
-    void aStreamIsRefusedByName() {
+    void doesNotForwardAnEventStream() {
         Response answer =
                 admin(0).request("GET", "/v1/admin/events?node=n2", Map.of("Accept", "text/event-stream"), new byte[0]);
         assertThat(answer.status()).isEqualTo(406);
