@@ -14,7 +14,6 @@ import io.gramme.node.base.config.ConfigResult.Loaded;
 import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.base.logging.Logging;
 import io.gramme.node.base.metrics.dropwizard.DropwizardMetrics;
-import io.gramme.node.base.runtime.FatalHandler;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.nio.NioFiles;
@@ -79,7 +78,6 @@ final class NodeProcess {
     private final Vertx vertx;
     private final List<Context> contexts = new ArrayList<>();
     private final List<EventLoop> loops = new ArrayList<>();
-    private final FatalHandler fatal;
     private final ThreadExecutor writer;
     private final ThreadExecutor background;
     private final ThreadExecutor cells;
@@ -90,9 +88,8 @@ final class NodeProcess {
     private final @Nullable TraceExport traces;
     private OpenFiles.Shares shares = OpenFiles.Shares.NONE;
 
-    private NodeProcess(Loaded loaded, FatalHandler fatal) {
+    private NodeProcess(Loaded loaded) {
         this.loaded = loaded;
-        this.fatal = fatal;
         this.writer = thread("log-writer");
         this.background = thread("background");
         this.cells = thread("cells");
@@ -106,7 +103,7 @@ final class NodeProcess {
         for (int shard = 0; shard < shards; shard++) {
             Context context = ((VertxInternal) vertx).createEventLoopContext();
             contexts.add(context);
-            loops.add(new EventLoop(context, broken -> fatal.onFatal("an event loop task threw an exception", broken)));
+            loops.add(new EventLoop(context, broken -> onFatal("an event loop task threw an exception", broken)));
         }
         this.metrics = new DropwizardMetrics(new MetricRegistry(), Version.TEXT, Version.COMMIT);
         this.traces = config.traces().isOn() ? new TraceExport(config, metrics.traces(), loops.get(0)) : null;
@@ -122,7 +119,7 @@ final class NodeProcess {
 
     private ThreadExecutor thread(String name) {
         return new ThreadExecutor(
-                name, QUEUE, broken -> fatal.onFatal("a task on thread " + name + " threw an exception", broken));
+                name, QUEUE, broken -> onFatal("a task on thread " + name + " threw an exception", broken));
     }
 
     private static void onFatal(String message, Throwable cause) {
@@ -160,20 +157,9 @@ final class NodeProcess {
      * @throws IOException if the node cannot start; the message is for the operator
      */
     static Running start(Loaded loaded) throws IOException, InterruptedException {
-        return start(loaded, files -> files);
-    }
-
-    /** @param disk wraps the node's access to its data directory */
-    static Running start(Loaded loaded, UnaryOperator<Files> disk) throws IOException, InterruptedException {
-        return start(loaded, disk, NodeProcess::onFatal);
-    }
-
-    /** @param fatal called on faults that the node cannot survive */
-    static Running start(Loaded loaded, UnaryOperator<Files> disk, FatalHandler fatal)
-            throws IOException, InterruptedException {
-        NodeProcess process = new NodeProcess(loaded, fatal);
+        NodeProcess process = new NodeProcess(loaded);
         try {
-            return process.open(disk);
+            return process.open();
         } catch (IOException | RuntimeException fault) {
             process.release();
             throw fault;
@@ -223,11 +209,11 @@ final class NodeProcess {
         }
     }
 
-    private Running open(UnaryOperator<Files> disk) throws IOException, InterruptedException {
+    private Running open() throws IOException, InterruptedException {
         Path directory = Path.of(config.node().dataDir());
         ObsoleteFiles.clear(directory);
         shares = shares(directory);
-        Node node = Node.open(config, ports(disk.apply(new NioFiles(directory))));
+        Node node = Node.open(config, ports(new NioFiles(directory)));
         WireTransport transport = (WireTransport) node.transport();
         transport.start();
         PeerAddress peer = started(
@@ -396,7 +382,7 @@ final class NodeProcess {
                 directory -> new MapDbRuns(files, directory),
                 this::transport,
                 NodeMetrics.of(metrics),
-                fatal,
+                NodeProcess::onFatal,
                 UnaryOperator.identity(),
                 FeatureLevel.SPOKEN,
                 traces == null ? Spans.NONE : traces.spans());
