@@ -30,7 +30,6 @@ final class Table {
 
     private static List<String> lines(List<Mutation> mutations, Results results) {
         List<String> lines = new ArrayList<>();
-        TreeSet<String> commits = new TreeSet<>();
         int noticed = 0;
         lines.add("| rule | patch |");
         lines.add("|---|---|");
@@ -39,7 +38,6 @@ final class Table {
             boolean hunted = row != null && row.patch().equals(mutation.fingerprint());
             String verdict = ": not tested in its current form";
             if (row != null && hunted) {
-                commits.add(row.commit());
                 noticed += row.noticed() ? 1 : 0;
                 verdict = row.noticed()
                         ? ""
@@ -49,8 +47,7 @@ final class Table {
         }
         lines.add(
                 0,
-                mutations.size() + " rules; mutation testing detected the removal of " + noticed
-                        + ". Last run on commit " + String.join(", ", commits) + ".");
+                mutations.size() + " rules; mutation testing detected the removal of " + noticed + ".");
         lines.add(1, "");
         return lines;
     }

@@ -75,7 +75,7 @@ class CampaignIT {
 
     @Test
     void reportsAMutationThatATestDetects() throws Exception {
-        Mutation mutation = named("proposal-passes-over-a-vote");
+        Mutation mutation = named("proposal-ignores-accepted-value");
         MutationResult result =
                 campaign.hunt(withDetectors(mutation, "test chaos/io.gramme.chaos.linear.RingRegisterSimTest"));
         assertThat(result.state()).as(result.progress()).isEqualTo(MutationResult.State.NOTICED);

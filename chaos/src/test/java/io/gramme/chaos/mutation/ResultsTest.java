@@ -88,7 +88,7 @@ class ResultsTest {
                 .startsWith("above", "<!-- made by ./chaos/run mutations --table -->")
                 .endsWith("<!-- end of what is made -->", "below")
                 .contains(
-                        "3 rules; mutation testing detected the removal of 1. Last run on commit c1.",
+                        "3 rules; mutation testing detected the removal of 1.",
                         "| the rule of one | one |",
                         "| the rule of two | two: not detected |",
                         "| the rule of three | three: not tested in its current form |")
