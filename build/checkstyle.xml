@@ -15,6 +15,13 @@
     <property name="message" value="Leftover marker: finish the work, or document it in a decision record."/>
     <property name="fileExtensions" value="java"/>
   </module>
+  <module name="RegexpSingleline">
+    <property name="id" value="glossary"/>
+    <property name="format" value="\b(stand-ins?|newcomers?|anew|nobody|somebody|everybody|whoever|under way|stood still)\b"/>
+    <property name="ignoreCase" value="true"/>
+    <property name="message" value="Name the actor or use the standard term; see docs/reference/glossary.md."/>
+    <property name="fileExtensions" value="java"/>
+  </module>
   <module name="RegexpOnFilename">
     <property name="fileNamePattern" value="(Impl|Util|Utils|Helper|Helpers|Manager)\.java$"/>
     <message key="regexp.filename" value="Uninformative name: use a specific term from the domain."/>

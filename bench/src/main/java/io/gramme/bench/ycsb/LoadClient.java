@@ -81,7 +81,7 @@ public final class LoadClient {
         DB binding = newBinding();
         long began = System.nanoTime();
         binding.init();
-        binding.read("usertable", "nobody", null, new HashMap<>());
+        binding.read("usertable", "no-such-key", null, new HashMap<>());
         long nanos = System.nanoTime() - began;
         bindings.add(binding);
         return String.format(Locale.ROOT, "%.0f", nanos / MICROS / MICROS);

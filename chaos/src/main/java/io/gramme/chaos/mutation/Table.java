@@ -2,7 +2,6 @@ package io.gramme.chaos.mutation;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
 
 /** Generates the mutation table in the documentation from the results file. */
 final class Table {
@@ -45,9 +44,7 @@ final class Table {
             }
             lines.add("| " + mutation.rule() + " | " + mutation.name() + verdict + " |");
         }
-        lines.add(
-                0,
-                mutations.size() + " rules; mutation testing detected the removal of " + noticed + ".");
+        lines.add(0, mutations.size() + " rules; mutation testing detected the removal of " + noticed + ".");
         lines.add(1, "");
         return lines;
     }

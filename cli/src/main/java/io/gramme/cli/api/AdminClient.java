@@ -177,7 +177,7 @@ public record AdminClient(NodeHttp http, URI admin, List<URI> doors) {
     private CliResponse reached(CliRequest ask) {
         try {
             return http.send(doors, ask);
-        } catch (NodeHttp.NoNodeReachable nobody) {
+        } catch (NodeHttp.NoNodeReachable unreachable) {
             StringJoiner all = new StringJoiner(", ");
             doors.forEach(door -> all.add(door.getAuthority()));
             throw new AdminUnreachable(all.toString());

@@ -22,9 +22,9 @@ import java.util.function.IntToLongFunction;
  */
 public record PlanCost(long moves, long bytes, double seconds, List<PairMoves> pairs, List<Load> loads) {
     /** The {@code from} of a transfer that replaces no owner, because the replica set grows. */
-    public static final int NOBODY = -1;
+    public static final int NO_SOURCE = -1;
 
-    /** The partitions that {@code to} takes over from {@code from} (or {@link #NOBODY}). All live owners send data. */
+    /** The partitions that {@code to} takes over from {@code from} (or {@link #NO_SOURCE}). All live owners send data. */
     public record PairMoves(int from, int to, int partitions, long bytes) {}
 
     /** A member's partition count before and after the plan, and its fractional fair share. */
@@ -80,7 +80,7 @@ public record PlanCost(long moves, long bytes, double seconds, List<PairMoves> p
         List<Pair> pairs = new ArrayList<>();
         for (int node : after.toArray()) {
             if (!before.contains(node)) {
-                int from = pairs.size() < going.size() ? going.get(pairs.size()) : NOBODY;
+                int from = pairs.size() < going.size() ? going.get(pairs.size()) : NO_SOURCE;
                 pairs.add(new Pair(from, node));
             }
         }

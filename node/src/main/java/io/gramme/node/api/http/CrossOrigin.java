@@ -19,12 +19,12 @@ final class CrossOrigin {
     private static final String REMEMBERED_SECONDS = "600";
 
     private final List<String> allowed;
-    private final boolean everybody;
+    private final boolean anyOrigin;
 
     /** @param origins the allowed origins as browsers send them, or {@code *}; an empty list allows none */
     CrossOrigin(List<String> origins) {
         allowed = List.copyOf(origins);
-        everybody = allowed.contains(EVERY);
+        anyOrigin = allowed.contains(EVERY);
     }
 
     /** Whether this is a preflight request, whose response needs only the headers set by {@link #allow}. */
@@ -41,15 +41,15 @@ final class CrossOrigin {
             return;
         }
         HttpServerResponse response = request.response();
-        if (!everybody) {
+        if (!anyOrigin) {
             // Added last, because routes set their own Vary header.
             response.headersEndHandler(end -> response.headers().add(HttpHeaders.VARY, HttpHeaders.ORIGIN));
         }
         String origin = request.getHeader(HttpHeaders.ORIGIN);
-        if (origin == null || !(everybody || allowed.contains(origin.toLowerCase(Locale.ROOT)))) {
+        if (origin == null || !(anyOrigin || allowed.contains(origin.toLowerCase(Locale.ROOT)))) {
             return;
         }
-        response.putHeader(HttpHeaders.ACCESS_CONTROL_ALLOW_ORIGIN, everybody ? EVERY : origin);
+        response.putHeader(HttpHeaders.ACCESS_CONTROL_ALLOW_ORIGIN, anyOrigin ? EVERY : origin);
         if (!isPreflight(request)) {
             response.putHeader(HttpHeaders.ACCESS_CONTROL_EXPOSE_HEADERS, EVERY);
             return;

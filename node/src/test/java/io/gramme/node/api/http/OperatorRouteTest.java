@@ -46,7 +46,7 @@ class OperatorRouteTest {
         assertThat(list.path("restore").asText()).contains("gramme snapshot restore");
         JsonNode twice = ended(post("snapshot", "{\"name\":\"before-lunch\"}"));
         assertThat(twice.path("state").asText()).isEqualTo("failed");
-        assertThat(twice.path("detail").asText()).contains("exists already");
+        assertThat(twice.path("detail").asText()).contains("already exists");
         assertThat(post("snapshot", "{\"name\":\"../evil\"}").problem()).isEqualTo("invalid-parameter");
         assertThat(post("snapshot", "[]").problem()).isEqualTo("invalid-parameter");
         assertThat(ended(post("snapshot", "")).path("subject").asText()).matches("s-\\d{8}-\\d{6}");

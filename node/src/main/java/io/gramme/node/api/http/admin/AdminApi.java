@@ -89,7 +89,7 @@ public final class AdminApi {
             return;
         }
         // The node that serves the request writes the audit event for its outcome.
-        exchange.follow(HttpExchange.NOBODY);
+        exchange.follow(HttpExchange.NO_OBSERVER);
         TargetNodeParameter addressee = TargetNodeParameter.of(exchange.query());
         exchange.query(addressee.rest());
         if (addressee.problem() != null) {

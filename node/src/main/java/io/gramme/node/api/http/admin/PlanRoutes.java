@@ -203,7 +203,7 @@ public final class PlanRoutes implements AdminRoutes {
             pairs.addObject()
                     .put(
                             "from",
-                            pair.from() == PlanCost.NOBODY
+                            pair.from() == PlanCost.NO_SOURCE
                                     ? "-"
                                     : views.current().name(pair.from()))
                     .put("to", name(plan, pair.to()))

@@ -38,7 +38,7 @@ public final class HttpExchange {
     private @Nullable String operation;
     private AuthenticatedCaller pass = AuthenticatedCaller.ANYONE;
     private @Nullable String from;
-    private ExchangeObserver follower = NOBODY;
+    private ExchangeObserver follower = NO_OBSERVER;
     private Epoch epoch = Epoch.NONE;
     private @Nullable String query;
     private boolean answered;
@@ -129,14 +129,14 @@ public final class HttpExchange {
     }
 
     /** The no-op observer. */
-    public static final ExchangeObserver NOBODY = (status, problem) -> {};
+    public static final ExchangeObserver NO_OBSERVER = (status, problem) -> {};
 
     /** Sets the observer of this exchange, replacing any previous one. */
     public void follow(ExchangeObserver who) {
         follower = who;
     }
 
-    /** Returns the current observer, which may be {@link #NOBODY}. */
+    /** Returns the current observer, which may be {@link #NO_OBSERVER}. */
     public ExchangeObserver follower() {
         return follower;
     }
@@ -313,7 +313,7 @@ public final class HttpExchange {
     private void send(int status, byte @Nullable [] body, @Nullable Problem problem) {
         // Notify the observer even if the client has gone, because the request still took effect.
         ExchangeObserver told = follower;
-        follower = NOBODY;
+        follower = NO_OBSERVER;
         told.onAnswer(status, problem);
         timed.served(status);
         if (answered || call.isOver()) {

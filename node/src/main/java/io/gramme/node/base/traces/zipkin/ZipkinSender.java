@@ -51,8 +51,8 @@ public final class ZipkinSender implements SpanSender {
             if (answer.statusCode() < OK || answer.statusCode() >= REDIRECTED) {
                 throw new IOException("it responded with status " + answer.statusCode());
             }
-        } catch (ConnectException nobody) {
-            throw new IOException("could not connect", nobody);
+        } catch (ConnectException unreachable) {
+            throw new IOException("could not connect", unreachable);
         } catch (InterruptedException stopped) {
             throw new InterruptedIOException("interrupted");
         }

@@ -61,7 +61,7 @@ record HelloFrame(int minVersion, int maxVersion, Hello hello, byte[] challenge,
             int maxVersion = in.get() & 0xff;
             if (minVersion > ENCRYPTED || maxVersion < OLDEST) {
                 // The remaining fields may have a different layout.
-                return new HelloFrame(minVersion, maxVersion, NOBODY, new byte[CHALLENGE_BYTES], List.of());
+                return new HelloFrame(minVersion, maxVersion, UNKNOWN_PEER, new byte[CHALLENGE_BYTES], List.of());
             }
             Hello hello = readHello(in);
             byte[] challenge = new byte[CHALLENGE_BYTES];
@@ -80,7 +80,7 @@ record HelloFrame(int minVersion, int maxVersion, Hello hello, byte[] challenge,
         }
     }
 
-    private static final Hello NOBODY = new Hello(
+    private static final Hello UNKNOWN_PEER = new Hello(
             null,
             new Hello.ProcessId(new NodeId(0, 0), 0, 0),
             new Hello.Disk(0, 0, 0),

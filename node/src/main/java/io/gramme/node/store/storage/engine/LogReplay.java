@@ -32,10 +32,10 @@ final class LogReplay {
         this.groups = groups;
         long least = Long.MAX_VALUE;
         for (GroupState state : manifest.groups()) {
-            boolean anew = rebuilt.contains(state.group());
-            positions[state.group()] = anew ? LogPosition.START : state.position();
+            boolean fromStart = rebuilt.contains(state.group());
+            positions[state.group()] = fromStart ? LogPosition.START : state.position();
             least = Math.min(least, positions[state.group()]);
-            if (anew) {
+            if (fromStart) {
                 sequences.put(state.group(), new TreeMap<>(IndexKey::compare));
             }
         }

@@ -45,7 +45,7 @@ final class Snapshot {
         try {
             if (files.exists(directory)) {
                 boolean whole = files.exists(directory + "/" + SnapshotFile.LIST);
-                throw new IOException(directory + " exists already"
+                throw new IOException(directory + " already exists"
                         + (whole ? "" : " and is incomplete; choose another name and delete that directory"));
             }
             files.createDirectories(directory + "/" + SegmentFile.DIRECTORY);

@@ -84,6 +84,6 @@ class SnapshotTest {
         disk.loops.settle();
         List<String> second = take(disk, "s");
         disk.loops.settle();
-        assertThat(second).containsExactly("failed: snapshots/s exists already");
+        assertThat(second).containsExactly("failed: snapshots/s already exists");
     }
 }
