@@ -72,14 +72,7 @@ public final class ClusterChecks {
                 skew = Math.max(skew, Math.abs(metrics.sum("gramme_clock_skew_seconds")));
                 hints += Math.round(metrics.sum("gramme_hints_pending"));
             } catch (CommandFailure silent) {
-                boolean alive = member.path("state").asText().equals("alive");
-                String next = silent.next();
-                all.add(Finding.fail(
-                        "node " + name,
-                        alive
-                                ? "alive, but " + silent.getMessage()
-                                : member.path("state").asText() + "; no response from " + address,
-                        alive && next != null ? next : "restart or replace the node"));
+                all.add(unreachable(member, silent));
             }
         }
         all.addAll(health(reasons));
@@ -89,6 +82,18 @@ public final class ClusterChecks {
         all.add(clocks(skew));
         all.add(hints(hints));
         return all;
+    }
+
+    private static Finding unreachable(JsonNode member, CommandFailure failure) {
+        String state = member.path("state").asText();
+        boolean alive = state.equals("alive");
+        String next = failure.next();
+        return Finding.fail(
+                "node " + member.path("name").asText(),
+                alive
+                        ? "alive, but " + failure.getMessage()
+                        : state + "; no response from " + member.path("admin").asText(),
+                alive && next != null ? next : "restart or replace the node");
     }
 
     /** The problems that a node reports. If its release provides a remedy, it follows after a line break. */

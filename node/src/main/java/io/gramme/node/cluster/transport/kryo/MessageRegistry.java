@@ -157,7 +157,7 @@ public final class MessageRegistry {
             new Entry<>(256, Traced.class, TraceWire::write, TraceWire::read).fromLevel(3));
 
     private static final Map<Class<?>, Integer> LEVELS =
-            ENTRIES.stream().collect(Collectors.toUnmodifiableMap(Entry::type, Entry::level));
+            ENTRIES.stream().collect(Collectors.toMap(Entry::type, Entry::level));
 
     private MessageRegistry() {}
 
