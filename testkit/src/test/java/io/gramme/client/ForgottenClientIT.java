@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** A client that nobody closes is closed by the collector, which says so; one that was closed says nothing. */
+/** A client that is garbage-collected while open is closed with a warning. A closed client logs nothing. */
 @WithGramme
 class ForgottenClientIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -59,25 +59,31 @@ class ForgottenClientIT {
     }
 
     @Test
-    void aClientThatIsForgottenIsClosedWithAWarning(RealCluster cluster) {
+    void aLeakedClientIsClosedWithAWarning(RealCluster cluster) {
         long before = threads();
         used(cluster);
         assertThat(threads()).isGreaterThan(before);
-        Await.until("the client is not found", PATIENCE, () -> {
+        Await.until("the leaked client was not detected", PATIENCE, () -> {
             System.gc();
-            return told.isEmpty() ? "nothing is said" : "";
+            return told.isEmpty() ? "no warning was logged" : "";
         });
         assertThat(told).singleElement().asString().contains("without close()");
-        Await.until("its threads go on", PATIENCE, () -> threads() > before ? threads() + " threads" : "");
+        Await.until(
+                "the client's threads are still running",
+                PATIENCE,
+                () -> threads() > before ? threads() + " threads" : "");
     }
 
     @Test
-    void aClientThatWasClosedIsForgottenInSilence(RealCluster cluster) {
+    void aClosedClientIsCollectedWithoutAWarning(RealCluster cluster) {
         long before = threads();
         GrammeClient client = used(cluster);
         client.close();
         client.close();
-        Await.until("its threads go on", PATIENCE, () -> threads() > before ? threads() + " threads" : "");
+        Await.until(
+                "the client's threads are still running",
+                PATIENCE,
+                () -> threads() > before ? threads() + " threads" : "");
         System.gc();
         assertThat(told).isEmpty();
     }

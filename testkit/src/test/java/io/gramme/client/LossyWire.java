@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * The real wire, on which chosen answers get lost: the node did what was asked, the client never hears of it. Counts what is
- * under way.
+ * Wraps the real transport and drops selected responses after the node has executed the request. It also counts the
+ * requests in flight.
  */
 final class LossyWire implements Wire {
     private final Wire wire = new SocketWire(256);
@@ -37,7 +37,7 @@ final class LossyWire implements Wire {
         return mostAtOneNode;
     }
 
-    /** The most bytes of bodies that were with the wire at once. */
+    /** Returns the peak size of the request bodies in flight, in bytes. */
     synchronized long mostBytes() {
         return mostBytes;
     }
@@ -65,7 +65,7 @@ final class LossyWire implements Wire {
 
     private synchronized WireException lose() {
         lost++;
-        return new WireException("the answer got lost", true, false);
+        return new WireException("the response was lost", true, false);
     }
 
     @Override

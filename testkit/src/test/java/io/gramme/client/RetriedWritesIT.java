@@ -13,13 +13,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** The SDK's promises about writes, on real nodes. */
+/** Tests the SDK's write guarantees on real nodes. */
 @WithGramme
 class RetriedWritesIT {
     private static final int PUTS = Integer.getInteger("gramme.puts", 5_000);
     private static final int MAX_PENDING = 512;
     private static final int MAX_PER_NODE = 64;
-    /** For each request that may be pending its value, copies of it and its futures; and what is made once. */
+    /** The heap limit: each pending request's value, copies and futures, plus a fixed overhead. */
     private static final long MOST_HELD = MAX_PENDING * 8L * 1024 + (4L << 20);
 
     private static Bucket<String, String> texts(GrammeClient client, String bucket) {
@@ -27,12 +27,12 @@ class RetriedWritesIT {
     }
 
     @Test
-    void aLostAnswerFollowedByARetryElsewhereIsOneWrite(RealCluster cluster) {
+    void aRetryAfterALostResponseIsAppliedOnce(RealCluster cluster) {
         for (int round = 0; round < 4; round++) {
             AtomicBoolean losing = new AtomicBoolean();
             LossyWire wire = new LossyWire(request -> request.method().equals("PUT") && losing.getAndSet(false));
             try (GrammeClient client = cluster.clientBuilder().build(wire)) {
-                // As many as a new client's retry budget allows in a row.
+                // The most consecutive retries that a new client's retry budget allows.
                 loseAnswers(texts(client, "lost-answers"), "round" + round, losing);
                 assertThat(wire.lost()).isEqualTo(8);
             }
@@ -56,7 +56,7 @@ class RetriedWritesIT {
     }
 
     @Test
-    void aWriteSentAgainUnderItsNameIsOneWrite(RealCluster cluster) {
+    void aWriteRepeatedWithTheSameRequestIdIsAppliedOnce(RealCluster cluster) {
         Bucket<String, String> texts = texts(cluster.client(), "named-writes");
         for (String key : List.of("a", "b", "c", "d")) {
             WriteOptions first = WriteOptions.defaults().withW(3).withRequestId("create-" + key);
@@ -76,7 +76,7 @@ class RetriedWritesIT {
     }
 
     @Test
-    void manyPutsThroughOneClientHoldNoMoreThanItsBounds(RealCluster cluster) throws InterruptedException {
+    void manyPutsStayWithinTheClientLimits(RealCluster cluster) throws InterruptedException {
         LossyWire wire = new LossyWire(request -> false);
         GrammeClient.Builder builder = cluster.clientBuilder()
                 .maxPending(MAX_PENDING)
@@ -89,7 +89,7 @@ class RetriedWritesIT {
             byte[] value = new byte[1024];
             AtomicInteger written = new AtomicInteger();
             List<String> failed = new ArrayList<>();
-            // As many callers as the client takes, many more than may be under way at nodes.
+            // As many callers as the client accepts, far more than may be in flight.
             Semaphore callers = new Semaphore(MAX_PENDING);
             long heap = heap();
             long held = 0;
@@ -114,20 +114,20 @@ class RetriedWritesIT {
             callers.acquire(MAX_PENDING);
             long left = heap() - heap;
             System.out.printf(
-                    "%d puts: %d written, %d failed, at most %d at one node, at most %d bytes of values with the wire; "
-                            + "heap held under way %d KiB, after it %d KiB%n",
+                    "%d puts: %d written, %d failed, at most %d at one node, at most %d bytes of values in flight; "
+                            + "heap retained during the run %d KiB, afterwards %d KiB%n",
                     PUTS, written.get(), failed.size(), wire.mostAtOneNode(), wire.mostBytes(), held >> 10, left >> 10);
-            // A busy machine may cost some of them a quorum; each of them has ended, one way or the other.
+            // On a busy machine some puts may miss their quorum, but every put must complete.
             assertThat(written.get() + failed.size()).isEqualTo(PUTS);
             assertThat(failed).as("%s", failed).hasSizeLessThan(PUTS / 20);
             assertThat(wire.mostAtOneNode()).isLessThanOrEqualTo(MAX_PER_NODE);
             assertThat(wire.mostBytes()).isLessThanOrEqualTo(3L * MAX_PER_NODE * value.length);
-            assertThat(held).as("bytes of heap under way").isLessThan(MOST_HELD);
-            assertThat(left).as("bytes of heap when all have ended").isLessThan(MOST_HELD);
+            assertThat(held).as("heap bytes retained during the run").isLessThan(MOST_HELD);
+            assertThat(left).as("heap bytes retained after the run").isLessThan(MOST_HELD);
         }
     }
 
-    /** Bytes in use when the collector has done what it can. */
+    /** Returns the heap bytes in use after garbage collection. */
     private static long heap() throws InterruptedException {
         long least = Long.MAX_VALUE;
         for (int i = 0; i < 3; i++) {

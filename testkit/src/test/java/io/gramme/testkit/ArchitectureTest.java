@@ -9,13 +9,13 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.gramme.node.app.Main;
 import org.junit.jupiter.api.Test;
 
-/** What the kit may know: a node's command line and its outside. */
+/** The test kit may depend only on a node's command line and external interfaces. */
 class ArchitectureTest {
     private static final JavaClasses KIT = new ClassFileImporter()
             .importUrl(RealCluster.class.getProtectionDomain().getCodeSource().getLocation());
 
     @Test
-    void knowsOfANodeOnlyItsMain() {
+    void dependsOnlyOnTheMainClassOfTheNode() {
         noClasses()
                 .should()
                 .dependOnClassesThat(resideInAPackage("io.gramme.node..")
@@ -26,7 +26,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void namesNoVertx() {
+    void doesNotDependOnVertxOrNetty() {
         noClasses()
                 .should()
                 .dependOnClassesThat()

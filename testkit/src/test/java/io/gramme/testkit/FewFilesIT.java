@@ -19,7 +19,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node whose process may have few files open, and clients that open connections and say nothing. */
+/** Tests a node with a low open file limit against clients that open idle connections. */
 @DisabledOnOs(OS.WINDOWS)
 class FewFilesIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
@@ -75,18 +75,22 @@ class FewFilesIT {
     }
 
     @Test
-    void idleClientsTakeNoFileThatTheStoreNeeds() throws Exception {
+    void idleClientsCannotExhaustFileDescriptors() throws Exception {
         Process node = start(256);
         List<Socket> idle = new ArrayList<>();
         try {
-            Await.until("it is not ready", PATIENCE, () -> status("GET", admin, "/health/ready") == 200 ? "" : "no");
+            Await.until(
+                    "the node is not ready", PATIENCE, () -> status("GET", admin, "/health/ready") == 200 ? "" : "no");
             for (int i = 0; i < 300; i++) {
                 idle.add(new Socket(InetAddress.getLoopbackAddress(), i % 3 == 0 ? admin : data));
             }
             for (Socket one : idle) {
                 one.close();
             }
-            Await.until("it takes no write", PATIENCE, () -> status("PUT", data, "/v1/kv/b/k") == 204 ? "" : "no");
+            Await.until(
+                    "the node does not accept writes",
+                    PATIENCE,
+                    () -> status("PUT", data, "/v1/kv/b/k") == 204 ? "" : "no");
             assertThat(node.isAlive()).isTrue();
             assertThat(log()).contains("limits.connections is 10000, but the open file limit is 256:");
         } finally {
@@ -95,7 +99,7 @@ class FewFilesIT {
     }
 
     @Test
-    void aNodeThatCannotRunWithSoFewSaysWhatToRaise() throws Exception {
+    void exitsWithAdviceIfTheOpenFileLimitIsTooLow() throws Exception {
         Process node = start(110);
         try {
             assertThat(node.waitFor()).isOne();

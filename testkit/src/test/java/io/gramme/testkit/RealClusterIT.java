@@ -15,11 +15,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What the harness promises: nothing is left behind, and what fails says why. */
+/** Tests that the harness cleans up after itself and reports the cause of a failure. */
 class RealClusterIT {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
 
-    /** Starts one node, says its process id and folder, and waits to be killed. */
+    /** Starts one node, prints its process ID and directory, and waits to be killed. */
     static final class Victim {
         private Victim() {}
 
@@ -49,7 +49,7 @@ class RealClusterIT {
             Optional<ProcessHandle> node = ProcessHandle.of(Long.parseLong(words[0]));
             assertThat(node).isPresent();
             test.destroyForcibly();
-            Await.until("the node outlives its test", PATIENCE, () -> node.get().isAlive() ? "it runs" : "");
+            Await.until("the node outlives its test", PATIENCE, () -> node.get().isAlive() ? "still running" : "");
             deleteAll(Path.of(words[1]));
         } finally {
             test.destroyForcibly();
@@ -65,7 +65,7 @@ class RealClusterIT {
     }
 
     @Test
-    void closeEndsPausedNodesTooAndDeletesTheFolder() {
+    void closeKillsPausedNodesAndDeletesTheDirectory() {
         RealCluster cluster = RealCluster.builder().nodes(1).create();
         RealNode node = cluster.node(1).start();
         node.pause();
@@ -75,7 +75,7 @@ class RealClusterIT {
     }
 
     @Test
-    void aNodeThatMayNotStartIsToldWithItsLogAndTheFolderIsKept() throws IOException {
+    void reportsAFailedStartWithItsLogAndKeepsTheDirectory() throws IOException {
         RealCluster cluster =
                 RealCluster.builder().nodes(1).set("node.colour", "blue").create();
         try {
@@ -94,7 +94,7 @@ class RealClusterIT {
     }
 
     @Test
-    void awaitNamesWhatWasMissingWhenTheTimeIsOver() {
+    void awaitReportsTheUnmetConditionOnTimeout() {
         assertThatThrownBy(() -> Await.until("no luck", Duration.ofMillis(50), () -> "the tide is out"))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("no luck after 50 ms: the tide is out");
@@ -108,7 +108,7 @@ class RealClusterIT {
     }
 
     @Test
-    void portsAreGivenOnce() {
+    void allocatesEachPortOnce() {
         FreePorts ports = new FreePorts(1);
         assertThat(List.of(ports.take(), ports.take(), ports.take())).doesNotHaveDuplicates();
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** The extension as its users see it. The tests are ordered, because carrying a cluster over is what they check. */
+/** Tests the extension through its public API. The tests are ordered because they check reuse of the cluster. */
 @WithGramme
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class WithGrammeIT {
@@ -24,7 +24,7 @@ class WithGrammeIT {
 
     @Test
     @Order(1)
-    void givesAClusterThatServesWhileANodeIsKilled(RealCluster cluster, GrammeClient gramme) {
+    void providesAClusterThatSurvivesAKilledNode(RealCluster cluster, GrammeClient gramme) {
         Bucket<String, String> texts = texts(gramme);
         texts.put("before", "the kill", Context.none());
         RealNode victim = cluster.node(2);
@@ -37,7 +37,7 @@ class WithGrammeIT {
 
     @Test
     @Order(2)
-    void hasHealedTheClusterBeforeTheNextTestAndKeptWhatWasStored(RealCluster cluster, GrammeClient gramme) {
+    void healsTheClusterBetweenTestsAndKeepsItsData(RealCluster cluster, GrammeClient gramme) {
         assertThat(cluster.running()).hasSize(3);
         assertThat(texts(gramme).get("after").map(Versioned::value)).contains("the kill");
         Await.until(

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Six nodes, and all three owners of a key away: the rest take the write and bring it to them. */
+/** With all three owners of a key down in a six-node cluster, fallbacks accept a write and hand it off later. */
 @Tag("slow")
 class AllOwnersDeadIT {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
@@ -29,7 +29,7 @@ class AllOwnersDeadIT {
     }
 
     @Test
-    void allThreeOwnersStandStill(RealCluster cluster) {
+    void allThreeOwnersPaused(RealCluster cluster) {
         fallbacksTakeTheWrite(cluster, "paused", RealNode::pause, RealNode::resume);
     }
 
@@ -42,9 +42,9 @@ class AllOwnersDeadIT {
                 cluster.nodes().stream().filter(node -> !owners.contains(node)).toList();
         owners.forEach(take);
 
-        // Until the failure is known a write may fail, and says so: the same write again makes it no second one.
-        Duration known = Await.until("no write gets through", PATIENCE, () -> attempt(kv, others.get(0)));
-        Await.until("no write gets through", PATIENCE, () -> attempt(kv, others.get(1)));
+        // A write may fail until the failure is detected. The idempotency key makes the retries safe.
+        Duration known = Await.until("no write succeeded", PATIENCE, () -> attempt(kv, others.get(0)));
+        Await.until("no write succeeded", PATIENCE, () -> attempt(kv, others.get(1)));
         assertThat(kv.values(others.get(2), "k", "r=2")).containsExactly("through fallbacks");
 
         owners.forEach(giveBack);
@@ -52,7 +52,7 @@ class AllOwnersDeadIT {
         cluster.awaitReady();
         Await.until("hints are left", PATIENCE, () -> cluster.hints() == 0 ? "" : cluster.hints() + " hints");
         System.out.printf(
-                "all owners %s: the first write got through after %d ms, delivered %d ms after their return%n",
+                "all owners %s: the first write succeeded after %d ms, hints delivered %d ms after their return%n",
                 bucket, known.toMillis(), (System.nanoTime() - begun) / 1_000_000);
         for (RealNode owner : owners) {
             holdsByItself(cluster, owner, kv);

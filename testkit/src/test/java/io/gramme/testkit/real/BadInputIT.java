@@ -26,7 +26,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Whatever comes in: a clear error or a closed connection, a counter, no stack trace, no node down, nothing lost. */
+/**
+ * Invalid input must produce a clear error or a closed connection and be counted. It must not cause a stack trace, a
+ * crash or data loss.
+ */
 @WithGramme
 class BadInputIT {
     private static final long SEED = Long.getLong("gramme.seed", 4711);
@@ -46,7 +49,7 @@ class BadInputIT {
     }
 
     @AfterEach
-    void nothingIsDownAndNothingLost(RealCluster cluster) {
+    void assertAllNodesRunAndNoDataIsLost(RealCluster cluster) {
         assertThat(cluster.running()).hasSize(3);
         Kv kv = new Kv(cluster, "kept");
         for (RealNode node : cluster.nodes()) {
@@ -65,7 +68,7 @@ class BadInputIT {
                 .sum();
     }
 
-    /** The HTTP library itself answers the preface of HTTP/2, which is not spoken here, with 501. */
+    /** The HTTP library itself responds to the preface of HTTP/2, which is unsupported, with 501. */
     @Test
     void randomBytesAtTheHttpPortsGetAnErrorOrAClosedConnection(RealCluster cluster) throws IOException {
         Random random = new Random(SEED);
@@ -94,7 +97,7 @@ class BadInputIT {
                 assertThat(send(peer, bytes(random, i))).doesNotContain("Exception");
                 datagram(peer, bytes(random, i));
             }
-            Await.until("nothing is counted at " + node.name(), PATIENCE, () -> {
+            Await.until("no fault was counted at " + node.name(), PATIENCE, () -> {
                 double faultsNow = counter(cluster, node, "gramme_peer_faults_total");
                 double packetsNow = counter(cluster, node, "gramme_gossip_packets_refused_total");
                 return faultsNow > faults && packetsNow > packets
@@ -119,7 +122,7 @@ class BadInputIT {
         return new InetSocketAddress(uri.getHost(), uri.getPort());
     }
 
-    /** Sends bytes, ends the stream, and gives all that comes back until the other side ends it too. */
+    /** Sends bytes, closes the output and returns all bytes received until the node closes the connection. */
     private static String send(InetSocketAddress to, byte[] bytes) throws IOException {
         try (Socket socket = new Socket(to.getAddress(), to.getPort())) {
             socket.setSoTimeout((int) PATIENCE.toMillis());
@@ -150,7 +153,7 @@ class BadInputIT {
     }
 
     @Test
-    void whatIsTooLargeOrUnreadableIsNamed(RealCluster cluster) {
+    void oversizedOrMalformedRequestsGetAProblemDocument(RealCluster cluster) {
         String value = "/v1/kv/bad/k";
         double before = counter(cluster, cluster.node(1), "gramme_http_requests_total");
         assertProblem(cluster, put("/v1/kv/bad/" + "k".repeat(1025), Map.of(), "v"), 414, "key-too-long");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Directories and addresses that change hands, files that disagree, clusters that meet: on real processes. */
+/** Tests changed addresses, emptied or copied data directories, conflicting settings and contact between clusters. */
 @Tag("slow")
 class BootstrapIT {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
@@ -24,11 +24,11 @@ class BootstrapIT {
 
     private static void awaitLog(RealNode node, String regex) {
         Await.until(
-                node.name() + " does not say " + regex,
+                node.name() + " did not log " + regex,
                 PATIENCE,
                 () -> node.lastLines(400).stream().anyMatch(line -> line.matches(".*" + regex + ".*"))
                         ? ""
-                        : "it says " + node.lastLines(3));
+                        : "its last lines are " + node.lastLines(3));
     }
 
     private static void copy(Path from, Path to) throws IOException {

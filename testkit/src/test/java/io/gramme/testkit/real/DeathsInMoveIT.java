@@ -17,21 +17,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Nodes that die while partitions move, on real processes: what was planned can be given up, and nothing is locked. Part of
- * {@code ./chaos/run real}, since it takes half a minute and waits for real copies.
+ * Kills nodes during rebalancing and checks that the plan can be cancelled and does not block later plans. Part of
+ * {@code ./chaos/run real}, because it waits for real transfers and takes half a minute.
  */
 @EnabledIfSystemProperty(named = "gramme.strict", matches = "true")
 class DeathsInMoveIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     /**
-     * A partition that its owners have confirmed takes no write that its new owner misses until it has switched; and that
-     * waits until it is known who is dead, which takes seconds.
+     * Between confirmation and the switch, a partition rejects writes that miss its new owner. The switch waits for
+     * failure detection, which takes seconds.
      */
     private static final int TRIES = 600;
 
     @Test
-    void theTargetAndThenASourceDieThePlanIsCancelledAndAnotherOneEnds() {
-        // Copies are slow, so that there is a middle of the move to die in.
+    void cancelsAPlanAfterTargetAndSourceDieAndCompletesAnother() {
+        // Throttle the transfers, so that the nodes can be killed before the move ends.
         RealCluster cluster = RealCluster.builder()
                 .nodes(3)
                 .set("repair.throttle", "256KiB/s")
@@ -87,10 +87,10 @@ class DeathsInMoveIT {
             operator.awaitSettled(first, List.of(first, source, cluster.node(3), other), PATIENCE);
             Map<String, String> written = load.acknowledged();
             System.out.printf(
-                    "deaths in a move: %d writes, %d failed attempts, all over after %.1f s%n",
+                    "failures during a move: %d writes, %d failed attempts, finished after %.1f s%n",
                     written.size(), load.failures().size(), (System.nanoTime() - begun) / 1e9);
             assertThat(load.errors())
-                    .as(() -> "requests that failed for good; attempts: " + lastAttempts(load))
+                    .as(() -> "requests that failed permanently; attempts: " + lastAttempts(load))
                     .isEmpty();
             Await.until("hints are left", PATIENCE, () -> cluster.hints() == 0 ? "" : cluster.hints() + " hints");
             assertEven();
@@ -103,7 +103,7 @@ class DeathsInMoveIT {
             }
         }
 
-        /** Of the requests that were given up. */
+        /** Describes the attempts of the requests that failed permanently. */
         private static String lastAttempts(Inserts load) {
             return load.failures().stream()
                     .filter(failed ->
@@ -115,9 +115,9 @@ class DeathsInMoveIT {
         private void joinAndDie() {
             operator.commit(first, operator.stage(first, "join", Map.of("node", "n4")));
             int begun = Operator.moving(operator.ring(first));
-            Await.until("nothing moves", PATIENCE, () -> {
+            Await.until("no partition has moved", PATIENCE, () -> {
                 int left = Operator.moving(operator.ring(first));
-                return left < begun ? "" : "all " + left + " are on their way";
+                return left < begun ? "" : "all " + left + " are still moving";
             });
             target.kill();
             int left = Operator.moving(operator.ring(first));
@@ -126,7 +126,7 @@ class DeathsInMoveIT {
             awaitDead(target);
             awaitDead(source);
             assertThat(Operator.moving(operator.ring(first)))
-                    .as("partitions that wait for the dead")
+                    .as("partitions that wait for the dead nodes")
                     .isPositive();
         }
 
@@ -136,7 +136,7 @@ class DeathsInMoveIT {
         }
 
         private void awaitDead(RealNode node) {
-            Await.until(node.name() + " is not known to be dead", PATIENCE, () -> {
+            Await.until(node.name() + " was not declared dead", PATIENCE, () -> {
                 for (RealNode at : cluster.running()) {
                     for (JsonNode member :
                             cluster.adminJson(at, "/v1/admin/members").path("members")) {

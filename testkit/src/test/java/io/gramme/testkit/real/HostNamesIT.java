@@ -15,19 +15,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that know each other by host name, as in containers, where a restart brings another address. */
+/** Tests nodes that address each other by host name, as in containers, whose addresses change on restart. */
 @Tag("slow")
 class HostNamesIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** The last one is a container's id that happens to have no letter. */
+    /** The last name is a container ID that consists only of digits. */
     private static final Map<String, String> HOSTS = Map.of("n1", "n1.test", "n2", "n2.test", "n3", "123456789012");
 
     @TempDir
     Path directory;
 
     private void names(String second) throws IOException {
-        // Replaced whole: a node may read it just now.
+        // Replace the file atomically, because a node may be reading it.
         Path fresh = directory.resolve("fresh");
         Files.writeString(
                 fresh,
@@ -46,7 +46,7 @@ class HostNamesIT {
     }
 
     @Test
-    void aNodeThatComesBackAtAnotherAddressUnderItsNameCountsAgain() throws IOException {
+    void reconnectsToANodeWhoseHostNameHasANewAddress() throws IOException {
         names("127.0.0.1");
         RealCluster.Builder builder = RealCluster.builder()
                 .jvm(List.of(
@@ -73,7 +73,7 @@ class HostNamesIT {
             moved.set("listen.peer", "127.0.0.2:" + port(moved)).start();
             cluster.awaitReady();
             Await.until(
-                    "n2 does not count",
+                    "n2 does not acknowledge writes",
                     PATIENCE,
                     () -> kv.put(cluster.node(1), "k2", "after", "w=3", null).status() == 204 ? "" : "w=3 fails");
             for (int i = 0; i < 50; i++) {

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * {@code kill -9} of all nodes at once under load, again and again. Two rounds in the build; {@code ./chaos/run real
- * --rounds 50} for more.
+ * Repeatedly kills all nodes simultaneously with {@code kill -9} under load. The build runs two rounds; use
+ * {@code ./chaos/run real --rounds 50} for more.
  */
 class KillAllIT {
     private static final int ROUNDS = Integer.getInteger("gramme.rounds", 2);
@@ -20,7 +20,7 @@ class KillAllIT {
     final FreshCluster fresh = new FreshCluster(3);
 
     @Test
-    void everyAcknowledgedWriteIsThereAfterAllNodesWereKilledAtOnce(RealCluster cluster) {
+    void acknowledgedWritesSurviveKillingAllNodes(RealCluster cluster) {
         Kv kv = new Kv(cluster, "killed-at-once");
         Map<String, String> everything = new TreeMap<>();
         for (int round = 1; round <= ROUNDS; round++) {
@@ -35,7 +35,7 @@ class KillAllIT {
             Map<String, String> written = load.acknowledged();
             assertThat(kv.missing(cluster.node(1 + round % 3), written, "")).isEmpty();
             everything.putAll(written);
-            System.out.printf("round %d: %d acknowledged writes, all there%n", round, written.size());
+            System.out.printf("round %d: %d acknowledged writes, none lost%n", round, written.size());
         }
         assertThat(kv.missing(cluster.node(1), everything, "r=3")).isEmpty();
         System.out.printf("%d rounds, %d acknowledged writes, none lost%n", ROUNDS, everything.size());

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The value routes of one bucket as plain HTTP requests, sent once to a named node. Keys need no escaping. */
+/** Sends plain HTTP requests for one bucket to a given node, without retries. Keys must not need escaping. */
 record Kv(RealCluster cluster, String bucket) {
     private static final int AT_ONCE = 32;
     private static final Duration PATIENCE = Duration.ofSeconds(20);
@@ -28,10 +28,10 @@ record Kv(RealCluster cluster, String bucket) {
     }
 
     /**
-     * A put.
+     * Writes a value.
      *
-     * @param query such as {@code w=1}, may be empty
-     * @param context of an earlier answer, or {@code null} for a blind one
+     * @param query a query string such as {@code w=1}, or empty
+     * @param context the context of an earlier response, or {@code null} for a blind write
      */
     RawAnswer put(RealNode at, String key, String value, String query, @Nullable String context) {
         Map<String, String> headers = new HashMap<>(Map.of("Content-Type", "text/plain"));
@@ -53,11 +53,7 @@ record Kv(RealCluster cluster, String bucket) {
         return RawRequest.of("GET", path(key, query), Map.of("Accept", "*/*"));
     }
 
-    /**
-     * Reads many keys at one node, a few at a time.
-     *
-     * @return those that do not show exactly the value expected, in words
-     */
+    /** Reads many keys through one node and describes those that do not have exactly the expected value. */
     List<String> missing(RealNode at, Map<String, String> expected, String query) {
         List<String> missing = new ArrayList<>();
         List<Map.Entry<String, String>> all = new ArrayList<>(expected.entrySet());
@@ -80,7 +76,7 @@ record Kv(RealCluster cluster, String bucket) {
         return "/v1/kv/" + bucket + "/" + key + (query.isEmpty() ? "" : "?" + query);
     }
 
-    /** The values that a node shows, none when there is nothing. Other statuses fail. */
+    /** Returns a key's values, or an empty list if it is not found. Fails on an error status. */
     List<String> values(RealNode at, String key, String query) {
         return values(get(at, key, query));
     }
@@ -118,7 +114,7 @@ record Kv(RealCluster cluster, String bucket) {
         try {
             return JSON.readTree(answer.body());
         } catch (IOException broken) {
-            throw new AssertionError("no JSON: " + text(answer), broken);
+            throw new AssertionError("invalid JSON: " + text(answer), broken);
         }
     }
 }

@@ -29,7 +29,7 @@ class ManyKeysIT {
     }
 
     @Test
-    void batchReadsAndPagedListingsReturnWhatABatchWrote(GrammeClient gramme) {
+    void batchReadsAndPagedListingsReturnBatchedWrites(GrammeClient gramme) {
         Bucket<String, String> bucket = bucket(gramme, "batched");
         Set<String> expected = new TreeSet<>();
         Batch writes = gramme.batch();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** What a node's process listens on, as the kernel lists it; proc_net(5) has the format. */
+/** Checks a node's listening ports in the kernel's socket tables, whose format is in proc_net(5). */
 @WithGramme
 @EnabledOnOs(OS.LINUX)
 class OpenPortsIT {
@@ -30,7 +30,7 @@ class OpenPortsIT {
     private static final int INODE = 9;
 
     @Test
-    void aNodeListensOnThePortsOfItsSettingsAlone(RealCluster cluster) throws IOException {
+    void aNodeListensOnlyOnItsConfiguredPorts(RealCluster cluster) throws IOException {
         RealNode node = cluster.node(1);
         int peer = URI.create("//" + node.peer()).getPort();
         Set<String> files = openFiles(node);
@@ -39,7 +39,7 @@ class OpenPortsIT {
         assertThat(ports(files, "udp", UDP_UNCONNECTED)).containsOnly(peer);
     }
 
-    /** Of the process that writes the node's log. */
+    /** Returns the open files of the process that writes the node's log. */
     private static Set<String> openFiles(RealNode node) throws IOException {
         for (ProcessHandle child : ProcessHandle.current().children().toList()) {
             Path descriptors = Path.of("/proc/" + child.pid() + "/fd");

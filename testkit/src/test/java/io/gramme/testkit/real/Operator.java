@@ -14,10 +14,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 
-/** What an operator does and sees through a node's ports: plans, commits, cancels, waits. Blocks the caller. */
+/** Stages, commits, cancels and awaits ring changes through a node's HTTP API. All methods block. */
 public final class Operator {
     private static final Duration PATIENCE = Duration.ofSeconds(70);
-    /** Looking is not to be felt in what is measured. */
+    /** A polling interval long enough not to affect measurements. */
     private static final long SELDOM_MILLIS = 300;
 
     private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -29,9 +29,9 @@ public final class Operator {
     }
 
     /**
-     * Adds a wish to the plan that is staged at a node.
+     * Adds a change to the plan that is staged at a node.
      *
-     * @param kind join, leave, replace, ...
+     * @param kind the change, such as join, leave or replace
      * @return the plan's ETag
      */
     public String stage(RealNode at, String kind, Map<String, String> body) {
@@ -42,12 +42,12 @@ public final class Operator {
         return header(answer, "etag");
     }
 
-    /** Commits that plan, and waits until the node's data port goes by the ring that was decided. */
+    /** Commits the plan and waits until the node's data port uses the new ring. */
     public void commit(RealNode at, String etag) {
         decided(at, "commit", ask(at, "POST", "/v1/admin/plan/commit", Map.of("If-Match", etag), Map.of()));
     }
 
-    /** Cancels what moves, and waits in the same way. */
+    /** Cancels the moves in progress and waits until the node uses the new ring. */
     public void cancel(RealNode at) {
         decided(at, "cancel", ask(at, "DELETE", "/v1/admin/plan?cancel=true", Map.of(), Map.of()));
     }
@@ -57,9 +57,9 @@ public final class Operator {
             throw refused(what, answer);
         }
         String epoch = json(answer).path("epoch").asText();
-        Await.until(at.name() + " does not go by ring " + epoch, PATIENCE, () -> {
+        Await.until(at.name() + " has not adopted ring " + epoch, PATIENCE, () -> {
             String now = ring(at).path("epoch").asText();
-            return number(now) >= number(epoch) ? "" : "it goes by " + now;
+            return number(now) >= number(epoch) ? "" : "it uses " + now;
         });
     }
 
@@ -75,7 +75,7 @@ public final class Operator {
                     .exchange(at.admin(), new RawRequest(method, path, headers, bytes), PATIENCE)
                     .join();
         } catch (IOException impossible) {
-            throw new AssertionError("a map of texts is no JSON", impossible);
+            throw new AssertionError("cannot serialize a map of strings as JSON", impossible);
         }
     }
 
@@ -86,7 +86,7 @@ public final class Operator {
     private static String header(RawAnswer answer, String name) {
         String value = answer.header(name);
         if (value == null) {
-            throw new AssertionError("no " + name + " in the answer");
+            throw new AssertionError("no " + name + " header in the response");
         }
         return value;
     }
@@ -95,16 +95,16 @@ public final class Operator {
         try {
             return JSON.readTree(answer.body());
         } catch (IOException broken) {
-            throw new AssertionError("no JSON: " + Kv.text(answer), broken);
+            throw new AssertionError("invalid JSON: " + Kv.text(answer), broken);
         }
     }
 
-    /** The ring as a node knows it. */
+    /** Returns a node's current ring. */
     public JsonNode ring(RealNode at) {
         return json(cluster.exchange(at, RawRequest.of("GET", "/v1/ring", Map.of())));
     }
 
-    /** Partitions that have a target row, by a node's ring. */
+    /** Counts the partitions that have a target replica set. */
     public static int moving(JsonNode ring) {
         int moving = 0;
         for (JsonNode target : ring.path("targets")) {
@@ -113,7 +113,7 @@ public final class Operator {
         return moving;
     }
 
-    /** Partitions owned, by node index; members that own none are there with 0. */
+    /** Returns the number of partitions per node index, including members that own none. */
     public static Map<Integer, Integer> owned(JsonNode ring) {
         Map<Integer, Integer> owned = new TreeMap<>();
         ring.path("members").forEach(member -> owned.put(member.path("index").asInt(), 0));
@@ -121,9 +121,9 @@ public final class Operator {
         return owned;
     }
 
-    /** Waits until a node without a seat serves, and until another node would let it join: it leaves no plan behind. */
+    /** Waits until a new node serves the ring and another node accepts a plan to join it. Discards that plan. */
     public void awaitNewcomer(RealNode at, RealNode joiningNode) {
-        Await.until(joiningNode.name() + " is no newcomer yet", PATIENCE, () -> {
+        Await.until(joiningNode.name() + " is not ready to join", PATIENCE, () -> {
             try {
                 if (cluster.exchange(joiningNode, RawRequest.of("GET", "/v1/ring", Map.of()))
                                 .status()
@@ -142,18 +142,18 @@ public final class Operator {
         });
     }
 
-    /** Waits until nothing moves any more; how long that took. */
+    /** Waits until no partition is moving and returns the elapsed time. */
     public Duration awaitStill(RealNode at, Duration patience) {
-        return Await.until("partitions still move", patience, SELDOM_MILLIS, () -> {
+        return Await.until("partitions are still moving", patience, SELDOM_MILLIS, () -> {
             int moving = moving(ring(at));
             return moving == 0 ? "" : moving + " partitions";
         });
     }
 
-    /** Waits until nothing moves and ex-owners have handed over all that they may have had alone. */
+    /** Waits until no partition is moving and the former owners have handed off their remaining data. */
     public void awaitSettled(RealNode at, List<RealNode> nodes, Duration patience) {
         awaitStill(at, patience);
-        Await.until("data of moved partitions is not settled", patience, SELDOM_MILLIS, () -> {
+        Await.until("former owners have not handed off their data", patience, SELDOM_MILLIS, () -> {
             for (RealNode node : nodes) {
                 for (JsonNode one :
                         cluster.adminJson(node, "/v1/admin/transfers").path("retired")) {

@@ -35,7 +35,7 @@ class ReleasedProgramIT {
     }
 
     @Test
-    void runsWithTheSdkOfItsTime(RealCluster cluster) throws Exception {
+    void runsWithTheReleasedSdk(RealCluster cluster) throws Exception {
         for (String program : PROGRAMS) {
             try (ReleasedSdk loader = new ReleasedSdk(Set.of("Program"), url(program), url("sdk.jar"))) {
                 assertThat(loader.usesStreams()).as("before it runs").isFalse();

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * All nodes of a cluster are lost at once, and come back from its snapshot. Part of {@code ./chaos/run real}, since it takes a
- * minute.
+ * Restores a cluster from its snapshot after the loss of all nodes. Part of {@code ./chaos/run real}, because it takes
+ * a minute.
  */
 @EnabledIfSystemProperty(named = "gramme.strict", matches = "true")
 class RestoredClusterIT {
@@ -41,10 +41,10 @@ class RestoredClusterIT {
                         .status())
                 .isEqualTo(202);
         Path part = node.dataDirectory().resolve("snapshots/dr/SNAPSHOT");
-        Await.until(node.name() + " takes no snapshot", PATIENCE, () -> Files.exists(part) ? "" : "no " + part);
+        Await.until(node.name() + " did not take a snapshot", PATIENCE, () -> Files.exists(part) ? "" : "no " + part);
     }
 
-    /** A partition is refused until its owners have compared what they brought. */
+    /** Tolerates errors, because a partition rejects requests until its owners have compared their restored data. */
     private static String missing(Kv kv, RealNode at, Map<String, String> acknowledged) {
         try {
             List<String> missing = kv.missing(at, acknowledged, "");
@@ -55,7 +55,7 @@ class RestoredClusterIT {
     }
 
     @Test
-    void everyAcknowledgedKeyIsThereAndTheRingChanges(RealCluster cluster) throws Exception {
+    void restoresEveryAcknowledgedKeyAndAllowsRingChanges(RealCluster cluster) throws Exception {
         Kv kv = new Kv(cluster, "dr");
         Map<String, String> acknowledged = new TreeMap<>();
         for (int i = 0; i < KEYS; i++) {

@@ -29,11 +29,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * What an application with one client feels while one of six nodes is killed and another one paused. In CI for a few
- * hundred requests, with patient timeouts and without the bound on p99, since a machine that does other work breaks both by
- * itself; {@code ./chaos/run real --tests SdkUnderFailuresIT} for more of them, with the client's defaults and the bound.
+ * Measures one client's errors and latency while one of six nodes is killed and another is paused. CI sends a few
+ * hundred requests with long timeouts and no p99 limit, because a busy machine alone would exceed the strict limits.
+ * {@code ./chaos/run real --tests SdkUnderFailuresIT} sends more, with the default timeouts and the p99 limit.
  *
- * <p>Only keys with two live owners: of a key that both of the two own, no quorum of two can tell what was written before.
+ * <p>The test uses only keys with two live owners. If both failed nodes own a key, a quorum of two may miss earlier
+ * writes.
  */
 @Tag("slow")
 class SdkUnderFailuresIT {
@@ -55,11 +56,11 @@ class SdkUnderFailuresIT {
     private final AtomicInteger done = new AtomicInteger();
     private volatile boolean ended;
 
-    /** One request that ended: what it was, when, and how long it took. */
+    /** A completed request: its kind, end time and duration. */
     private record Took(String what, long endNanos, long nanos) {}
 
     @Test
-    void aKilledAndAPausedNodeCostNoErrorAndLittleTime(RealCluster cluster) {
+    void aKilledAndAPausedNodeCauseNoErrorsAndLittleLatency(RealCluster cluster) {
         GrammeClient.Builder builder = cluster.clientBuilder().listener(new ClientListener() {
             @Override
             public void onAttempt(URI node, String method, int status, Duration elapsed) {
@@ -103,21 +104,21 @@ class SdkUnderFailuresIT {
             } finally {
                 ended = true;
                 Await.until(
-                        "threads do not end",
+                        "worker threads did not stop",
                         Duration.ofSeconds(30),
-                        () -> threads.stream().anyMatch(Thread::isAlive) ? "one works" : "");
+                        () -> threads.stream().anyMatch(Thread::isAlive) ? "at least one is running" : "");
             }
         }
     }
 
-    /** Compilers of seven processes on a few cores need a minute of load; before that, both figures are theirs. */
+    /** Seven JVMs on a few cores need a minute of load before JIT compilation stops dominating latency. */
     private void warmUp() {
         long end = System.nanoTime() + WARM_UP.toNanos();
         measure(REQUESTS / 3);
-        Await.until("it does not get warm", PATIENCE, () -> System.nanoTime() - end >= 0 ? "" : "warming up");
+        Await.until("the warm-up did not finish", PATIENCE, () -> System.nanoTime() - end >= 0 ? "" : "warming up");
     }
 
-    /** Quiet, then a node killed and another paused, then both back; p99 of the second by p99 of the first. */
+    /** Returns the p99 with one node killed and one paused, divided by the baseline p99. */
     private double round(RealCluster cluster, int round) {
         long quiet = measure(REQUESTS);
         cluster.node(2).kill();
@@ -129,21 +130,22 @@ class SdkUnderFailuresIT {
                 round, quiet, disturbed, slow(3 * quiet, fault));
         if (round < ROUNDS) {
             cluster.heal();
-            Await.until("hints stay", PATIENCE, () -> cluster.hints() == 0 ? "" : cluster.hints() + " are kept");
+            Await.until(
+                    "hints were not delivered", PATIENCE, () -> cluster.hints() == 0 ? "" : cluster.hints() + " hints");
         }
         return (double) disturbed / quiet;
     }
 
-    /** Lets so many requests end; p99 of them, in milliseconds. */
+    /** Waits for the given number of requests and returns their p99 in milliseconds. */
     private long measure(int requests) {
         taken.clear();
         int goal = done.get() + requests;
-        Await.until("the load stands still", PATIENCE, () -> done.get() >= goal ? "" : done.get() + " of " + goal);
+        Await.until("the load has stalled", PATIENCE, () -> done.get() >= goal ? "" : done.get() + " of " + goal);
         long[] sorted = taken.stream().mapToLong(Took::nanos).sorted().toArray();
         return sorted[sorted.length * 99 / 100] / 1_000_000;
     }
 
-    /** How many took longer than that, by kind and by the ten seconds after the fault in which they ended. */
+    /** Counts the requests slower than the limit, by kind and by ten-second interval after the fault. */
     private Map<String, Integer> slow(long millis, long faultNanos) {
         Map<String, Integer> slow = new TreeMap<>();
         for (Took took : taken) {
@@ -172,7 +174,7 @@ class SdkUnderFailuresIT {
             timed("put " + key, () -> bucket.put(key, key, Context.none()));
             timed("get " + key, () -> {
                 if (!bucket.get(key).map(Versioned::value).equals(java.util.Optional.of(key))) {
-                    failures.add("get " + key + " does not show what was written");
+                    failures.add("get " + key + " did not return the written value");
                 }
             });
             rest();
@@ -191,7 +193,7 @@ class SdkUnderFailuresIT {
         done.incrementAndGet();
     }
 
-    /** A closed loop without rest measures the machine, not the client. */
+    /** Without a pause, a closed loop would measure the machine instead of the client. */
     private static void rest() {
         try {
             Thread.sleep(REST_MILLIS);

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
-/** Nothing concurrent is hidden, on whatever path it came. */
+/** Concurrent writes are returned as siblings, regardless of the nodes that coordinated them. */
 @WithGramme
 class SiblingsIT {
     static void assertShown(Kv kv, String key, String... values) {
@@ -45,7 +45,7 @@ class SiblingsIT {
     }
 
     @Test
-    void aPutWithTheContextOfAnEarlierPutReplacesThatOneAlone(RealCluster cluster) {
+    void aPutWithTheContextOfAnEarlierPutReplacesOnlyThatValue(RealCluster cluster) {
         Kv kv = new Kv(cluster, "put-contexts");
         String first = written(kv.put(cluster.node(1), "k", "a1", "w=3", null));
         written(kv.put(cluster.node(2), "k", "b", "w=3", null));
@@ -72,7 +72,7 @@ class SiblingsIT {
         assertThat(most).isBetween(1, 4);
     }
 
-    /** The most siblings that one of 500 reads, each followed by a write, has shown. */
+    /** Runs 500 read-modify-write cycles and returns the highest sibling count. */
     private static int readAndWrite(Kv kv, int client) {
         int most = 0;
         for (int i = 0; i < 500; i++) {

@@ -9,10 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Compares what the owners of each key hold, until they have held the same of every key: as {@code gramme explain} does, which
- * repairs nothing.
- */
+/** Waits for every key's replicas to converge. It uses the explain route, which triggers no read repair. */
 record Agreement(Cluster cluster, List<KnownWrites> all) {
     private static final int AT_ONCE = 24;
     private static final long PAUSE_MILLIS = 200;
@@ -23,11 +20,7 @@ record Agreement(Cluster cluster, List<KnownWrites> all) {
         }
     }
 
-    /**
-     * Asks nodes in turn.
-     *
-     * @return the seconds it took, or -1 when there was none in time
-     */
+    /** Polls the nodes in turn and returns the seconds until convergence, or -1 on timeout. */
     double await(Duration patience) throws InterruptedException {
         long begun = System.nanoTime();
         List<Written> left = new ArrayList<>();

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The clients' host: an application with the SDK, and one that speaks plain HTTP with the proxies. */
+/** The applications on the client host: one uses the SDK, the other sends plain HTTP through the proxies. */
 final class Applications implements AutoCloseable {
     static final List<String> BUCKETS = List.of("by-the-sdk", "by-the-proxies");
 
@@ -52,10 +52,10 @@ final class Applications implements AutoCloseable {
         }
     }
 
-    /** What one span of time was like for both. */
+    /** Both applications' measurements for one period. */
     record Felt(Phase sdk, @Nullable Phase http) {}
 
-    /** Requests that are due from now on count there. */
+    /** Starts a new phase, which records all later requests. */
     Felt enter(String name) {
         return new Felt(sdk.enter(name), http == null ? null : http.enter(name));
     }
@@ -64,7 +64,7 @@ final class Applications implements AutoCloseable {
         return http == null ? List.of(sdkWrites) : List.of(sdkWrites, httpWrites);
     }
 
-    /** Reads every key with all owners at each node; what was acknowledged and is not there. */
+    /** Reads every key from all replicas through each node, and returns the missing acknowledged writes. */
     List<String> lost(List<Host> nodes) throws InterruptedException {
         List<String> lost = new ArrayList<>();
         for (KnownWrites writes : writes()) {

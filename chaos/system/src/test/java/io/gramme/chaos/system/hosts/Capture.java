@@ -8,15 +8,15 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for texts in the bytes of all frames, and keeps nothing but how often each was there. A text that two frames share is
- * not seen: look for texts that cross often. Thread-safe.
+ * Counts the occurrences of given strings in all frames. It misses a string that spans two frames, so search for
+ * strings that are sent often. Thread-safe.
  */
 final class Capture {
     private static final int PAIRS = 1 << 16;
 
     private volatile Wanted wanted = new Wanted(List.of());
 
-    /** Texts with a table of their first two bytes, which most places of a frame fail at once. */
+    /** The search strings, with a table of their first two bytes that quickly rules out most offsets. */
     private static final class Wanted {
         final List<byte[]> texts;
         final Map<String, LongAdder> seen = new TreeMap<>();
@@ -31,12 +31,12 @@ final class Capture {
         }
     }
 
-    /** Forgets what was wanted before. Each text has two bytes and more. */
+    /** Replaces the search strings and resets the counts. Each string must have at least two bytes. */
     void lookFor(List<String> texts) {
         wanted = new Wanted(texts);
     }
 
-    /** How often each text crossed a wire. */
+    /** Returns the number of occurrences of each string. */
     Map<String, Long> seen() {
         Map<String, Long> seen = new TreeMap<>();
         wanted.seen.forEach((text, times) -> seen.put(text, times.sum()));

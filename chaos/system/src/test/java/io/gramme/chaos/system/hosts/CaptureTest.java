@@ -12,12 +12,12 @@ class CaptureTest {
 
     private void cross(String frame) {
         byte[] bytes = (frame + "a secret").getBytes(StandardCharsets.UTF_8);
-        // What is behind a frame in its buffer is not of it.
+        // Bytes after the end of the frame must be ignored.
         capture.look(bytes, frame.length());
     }
 
     @Test
-    void findsTextsAtAnyPlaceAndNothingBehindTheFrame() {
+    void findsStringsAtAnyOffsetWithinTheFrame() {
         capture.lookFor(List.of("a secret", "a sea", "ab"));
         cross("a secret");
         cross("..a sea secret, a secret");
@@ -27,7 +27,7 @@ class CaptureTest {
     }
 
     @Test
-    void forgetsWhatWasWantedBefore() {
+    void replacesEarlierSearchStrings() {
         capture.lookFor(List.of("one"));
         cross("one");
         capture.lookFor(List.of("two"));

@@ -23,13 +23,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import javax.net.ssl.SSLContext;
 
-/** A node on each of some hosts, set up as people do it: {@code gramme init} on the first, the printed commands on the others. */
+/**
+ * One node per host, set up like a real deployment: {@code gramme init} on the first host and the printed join commands
+ * on the others.
+ */
 final class Cluster {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final String JVM = "GRAMME_NODE_OPTS=-Xms48m -Xmx320m -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
 
-    /** The tool's exit code when a partition lacks a quorum. */
+    /** The CLI's exit code when a partition lacks a quorum. */
     private static final int UNHEALTHY = 10;
 
     private final List<Host> hosts;
@@ -38,10 +41,10 @@ final class Cluster {
     private final Map<Host, HttpClient> clients = new HashMap<>();
 
     /**
-     * Starts nothing yet.
+     * Creates the cluster without starting it.
      *
-     * @param gramme the program of an unpacked distribution
-     * @param founding names the folders: a cluster of its own for each
+     * @param gramme the executable of an unpacked distribution
+     * @param founding the name of this cluster's directory on each host
      */
     Cluster(List<Host> hosts, String gramme, String founding) {
         this.hosts = List.copyOf(hosts);
@@ -54,9 +57,9 @@ final class Cluster {
     }
 
     /**
-     * From the first command to a cluster that serves at each node.
+     * Bootstraps the cluster and returns the time until every node was ready.
      *
-     * @param secretsMade called when the secrets are made, and have not left the first host yet
+     * @param secretsMade called after the secrets are generated and before they leave the first host
      */
     Duration found(Runnable secretsMade) throws IOException {
         long begun = System.nanoTime();
@@ -74,7 +77,7 @@ final class Cluster {
         return Duration.ofNanos(System.nanoTime() - begun);
     }
 
-    /** Types a command of the tool at a machine; what it says. */
+    /** Runs a CLI command on a host and returns its output. */
     String type(Host host, List<String> arguments) {
         List<String> command = new ArrayList<>(List.of(gramme));
         command.addAll(arguments);
@@ -118,7 +121,7 @@ final class Cluster {
         try {
             return ClientTls.USUAL.trusting(authority()).context();
         } catch (IOException | GeneralSecurityException fault) {
-            throw new IllegalStateException("the authority's certificate cannot be used", fault);
+            throw new IllegalStateException("cannot load the CA certificate", fault);
         }
     }
 
@@ -140,30 +143,30 @@ final class Cluster {
                         : "not yet");
     }
 
-    /** Waits until no node finds anything wrong. */
+    /** Waits until every node reports a healthy cluster. */
     void awaitHealthy() {
         Await.until("the cluster is not healthy", PATIENCE, 250, () -> {
             for (Host host : hosts) {
                 JsonNode health = answer(host, "/health/cluster");
                 if (!health.path("status").asText().equals("healthy")) {
-                    return host + " says " + health;
+                    return host + " reports " + health;
                 }
             }
             return "";
         });
     }
 
-    /** What {@code gramme cluster status} says at a machine; it may be that partitions lack a quorum. */
+    /** Returns the output of {@code gramme cluster status} on a host, even if partitions lack a quorum. */
     String status(Host host) {
         return host.type(environment(host), List.of(gramme, "cluster", "status"), Set.of(0, UNHEALTHY));
     }
 
-    /** SIGTERM: it drains and says good-bye. */
+    /** Stops the node with SIGTERM, so that it drains and notifies its peers. */
     void stop(Host host) {
         type(host, List.of("node", "stop"));
     }
 
-    /** SIGKILL, at whatever it does; nothing when it does not run. */
+    /** Kills the node with SIGKILL if it is running. */
     void kill(Host host) {
         if (Files.exists(file(host, "pid"))) {
             long pid = Long.parseLong(read(host, "pid").split(" ")[0]);
@@ -182,7 +185,7 @@ final class Cluster {
         return URI.create("https://" + host.name + ":7070");
     }
 
-    /** What the admin port says to somebody at that machine; nothing when it does not answer. */
+    /** Queries the admin port from the node's own host. Returns a missing JSON node if the request fails. */
     JsonNode answer(Host host, String path) {
         try {
             return ask(host, path).join();
@@ -201,7 +204,7 @@ final class Cluster {
             try {
                 return JSON.readTree(answer.body());
             } catch (IOException broken) {
-                throw new IllegalStateException("no JSON from " + host, broken);
+                throw new IllegalStateException("invalid JSON from " + host, broken);
             }
         });
     }

@@ -18,7 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 
-/** A machine of its own, as far as the network goes: a namespace with one card at the {@link Wires}, and a name. */
+/** A simulated machine: a named network namespace with one interface, connected to the {@link Wires}. */
 final class Host {
     private static final int THREADS = 4;
     private static final int PATIENCE_SECONDS = 90;
@@ -31,11 +31,11 @@ final class Host {
     private String address;
 
     /**
-     * Gives the host its card.
+     * Creates a host that is not connected yet.
      *
-     * @param tag what the run's namespaces begin with
-     * @param number from 1, one for each host
-     * @param directory for logs and data
+     * @param tag the prefix of this run's namespaces
+     * @param number unique per host, starting at 1
+     * @param directory the parent directory for logs and data
      */
     Host(String tag, String name, int number, String address, Path directory) {
         this.name = name;
@@ -55,7 +55,7 @@ final class Host {
         });
     }
 
-    /** Plugs its card in. */
+    /** Creates the host's interface and connects it to the switch. */
     void connect(Wires wires) {
         int file =
                 CompletableFuture.supplyAsync(() -> Linux.plug("eth0"), within).join();
@@ -79,7 +79,7 @@ final class Host {
         return directory;
     }
 
-    /** From now on it has this address and no other. */
+    /** Replaces the host's IP address. */
     void moveTo(String newAddress) {
         ip("address", "flush", "dev", "eth0", "scope", "global");
         if (newAddress.contains(":")) {
@@ -101,7 +101,7 @@ final class Host {
         }
     }
 
-    /** Starts a program on this host; what it says goes to the end of a file. */
+    /** Starts a program on this host and appends its output to a log file. */
     Process start(String log, List<String> environment, List<String> command) {
         try {
             Files.createDirectories(directory);
@@ -117,9 +117,9 @@ final class Host {
     }
 
     /**
-     * Runs a program on this host to its end; what it said to its standard output.
+     * Runs a program on this host to completion and returns its standard output.
      *
-     * @param good exit codes
+     * @param good the accepted exit codes
      */
     String type(List<String> environment, List<String> command, Set<Integer> good) {
         Path said = directory.resolve("typed-" + System.nanoTime());
@@ -164,19 +164,19 @@ final class Host {
         try {
             if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
-                throw new IllegalStateException(command + " does not end: " + Files.readString(log));
+                throw new IllegalStateException(command + " timed out: " + Files.readString(log));
             }
         } catch (InterruptedException stop) {
             process.destroyForcibly();
             throw new IllegalStateException("interrupted", stop);
         }
         if (!good.contains(process.exitValue())) {
-            throw new IllegalStateException(command + " ended with " + process.exitValue() + ": "
+            throw new IllegalStateException(command + " exited with code " + process.exitValue() + ": "
                     + new String(Files.readAllBytes(log), StandardCharsets.UTF_8));
         }
     }
 
-    /** A client whose connections begin on this host. */
+    /** Creates a client whose connections originate on this host. */
     HttpClient client(SSLContext tls) {
         return CompletableFuture.supplyAsync(
                         () -> HttpClient.newBuilder()

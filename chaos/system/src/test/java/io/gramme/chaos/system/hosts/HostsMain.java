@@ -4,11 +4,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 
-/** The command {@code ./chaos/run hosts}, whose script has made the namespaces and removes them. */
+/** The entry point of {@code ./chaos/run hosts}. The script creates and removes the namespaces. */
 public final class HostsMain {
     private HostsMain() {}
 
-    /** {@code chaos/hosts} names the namespaces it made and a directory by system properties. */
+    /** {@code chaos/hosts} passes the namespace prefix and the directory as system properties. */
     public static void main(String[] arguments) throws Exception {
         List<String> given = List.of(arguments);
         HostsOptions options;

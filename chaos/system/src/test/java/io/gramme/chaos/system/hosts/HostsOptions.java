@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What {@code ./chaos/run hosts} is told.
+ * The options of {@code ./chaos/run hosts}.
  *
- * @param scenes names, empty for all
- * @param seconds of load in each
+ * @param scenes the scenes to run, or empty for all
+ * @param seconds the duration of the load in each scene
  */
 record HostsOptions(List<String> scenes, int seconds) {
     static final String USAGE =
@@ -18,7 +18,8 @@ record HostsOptions(List<String> scenes, int seconds) {
         Map<String, String> given = new LinkedHashMap<>();
         for (int i = 0; i < arguments.size(); i += 2) {
             if (!List.of("--scenes", "--seconds").contains(arguments.get(i)) || i + 1 == arguments.size()) {
-                throw new IllegalArgumentException("'" + arguments.get(i) + "' is no option, or lacks its value");
+                throw new IllegalArgumentException(
+                        "'" + arguments.get(i) + "' is not an option, or its value is missing");
             }
             given.put(arguments.get(i), arguments.get(i + 1));
         }
@@ -26,12 +27,12 @@ record HostsOptions(List<String> scenes, int seconds) {
                 given.containsKey("--scenes") ? List.of(given.get("--scenes").split(",")) : List.of();
         for (String scene : scenes) {
             if (!Scenes.NAMES.contains(scene)) {
-                throw new IllegalArgumentException("there is no scene '" + scene + "'");
+                throw new IllegalArgumentException("unknown scene '" + scene + "'");
             }
         }
         String seconds = given.getOrDefault("--seconds", "25");
         if (!seconds.matches("[1-9][0-9]{0,2}")) {
-            throw new IllegalArgumentException("--seconds takes 1 to 999, not '" + seconds + "'");
+            throw new IllegalArgumentException("--seconds must be between 1 and 999, not '" + seconds + "'");
         }
         return new HostsOptions(scenes, Integer.parseInt(seconds));
     }

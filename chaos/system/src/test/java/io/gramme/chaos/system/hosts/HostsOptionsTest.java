@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class HostsOptionsTest {
     @Test
-    void takesScenesAndSeconds() {
+    void parsesScenesAndSeconds() {
         HostsOptions options = HostsOptions.parse(List.of("--scenes", "cut,loss", "--seconds", "7"));
         assertThat(options).isEqualTo(new HostsOptions(List.of("cut", "loss"), 7));
         assertThat(options.wants("loss")).isTrue();
@@ -17,7 +17,7 @@ class HostsOptionsTest {
     }
 
     @Test
-    void namesWhatItCannotRead() {
+    void rejectsInvalidArguments() {
         for (List<String> wrong : List.of(
                 List.of("--seconds"), List.of("--seconds", "0"), List.of("--scenes", "cut,x"), List.of("x", "1"))) {
             assertThatThrownBy(() -> HostsOptions.parse(wrong)).isInstanceOf(IllegalArgumentException.class);

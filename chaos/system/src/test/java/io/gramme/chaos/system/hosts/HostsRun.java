@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
-/** Three nodes, a host with two applications and one with proxies, through one scene after the other. */
+/** Runs the scenes in order on three nodes, a client host with two applications, and a proxy host. */
 final class HostsRun {
-    /** The promise. */
+    /** Replicas must converge within this time after a fault is healed. */
     private static final Duration AGREEMENT = Duration.ofSeconds(60);
 
-    /** Single packets that are lost now and then have to be many before anybody may speak of them. */
+    /** The time limit for reporting a fault. Nodes need many samples to detect sporadic packet loss. */
     private static final Duration SAYING = Duration.ofSeconds(60);
 
-    /** Processes that have just begun compile their code, and are slow. */
+    /** Limits the warm-up, during which the JIT compiler slows new processes down. */
     private static final int WARM_SPANS = 12;
 
     private static final int SPAN_SECONDS = 5;
@@ -34,10 +34,10 @@ final class HostsRun {
     private final long begun = System.nanoTime();
 
     /**
-     * Where it runs.
+     * The environment of a run.
      *
-     * @param tag what the namespaces begin with
-     * @param gramme the program of an unpacked distribution
+     * @param tag the prefix of the namespaces
+     * @param gramme the executable of an unpacked distribution
      */
     record Place(String tag, Path directory, String gramme) {}
 
@@ -52,13 +52,13 @@ final class HostsRun {
         this.proxies = new Proxies(network.add("proxy"));
     }
 
-    /** Whether every promise was kept. */
+    /** Returns whether all checks passed. */
     boolean play() throws IOException, InterruptedException {
         Cluster cluster = new Cluster(nodes, place.gramme, "four");
         play(cluster, "gramme init and join");
         if (options.wants("six")) {
             network.speakSix(true);
-            play(new Cluster(nodes, place.gramme, "six"), "gramme init and join, IPv6 alone");
+            play(new Cluster(nodes, place.gramme, "six"), "gramme init and join, IPv6 only");
         }
         System.out.println();
         table.forEach(System.out::println);
@@ -80,7 +80,7 @@ final class HostsRun {
             boolean six = title.contains("IPv6");
             for (Scene scene : new Scenes(network, cluster, proxies).all()) {
                 if (six ? scene.name().equals("quiet") : options.wants(scene.name())) {
-                    play(six ? "IPv6 alone, no fault" : scene.title(), scene, cluster, applications);
+                    play(six ? "IPv6 only, no fault" : scene.title(), scene, cluster, applications);
                 }
             }
             broken.addAll(secrecy.seen());
@@ -98,7 +98,7 @@ final class HostsRun {
                 return;
             }
         }
-        say("the machine is busy: what follows is slower than it would be alone");
+        say("the machine is busy, so the following latencies are higher than on an idle one");
     }
 
     private void play(String title, Scene scene, Cluster cluster, Applications applications)
@@ -117,7 +117,7 @@ final class HostsRun {
         table.add(seen.row());
         say("  SDK: %s", felt.sdk().errors());
         if (felt.http() != null) {
-            say("  by proxies: %s", felt.http().errors());
+            say("  through proxies: %s", felt.http().errors());
         }
         say("  %s", seen.row());
         judge(scene, seen, lost);
@@ -125,18 +125,17 @@ final class HostsRun {
 
     private void judge(Scene scene, Seen seen, List<String> lost) {
         if (!lost.isEmpty()) {
-            broken.add(
-                    seen.title() + ": " + lost.size() + " acknowledged writes cannot be found, such as " + lost.get(0));
+            broken.add(seen.title() + ": " + lost.size() + " acknowledged writes are missing, such as " + lost.get(0));
         }
         if (scene.name().equals("quiet") && seen.felt().sdk().failures() > 0) {
-            broken.add(seen.title() + ": requests of the SDK failed: "
-                    + seen.felt().sdk().errors());
+            broken.add(
+                    seen.title() + ": SDK requests failed: " + seen.felt().sdk().errors());
         }
         if (seen.agreedSeconds() < 0) {
-            broken.add(seen.title() + ": replicas do not agree after " + AGREEMENT.toSeconds() + " s");
+            broken.add(seen.title() + ": replicas did not converge within " + AGREEMENT.toSeconds() + " s");
         }
         if (seen.toldSeconds() < 0) {
-            broken.add(seen.title() + ": nodes do not say " + scene.told());
+            broken.add(seen.title() + ": nodes did not report " + scene.told());
         }
     }
 

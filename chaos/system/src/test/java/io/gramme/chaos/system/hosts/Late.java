@@ -3,16 +3,16 @@ package io.gramme.chaos.system.hosts;
 import java.nio.ByteBuffer;
 import java.util.PriorityQueue;
 
-/** Frames that are on their way: delivers each when its time has come, those of equal time in their order. */
+/** Holds delayed frames and delivers each when it is due, in FIFO order for equal times. Thread-safe. */
 final class Late {
-    /** More than any delay needs; what comes then is lost, as on a full line. */
+    /** More than any configured delay needs. Further frames are dropped, as on a saturated link. */
     private static final int MOST = 100_000;
 
     private final Delivery delivery;
     private final PriorityQueue<Frame> underWay = new PriorityQueue<>();
     private long order;
 
-    /** Takes a frame when it arrives; called by one thread. */
+    /** Receives frames when they are due. Called from a single thread. */
     @FunctionalInterface
     interface Delivery {
         void deliver(int to, ByteBuffer frame, int bytes);
@@ -54,7 +54,7 @@ final class Late {
                 delivery.deliver(frame.to, room, frame.content.length);
             }
         } catch (InterruptedException end) {
-            // Nothing is to be delivered any more.
+            // An interrupt ends delivery.
         }
     }
 

@@ -1,10 +1,10 @@
 package io.gramme.chaos.system.hosts;
 
 /**
- * What becomes of frames on their way from one host to another; the way back has its own.
+ * The loss and delay in one direction between two hosts.
  *
- * @param lost the share that never arrives, 0 to 1
- * @param delayMillis by which the others come later
+ * @param lost the fraction of frames that are dropped, from 0 to 1
+ * @param delayMillis the delay of the remaining frames
  */
 record Link(double lost, int delayMillis) {
     static final Link GOOD = new Link(0, 0);
@@ -12,7 +12,7 @@ record Link(double lost, int delayMillis) {
 
     Link {
         if (!(lost >= 0 && lost <= 1) || delayMillis < 0) {
-            throw new IllegalArgumentException("no link: " + lost + " lost, " + delayMillis + " ms");
+            throw new IllegalArgumentException("invalid link: " + lost + " lost, " + delayMillis + " ms");
         }
     }
 }

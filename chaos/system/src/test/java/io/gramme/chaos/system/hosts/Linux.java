@@ -7,7 +7,7 @@ import com.sun.jna.Pointer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** The system calls behind hosts and wires, which Java does not have. */
+/** System calls for network namespaces and TAP devices, which the JDK does not expose. */
 final class Linux {
     private static final int READ_ONLY = 0;
     private static final int READ_WRITE = 2;
@@ -33,12 +33,12 @@ final class Linux {
 
     private static native int setns(int file, int kind) throws LastErrorException;
 
-    /** Waits for a frame. */
+    /** Blocks until a frame arrives. */
     static native long read(int file, long address, long bytes) throws LastErrorException;
 
     static native long write(int file, long address, long bytes) throws LastErrorException;
 
-    /** Puts the calling thread, and those that it starts from now on, into a namespace: its sockets are of that host. */
+    /** Moves the calling thread into a network namespace. Its later sockets and threads belong to that host. */
     static void enter(String namespace) {
         int file = open(Path.of("/run/netns", namespace).toString(), READ_ONLY);
         try {
@@ -48,7 +48,10 @@ final class Linux {
         }
     }
 
-    /** Makes a network card in the calling thread's namespace; it is there until this process ends. The file of its wire. */
+    /**
+     * Creates a TAP device in the calling thread's namespace and returns its file descriptor. The device exists until
+     * this process exits.
+     */
     static int plug(String card) {
         int file = open("/dev/net/tun", READ_WRITE);
         Memory request = new Memory(REQUEST_BYTES);

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The hosts, the wires between them, and the names by which they find each other. */
+/** The hosts, the links between them, and their name resolution. */
 final class Network {
     private static final int FIRST_ADDRESS = 10;
 
@@ -18,7 +18,7 @@ final class Network {
     private final List<Host> hosts = new ArrayList<>();
     private boolean six;
 
-    /** @param tag what the run's namespaces begin with; they are there already */
+    /** @param tag the prefix of this run's namespaces, which must already exist */
     Network(String tag, Path directory, Wires wires) {
         this.tag = tag;
         this.directory = directory;
@@ -42,20 +42,23 @@ final class Network {
         return (six ? "fd77::" : "10.77.0.") + (FIRST_ADDRESS + number);
     }
 
-    /** From now on the hosts have addresses of IPv6 alone, or of IPv4. */
+    /** Switches all hosts to IPv6 only, or back to IPv4. */
     void speakSix(boolean wanted) {
         six = wanted;
         hosts.forEach(host -> host.moveTo(address(host.number)));
         writeNames();
     }
 
-    /** The host keeps its name and gets another address. */
+    /** Gives a host a new address under the same name. */
     void move(Host host) {
         host.moveTo(address(host.number + hosts.size()));
         writeNames();
     }
 
-    /** Written in place: the file is mounted over each host's /etc/hosts. Always as long as before, so nobody reads half of it. */
+    /**
+     * Writes in place, because the file is mounted over each host's /etc/hosts. The length stays the same, so readers
+     * never see a truncated file.
+     */
     private void writeNames() {
         StringBuilder text = new StringBuilder("127.0.0.1 localhost\n");
         hosts.forEach(host -> text.append(String.format("%-12s %s%n", host.address(), host.name)));
@@ -71,13 +74,13 @@ final class Network {
         }
     }
 
-    /** Between two hosts, there and back. */
+    /** Sets the link between two hosts in both directions. */
     void link(Host one, Host other, Link link) {
         wires.set(one.number, other.number, link);
         wires.set(other.number, one.number, link);
     }
 
-    /** Between those hosts and all others. */
+    /** Partitions the given hosts from all others. */
     void cut(List<Host> side) {
         for (Host host : side) {
             hosts.stream().filter(other -> !side.contains(other)).forEach(other -> link(host, other, Link.CUT));

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * nginx and HAProxy on a host of their own, in front of all nodes. HAProxy asks each node for {@code /health/ready}; nginx, whose free
- * edition asks nobody, passes a request on to the next node when one refuses it.
+ * Runs nginx and HAProxy on their own host, in front of all nodes. HAProxy polls {@code /health/ready}. The free
+ * edition of nginx has no active health checks, so it retries a failed request on the next node.
  */
 final class Proxies {
     static final int NGINX = 8080;
@@ -25,12 +25,12 @@ final class Proxies {
         this.at = at;
     }
 
-    /** Where they listen; none of them where they are not installed. */
+    /** Returns the listen addresses of the installed proxies. */
     List<URI> addresses() {
         return List.copyOf(addresses);
     }
 
-    /** Names of nodes are looked up now: start it anew when addresses have changed. */
+    /** Starts or restarts the proxies. They resolve node names only at startup, so call it after an address changes. */
     void start(Cluster cluster) {
         stop();
         addresses.clear();
@@ -139,7 +139,7 @@ final class Proxies {
                 %1$s""".formatted(servers, HAPROXY, pair());
     }
 
-    /** HAProxy wants certificate and key in one file. */
+    /** HAProxy requires the certificate and the key in one file. */
     private Path pair() {
         try {
             String certificate = Files.readString(at.directory().resolve(at.name + ".crt"));

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** What nodes say of a fault to somebody at their own machine: the reasons of {@code /health/cluster}. */
+/** Checks that nodes report a fault, by polling the reasons in {@code /health/cluster} from their own hosts. */
 final class Sayings {
     private static final long PAUSE_MILLIS = 250;
 
@@ -19,10 +19,10 @@ final class Sayings {
     private long slowestNanos;
 
     /**
-     * What has to be said.
+     * An expected report.
      *
-     * @param by by one of them at least
-     * @param part of a reason
+     * @param by the hosts, at least one of which must report it
+     * @param part a substring of the reason
      */
     record Wanted(List<Host> by, String part) {}
 
@@ -33,10 +33,10 @@ final class Sayings {
     }
 
     /**
-     * Asks until all of it has been said.
+     * Polls until all expected reasons have been reported.
      *
-     * @param endNanos when it is too late
-     * @return after how many seconds; 0 when nothing has to be said, -1 when it was not
+     * @param endNanos the deadline
+     * @return the elapsed seconds, 0 if no report is expected, or -1 on timeout
      */
     double await(long endNanos) throws InterruptedException {
         long begun = System.nanoTime();
@@ -48,17 +48,18 @@ final class Sayings {
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
         }
         double seconds = (System.nanoTime() - begun) / 1e9;
-        heard.forEach((host, reasons) -> System.out.println("  " + host.name + " says: " + String.join("; ", reasons)));
+        heard.forEach(
+                (host, reasons) -> System.out.println("  " + host.name + " reports: " + String.join("; ", reasons)));
         heard.keySet().stream().findFirst().ifPresent(this::status);
         return nothing ? 0 : left.isEmpty() ? seconds : -1;
     }
 
-    /** The command has to be quick too, and to say the same, though it asks others where it can. */
+    /** Times the CLI, which must stay fast during the fault although it also queries other nodes. */
     private void status(Host host) {
         long begun = System.nanoTime();
         cluster.status(host);
         System.out.printf(
-                "  at its own machine it answers within %d ms, gramme cluster status ends after %d ms%n",
+                "  local health requests took at most %d ms; gramme cluster status took %d ms%n",
                 slowestNanos / 1_000_000, (System.nanoTime() - begun) / 1_000_000);
     }
 

@@ -3,10 +3,10 @@ package io.gramme.chaos.system.hosts;
 import java.util.List;
 
 /**
- * One fault, or one change, under load.
+ * One fault or change under load.
  *
- * @param title for people
- * @param begin brings it about; after the given seconds of load {@code heal} takes it back
- * @param told what nodes have to say while it lasts
+ * @param title the description in the output
+ * @param begin injects the fault, which {@code heal} reverts after the load period
+ * @param told the reasons that nodes must report during the fault
  */
 record Scene(String name, String title, Runnable begin, Runnable heal, List<Sayings.Wanted> told) {}

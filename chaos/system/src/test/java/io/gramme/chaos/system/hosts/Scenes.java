@@ -3,7 +3,7 @@ package io.gramme.chaos.system.hosts;
 import io.gramme.chaos.system.hosts.Sayings.Wanted;
 import java.util.List;
 
-/** The faults and changes that are played, in this order. */
+/** The faults and changes, in execution order. */
 final class Scenes {
     static final List<String> NAMES =
             List.of("quiet", "cut", "majority", "one-way", "loss", "delay", "address", "proxies", "six");
@@ -27,19 +27,19 @@ final class Scenes {
         this.third = cluster.hosts().get(2);
     }
 
-    /** All but those that need another cluster. */
+    /** Returns all scenes except those that need a separate cluster. */
     List<Scene> all() {
         return List.of(
                 new Scene("quiet", "no fault", () -> {}, () -> {}, List.of()),
                 fault("cut", "one node cut off", () -> network.cut(List.of(third)), lostMajority(third)),
                 fault(
                         "majority",
-                        "clients with one node, the majority elsewhere",
+                        "clients and one node partitioned from the majority",
                         () -> network.cut(List.of(second, third)),
                         lostMajority(first)),
                 fault(
                         "one-way",
-                        "one node hears another no more, which hears it",
+                        "one-way partition between two nodes",
                         () -> network.wires.set(second.number, first.number, Link.CUT),
                         List.of(
                                 new Wanted(List.of(first), "n2 reaches other nodes, but its packets do not reach n1"),
@@ -49,16 +49,16 @@ final class Scenes {
                         "20 % of all frames lost",
                         () -> network.everywhere(FIFTH_LOST),
                         List.of(new Wanted(cluster.hosts(), "are being lost"))),
-                fault("delay", "each frame 50 ms later", () -> network.everywhere(FAR), List.of()),
+                fault("delay", "each frame delayed by 50 ms", () -> network.everywhere(FAR), List.of()),
                 new Scene(
                         "address",
-                        "a node killed, back at another address under its name",
+                        "a node killed and restarted at a new address under the same name",
                         this::comeBackElsewhere,
                         () -> proxies.start(cluster),
                         List.of()),
                 new Scene(
                         "proxies",
-                        "one node stopped and started, once all are healthy another killed",
+                        "one node restarted, then another killed once all are healthy",
                         this::stopAndKill,
                         () -> {},
                         List.of()));

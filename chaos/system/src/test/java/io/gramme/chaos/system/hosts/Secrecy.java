@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** That no key, value or secret crosses the wires in the clear, from the founding to the end. */
+/** Checks that no key, value or secret is sent in plaintext, from bootstrap to the end of the run. */
 final class Secrecy {
-    /** Nobody listens there. */
+    /** The discard port, which has no listener. */
     private static final int DISCARD = 9;
 
     private final Capture capture;
@@ -26,7 +26,7 @@ final class Secrecy {
         this.cluster = cluster;
     }
 
-    /** Sends each text to a host in the clear: a capture that does not see that proves nothing. Looks for them from then on. */
+    /** Starts the search, after sending each string in plaintext once to verify that the capture detects it. */
     void begin(Host to) {
         Applications.BUCKETS.forEach(bucket -> texts.put(bucket, "a bucket"));
         // Every value begins with its key.
@@ -55,17 +55,16 @@ final class Secrecy {
         TimeUnit.SECONDS.sleep(1);
         capture.seen().forEach((text, times) -> {
             if (times == 0) {
-                throw new IllegalStateException(
-                        "the capture does not see what crosses in the clear: " + texts.get(text));
+                throw new IllegalStateException("the capture missed a plaintext probe for " + texts.get(text));
             }
         });
     }
 
-    /** What was seen, in words; empty when nothing was. */
+    /** Describes each string that was sent in plaintext. */
     List<String> seen() {
         return capture.seen().entrySet().stream()
                 .filter(one -> one.getValue() > 0)
-                .map(one -> texts.get(one.getKey()) + " crossed in the clear, " + one.getValue() + " times")
+                .map(one -> texts.get(one.getKey()) + " was sent in plaintext " + one.getValue() + " times")
                 .toList();
     }
 }

@@ -7,16 +7,17 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What one scene was like.
+ * The result of one scene.
  *
- * @param felt by the applications while it lasted
- * @param agreedSeconds from healing until the owners of every key had held the same, -1 for not in time
- * @param toldSeconds until the last of the nodes said what it had to say, -1 for never, 0 for nothing to say
+ * @param felt the applications' measurements during the scene
+ * @param agreedSeconds the time from healing until all replicas converged, or -1 on timeout
+ * @param toldSeconds the time until the last expected report, -1 on timeout, or 0 if none is expected
  */
 record Seen(String title, Applications.Felt felt, double agreedSeconds, double toldSeconds) {
     static final String HEAD =
-            "| | SDK: requests, failed | p50, p99 ms | plain HTTP by proxies: requests, failed | p50, p99 ms"
-                    + " | nodes say it after s | replicas agree after s |\n|---|---|---|---|---|---|---|";
+            "| | SDK: requests, failed | p50, p99 ms | plain HTTP through proxies: requests, failed |"
+                    + " p50, p99 ms"
+                    + " | fault reported after s | replicas converge after s |\n|---|---|---|---|---|---|---|";
 
     String row() {
         List<String> cells = new ArrayList<>(List.of(title));

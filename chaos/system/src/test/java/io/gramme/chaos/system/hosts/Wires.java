@@ -10,12 +10,12 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * The Ethernet switch between the hosts. Each of them has a network card whose other end is a file here: one thread for each
- * reads its frames, lets some be lost or late as the {@link Link} to their receiver says, and writes the others. A host's
- * number is the last byte of its card's address, so that nothing has to be learnt. It all ends with this process.
+ * A user-space Ethernet switch between the hosts. One thread per host reads frames from its TAP device and drops,
+ * delays or forwards them according to the {@link Link} to the receiver. The last byte of a MAC address is the host's
+ * number, so the switch needs no address learning. It runs until this process exits.
  */
 final class Wires {
-    /** Of an untagged frame with 1 500 bytes in it. */
+    /** The size of an untagged frame with a payload of 1,500 bytes. */
     static final int FRAME_BYTES = 1_514;
 
     private static final int MOST_HOSTS = 16;
@@ -30,7 +30,7 @@ final class Wires {
     private final LongAdder carried = new LongAdder();
     private final LongAdder lost = new LongAdder();
 
-    /** @param capture is shown every frame, also those that are lost then */
+    /** @param capture receives every frame, including those that are then dropped */
     Wires(Capture capture) {
         this.capture = capture;
         for (int i = 0; i < links.length(); i++) {
@@ -39,7 +39,7 @@ final class Wires {
         late.start();
     }
 
-    /** The address of a host's card. */
+    /** Returns a host's MAC address. */
     static String cardAddress(int host) {
         return String.format("02:00:00:00:00:%02x", host);
     }
@@ -47,8 +47,8 @@ final class Wires {
     /**
      * Connects a host.
      *
-     * @param host from 1
-     * @param file the other end of its card
+     * @param host the host's number, starting at 1
+     * @param file the file descriptor of its TAP device
      */
     void connect(int host, int file) {
         files[host] = file;
@@ -57,24 +57,24 @@ final class Wires {
         reader.start();
     }
 
-    /** Frames from one host to another meet this from now on. */
+    /** Sets the loss and delay in one direction. */
     void set(int from, int to, Link link) {
         links.set(from * MOST_HOSTS + to, link);
     }
 
-    /** All frames arrive at once again. */
+    /** Removes all loss and delay. */
     void heal() {
         for (int i = 0; i < links.length(); i++) {
             links.set(i, Link.GOOD);
         }
     }
 
-    /** Frames that reached a host. */
+    /** Returns the number of delivered frames. */
     long carried() {
         return carried.sum();
     }
 
-    /** Frames that were meant for one and did not. */
+    /** Returns the number of dropped frames. */
     long lost() {
         return lost.sum();
     }
@@ -108,7 +108,7 @@ final class Wires {
         }
     }
 
-    /** One that was just read, in both kinds of memory; valid until the next one is read. */
+    /** A frame, both on the heap and in native memory. Valid until the next read. */
     private record Frame(byte[] content, long address, int bytes) {}
 
     private void pass(int from, int to, Frame frame, SplittableRandom chance) {

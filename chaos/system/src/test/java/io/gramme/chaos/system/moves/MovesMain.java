@@ -33,15 +33,15 @@ public final class MovesMain {
         try {
             System.out.print(Result.table(read(file)));
         } catch (IllegalArgumentException wrong) {
-            System.err.println(file + " holds no results of this version: " + wrong.getMessage());
+            System.err.println(file + " is not a result file of this version: " + wrong.getMessage());
             System.exit(2);
         } catch (NoSuchFileException missing) {
-            System.err.println("there is no file " + file);
+            System.err.println("file not found: " + file);
             System.exit(2);
         }
     }
 
-    /** The folder with the nodes' logs stays whenever a pass is not good: also when it ends by an exception. */
+    /** Runs one pass. Keeps the nodes' logs if it fails or throws. */
     private static boolean pass(MovesOptions options) throws IOException, InterruptedException {
         boolean good = false;
         MovesRun run = new MovesRun(options);

@@ -9,19 +9,19 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command line of a pass.
+ * The options of one pass.
  *
- * @param keys in the data set
- * @param valueBytes of each
- * @param perSecond requests
- * @param settleSeconds under load before the first newcomer is started
- * @param idleSeconds that newcomers run before anything moves
- * @param quietSeconds measured before each move
- * @param heapMegabytes of each node
- * @param jvm more options of each node's virtual machine
- * @param scenes in order
- * @param results a file that takes one line a move and is summed up, or {@code null}
- * @param timeline a file that takes one line a second, or {@code null}
+ * @param keys the number of keys in the data set
+ * @param valueBytes the size of each value
+ * @param perSecond the request rate
+ * @param settleSeconds the warm-up under load before the first new node starts
+ * @param idleSeconds the time that new nodes run before they join
+ * @param quietSeconds the baseline period measured before each move
+ * @param heapMegabytes the heap size of each node
+ * @param jvm additional JVM options for each node
+ * @param scenes the scenes, in execution order
+ * @param results a file that receives one line per move and is then summarized, or {@code null}
+ * @param timeline a file that receives one line per second, or {@code null}
  */
 record MovesOptions(
         int keys,
@@ -39,7 +39,7 @@ record MovesOptions(
             usage: ./chaos/run moves [--keys 20000] [--value 1024] [--rate 1000] [--settle 180] [--idle 60] [--quiet 30] [--heap 384] [--jvm OPTION,OPTION]
                        [--scenes grow,shrink,replace,source,target] [--results FILE] [--timeline FILE]
                    ./chaos/run moves --summary FILE
-            exit codes: 0 nothing lost, nothing failed for good, spread even; 1 not so; 2 wrong usage""";
+            exit codes: 0 no lost writes, no failed requests, ring balanced; 1 a check failed; 2 usage error""";
 
     /** A change of the ring under load. */
     enum Scene {
@@ -78,7 +78,7 @@ record MovesOptions(
         Set<String> seen = new TreeSet<>();
         for (int i = 0; i < arguments.size(); i += 2) {
             if (!known.contains(arguments.get(i)) || i + 1 == arguments.size()) {
-                throw new IllegalArgumentException(arguments.get(i) + " is not understood");
+                throw new IllegalArgumentException(arguments.get(i) + " is not an option, or its value is missing");
             }
             if (!seen.add(arguments.get(i))) {
                 throw new IllegalArgumentException(arguments.get(i) + " is given twice");

@@ -29,17 +29,17 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One pass: three nodes and all later newcomers start, the data set is written, the load begins, everything idles; then scene
- * after scene, each after a quiet time that is measured too. At the end every key is read at every node with r=3.
+ * One pass: starts three nodes, writes the data set, warms up under load, and runs each scene after a measured baseline
+ * period. Finally it reads every key through every node with r=3.
  */
 final class MovesRun implements AutoCloseable {
     private static final String BUCKET = "moves";
     private static final Duration MOVING = Duration.ofMinutes(6);
     private static final long DOWN_SECONDS = 5;
-    /** Where the script says the archive of the node's classes is, whose jars come first on this class path. */
+    /** The property in which the script names the node's class data archive, whose jars lead this class path. */
     private static final String ARCHIVE = "gramme.moves.archive";
 
-    /** What {@code gramme local add} gives a newcomer that founders do not have. */
+    /** The JVM options that {@code gramme local add} sets for joining nodes but not for initial members. */
     private static final List<String> NEWCOMER_JVM = List.of("-XX:Tier4LoadFeedback=100");
 
     private final MovesOptions options;
@@ -70,7 +70,7 @@ final class MovesRun implements AutoCloseable {
         this.watch = new Watch(this::ring, targets, load, options.timeline());
     }
 
-    /** What {@code gramme local} gives a node, but for the heap, and what is asked for on top. */
+    /** Returns the JVM options of {@code gramme local}, with the requested heap size and additional options. */
     private static List<String> jvm(MovesOptions options) {
         List<String> all = new ArrayList<>(List.of(
                 "-Xms64m",
@@ -90,7 +90,7 @@ final class MovesRun implements AutoCloseable {
         return all;
     }
 
-    /** The ring as the first node knows it; it is never killed. */
+    /** Returns the ring of the first node, which is never killed. */
     private JsonNode ring() {
         return operator.ring(activeInRing.get(0));
     }
@@ -103,7 +103,7 @@ final class MovesRun implements AutoCloseable {
         return results;
     }
 
-    /** All of it; whether nothing was lost, nothing failed for good, and the data lay even after each move. */
+    /** Runs the pass. Returns true if no write was lost, no request failed and every move left the ring balanced. */
     boolean run() throws InterruptedException {
         long begun = System.nanoTime();
         targets.follow(ring());
@@ -126,13 +126,13 @@ final class MovesRun implements AutoCloseable {
         return !isLost() && !failed && !uneven;
     }
 
-    /** Starts what the scene lets join, beside the load, and lets it idle. */
+    /** Starts the scene's joining nodes under load and lets them idle. */
     private void hire(Scene scene) throws InterruptedException {
         int count = newcomersOf(scene);
         if (count == 0) {
             return;
         }
-        load.enter("newcomers of " + scene);
+        load.enter("new nodes for " + scene);
         for (int i = 0; i < count; i++) {
             incomingNodes.add(cluster.more("n" + (4 + hired++), NEWCOMER_JVM).start());
         }
@@ -158,7 +158,9 @@ final class MovesRun implements AutoCloseable {
             Phase death = load.enter("kill");
             dead.kill();
             awaitDead(dead);
-            say("%s killed: p99 %.1f ms until it is known, errors: %s", dead.name(), death.millis(99), death.errors());
+            say(
+                    "%s killed: p99 %.1f ms until the failure was detected, errors: %s",
+                    dead.name(), death.millis(99), death.errors());
         }
         Phase quiet = load.enter("quiet before " + scene);
         TimeUnit.SECONDS.sleep(options.quietSeconds());
@@ -201,7 +203,7 @@ final class MovesRun implements AutoCloseable {
         RealNode lastButOne = activeInRing.remove(activeInRing.size() - 1);
         commit("leave", last, lastButOne);
         operator.awaitStill(activeInRing.get(0), MOVING);
-        Await.until("the nodes that left have a seat", MOVING, () -> {
+        Await.until("the leaving nodes are still ring members", MOVING, () -> {
             int members = ring().path("members").size();
             return members == activeInRing.size() ? "" : members + " members";
         });
@@ -211,7 +213,7 @@ final class MovesRun implements AutoCloseable {
 
     private void replace(@org.jspecify.annotations.Nullable RealNode dead) {
         if (dead == null) {
-            throw new IllegalStateException("nobody is dead");
+            throw new IllegalStateException("there is no dead node to replace");
         }
         RealNode joiningNode = incomingNodes.remove(0);
         String etag =
@@ -221,12 +223,12 @@ final class MovesRun implements AutoCloseable {
         activeInRing.add(joiningNode);
     }
 
-    /** A node joins; when a third of what moves has moved, the victim is killed, and started again soon after. */
+    /** Joins a node, kills the victim when a third of the partitions have moved, and restarts it shortly after. */
     private void join(RealNode victim) throws InterruptedException {
         RealNode joiningNode = incomingNodes.remove(0);
         commit("join", joiningNode);
         int moving = Operator.moving(ring());
-        Await.until("nothing moves", MOVING, () -> {
+        Await.until("too few partitions have moved", MOVING, () -> {
             int left = Operator.moving(ring());
             return left <= moving * 2 / 3 ? "" : left + " of " + moving;
         });
@@ -239,10 +241,10 @@ final class MovesRun implements AutoCloseable {
     }
 
     private void awaitDead(RealNode node) {
-        Await.until(node.name() + " is not known to be dead", MOVING, () -> {
+        Await.until(node.name() + " was not declared dead", MOVING, () -> {
             for (JsonNode member : ring().path("members")) {
                 if (member.path("peer").asText().equals(node.peer())) {
-                    return member.path("state").asText().equals("dead") ? "" : "it counts as alive";
+                    return member.path("state").asText().equals("dead") ? "" : "it is not marked dead";
                 }
             }
             return "no such member";
@@ -256,7 +258,7 @@ final class MovesRun implements AutoCloseable {
         return new Result.Felt(phase.millis(99), Stalls.p99Without(of, phase), stood / seconds);
     }
 
-    /** @param phases quiet, moving, and what came after */
+    /** @param phases the phases before, during and after the move */
     private void report(Scene scene, List<Phase> phases, double seconds) {
         Phase quiet = phases.get(0);
         Phase moving = phases.get(1);
@@ -282,10 +284,10 @@ final class MovesRun implements AutoCloseable {
                 scene.text, seconds, moving.millis(50), quiet.millis(50), moving.millis(99.9), moving.maxMillis());
         say("  %s", result.words());
         say("  %d requests, errors: %s", moving.requests(), moving.errors());
-        say("  partitions a node: %d-%d on %d nodes%s", least, most, owned.size(), even ? "" : " NOT EVEN");
+        say("  partitions per node: %d-%d on %d nodes%s", least, most, owned.size(), even ? "" : " UNBALANCED");
     }
 
-    /** At once: a pass that is broken off leaves what it has measured. */
+    /** Appends the result immediately, so that an aborted pass keeps its measurements. */
     private void keep(Result result) {
         String file = options.results();
         if (file == null) {
@@ -300,7 +302,7 @@ final class MovesRun implements AutoCloseable {
 
     private boolean isLost() throws InterruptedException {
         for (RealNode node : activeInRing) {
-            Await.until(node.name() + " does not serve", MOVING, () -> serves(node));
+            Await.until(node.name() + " is not serving requests", MOVING, () -> serves(node));
         }
         long begun = System.nanoTime();
         Map<String, List<String>> wrong = new TreeMap<>();
@@ -329,7 +331,7 @@ final class MovesRun implements AutoCloseable {
                     ? ""
                     : "not ready";
         } catch (CompletionException silent) {
-            return "no answer";
+            return "no response";
         }
     }
 
@@ -342,7 +344,7 @@ final class MovesRun implements AutoCloseable {
         System.out.printf(java.util.Locale.ROOT, format + "%n", values);
     }
 
-    /** Keeps the folder with the logs: something went wrong. */
+    /** Keeps the log directory after a failure. */
     void keep() {
         cluster.keep();
     }

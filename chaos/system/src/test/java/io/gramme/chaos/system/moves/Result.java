@@ -5,14 +5,14 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
 /**
- * One measured move.
+ * The measurements of one move.
  *
- * @param quiet the seconds before it
- * @param moving while it ran
- * @param seconds it took
- * @param spread fewest and most partitions of a node after it
- * @param retried tries that failed and were repeated
- * @param failed requests that failed for good
+ * @param quiet the baseline before the move
+ * @param moving the latencies during the move
+ * @param seconds the duration of the move
+ * @param spread the minimum and maximum number of partitions per node afterwards
+ * @param retried the number of failed attempts that were retried
+ * @param failed the number of requests that failed permanently
  */
 record Result(
         String scene,
@@ -26,11 +26,11 @@ record Result(
     private static final int COLUMNS = 12;
 
     /**
-     * What clients felt.
+     * The latencies that clients observed.
      *
-     * @param p99Millis of all requests
-     * @param clearMillis p99 of those beside which the machine did not stand still
-     * @param stalledMillis how long it stood still in each second
+     * @param p99Millis the p99 of all requests
+     * @param clearMillis the p99 of the requests that no machine stall affected
+     * @param stalledMillis the stall time per second
      */
     record Felt(double p99Millis, double clearMillis, double stalledMillis) {}
 
@@ -52,7 +52,7 @@ record Result(
                 failed);
     }
 
-    /** @throws IllegalArgumentException when the line is none of {@link #line()} */
+    /** @throws IllegalArgumentException if the line is not in the format of {@link #line()} */
     static Result parse(String line) {
         String[] cells = line.split(";", -1);
         if (cells.length != COLUMNS) {
@@ -76,11 +76,11 @@ record Result(
                 Double.parseDouble(cells[first + 2]));
     }
 
-    /** One row a scene: medians over the passes, sums of errors. */
+    /** Formats one row per scene, with medians across passes and error totals. */
     static String table(List<Result> results) {
         StringBuilder text = new StringBuilder();
         text.append("| move | passes | quiet p99 ms | p99 ms during the move | both without the machine's stalls"
-                + " | stalls ms/s | slowest request ms | seconds | partitions a node | repeated | failed |\n"
+                + " | stalls ms/s | slowest request ms | seconds | partitions per node | retried | failed |\n"
                 + "|---|---|---|---|---|---|---|---|---|---|---|\n");
         for (String scene : results.stream().map(Result::scene).distinct().toList()) {
             List<Result> of =
@@ -109,7 +109,7 @@ record Result(
         return text.toString();
     }
 
-    /** Its p99, beside the quiet one. */
+    /** Describes the p99 during the move and its baseline. */
     String words() {
         return String.format(
                 Locale.ROOT,

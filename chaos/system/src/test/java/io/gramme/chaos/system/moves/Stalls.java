@@ -9,22 +9,23 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * When the machine itself stood still, which no process on it can help: a thread does the same short piece of work every few
- * milliseconds, and what counts is the <em>processor</em> time of a piece. Waiting for a processor, collections and other
- * threads do not lengthen it; a virtual machine that gets no real processor does, often without a word in {@code steal}.
+ * Detects stalls of the whole machine, which no process can prevent. A thread runs a short fixed task every few
+ * milliseconds and measures its <em>CPU</em> time. Scheduling delays, garbage collection and other threads do not
+ * increase that time, but a hypervisor that deschedules the virtual machine does, often without reporting it as
+ * {@code steal}.
  */
 final class Stalls implements AutoCloseable {
-    /** A stall that matters lasts for three of these and more; a watch of its own is not to be felt. */
+    /** The sampling interval: at most a third of a relevant stall, and long enough for negligible overhead. */
     private static final long PAUSE_NANOS = 16_000_000;
 
     private static final int STEPS = 60_000;
     private static final int LEARNT_FROM = 200;
-    /** Twins on one core and cold caches make a piece twice or three times as long. */
+    /** Hyperthreading and cold caches alone can make the task two or three times slower. */
     private static final int TIMES_USUAL = 4;
-    /** Slow pieces nearer to each other than this are one stall. */
+    /** Slow samples closer together than this count as one stall. */
     private static final long NEAR_NANOS = 30_000_000;
 
-    /** The thread itself is late in a stall, as all are. */
+    /** A stall also delays the sampling thread, so it is detected late. */
     private static final long BEFORE_NANOS = 40_000_000;
 
     private static final long AFTER_NANOS = 50_000_000;
@@ -39,7 +40,7 @@ final class Stalls implements AutoCloseable {
         thread.setDaemon(true);
     }
 
-    /** Measures what a piece usually takes, and watches from then on. */
+    /** Calibrates the task's usual duration, then starts monitoring. */
     void start() {
         thread.start();
     }
@@ -84,7 +85,7 @@ final class Stalls implements AutoCloseable {
         }
     }
 
-    /** Those that were felt within a span of {@link System#nanoTime()}. */
+    /** Returns the stalls that affected an interval of {@link System#nanoTime()}. */
     synchronized List<Stall> between(long fromNanos, long toNanos) {
         return stalls.stream()
                 .map(stall -> new Stall(stall[0], stall[1]))
@@ -97,9 +98,9 @@ final class Stalls implements AutoCloseable {
         return phase.p99Excluding((due, end) -> stalls.stream().anyMatch(stall -> stall.isFeltBetween(due, end)));
     }
 
-    /** One, in {@link System#nanoTime()}. */
+    /** A stall, on the clock of {@link System#nanoTime()}. */
     record Stall(long fromNanos, long toNanos) {
-        /** Whatever was due in it has to be served first, so that it is felt a little longer than it lasts. */
+        /** Includes a margin after the stall, during which the backlog is cleared. */
         boolean isFeltBetween(long from, long to) {
             return fromNanos - BEFORE_NANOS - to <= 0 && toNanos + AFTER_NANOS - from >= 0;
         }

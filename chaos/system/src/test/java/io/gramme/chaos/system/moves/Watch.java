@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the ring once a second for the clients, and writes down what each second was like. */
+/** Refreshes the clients' ring and writes a timeline entry once per second. */
 final class Watch implements AutoCloseable {
     private final Supplier<JsonNode> ring;
     private final Targets targets;
@@ -65,7 +65,7 @@ final class Watch implements AutoCloseable {
                             load.inFlight());
                 }
             } catch (CompletionException silent) {
-                // The next second asks again.
+                // Retry in the next second.
             } catch (InterruptedException stop) {
                 return;
             }

@@ -1,5 +1,5 @@
 /**
- * Partitions that move while clients work, measured on real processes: {@code ./chaos/run moves}. Not a test of the build: a
- * pass takes minutes, and its figures mean something only on a quiet machine.
+ * Measures rebalancing under load on real processes: {@code ./chaos/run moves}. The build does not run it, because a
+ * pass takes minutes and its figures are meaningful only on an idle machine.
  */
 package io.gramme.chaos.system.moves;

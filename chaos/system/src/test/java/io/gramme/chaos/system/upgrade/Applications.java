@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Those who use the cluster meanwhile: one with the SDK, one with that of the older release, one that speaks plain HTTP with HAProxy. */
+/** The applications that run during the upgrade: the current SDK, the older SDK, and plain HTTP through HAProxy. */
 final class Applications implements AutoCloseable {
     private static final int KEYS = 2_000;
     private static final int VALUE_BYTES = 400;
@@ -40,13 +40,13 @@ final class Applications implements AutoCloseable {
     private record Application(String name, Continuity continuity, KnownWrites writes, Load load) {}
 
     /**
-     * What one span of time was like for one of them.
+     * One application's measurements for one period.
      *
-     * @param gapMillis the longest time without a good answer
+     * @param gapMillis the longest time without a successful response
      */
     record Felt(String application, Phase phase, long gapMillis) {}
 
-    /** @param older the folder of the older release */
+    /** @param older the directory of the older release */
     Applications(RealCluster cluster, UpgradeOptions options, Path older) {
         this.cluster = cluster;
         Duration attempt = Duration.ofSeconds(options.isShort() ? 4 : 1);
@@ -84,11 +84,11 @@ final class Applications implements AutoCloseable {
                     .getMethod("of", Duration.class, Duration.class, String[].class)
                     .invoke(null, attempt, request, endpoints);
         } catch (ReflectiveOperationException unlike) {
-            throw new IllegalStateException("the SDK of that release cannot be used", unlike);
+            throw new IllegalStateException("cannot load the SDK of the older release", unlike);
         }
     }
 
-    /** Whether the older SDK has the streams that it knows. */
+    /** Returns whether the older SDK uses client streams, or true if it does not support them. */
     boolean olderUsesStreams() {
         return olderSdk.usesStreams();
     }
@@ -109,7 +109,7 @@ final class Applications implements AutoCloseable {
         all.add(new Application(name, continuity, writes, load));
     }
 
-    /** Does something while they work; what they felt of it. */
+    /** Applies a change under load and returns each application's measurements. */
     List<Felt> during(String name, Runnable change) {
         List<Phase> phases = all.stream()
                 .map(one -> {
@@ -125,7 +125,7 @@ final class Applications implements AutoCloseable {
                 .toList();
     }
 
-    /** Reads every key with all owners at each node; what was acknowledged and is not there. */
+    /** Reads every key from all replicas through each node, and returns the missing acknowledged writes. */
     List<String> lost() {
         List<String> lost = new ArrayList<>();
         for (Application one : all) {
@@ -151,7 +151,7 @@ final class Applications implements AutoCloseable {
             ((AutoCloseable) olderClient).close();
             olderSdk.close();
         } catch (Exception fault) {
-            throw new IllegalStateException("the older SDK does not end", fault);
+            throw new IllegalStateException("cannot close the older SDK", fault);
         }
     }
 }

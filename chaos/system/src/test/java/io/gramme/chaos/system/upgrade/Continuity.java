@@ -3,7 +3,7 @@ package io.gramme.chaos.system.upgrade;
 import io.gramme.chaos.system.workload.Client;
 import java.util.concurrent.CompletableFuture;
 
-/** Passes requests on, and knows the longest time in which none of them succeeded. Thread-safe. */
+/** Wraps a client and tracks the longest time without a successful request. Thread-safe. */
 final class Continuity implements Client {
     private final Client client;
     private long goodNanos = System.nanoTime();
@@ -31,7 +31,7 @@ final class Continuity implements Client {
         }
     }
 
-    /** In milliseconds, since the last call. */
+    /** Returns the longest gap since the previous call, in milliseconds. */
     synchronized long longest() {
         long longest = Math.max(longestNanos, System.nanoTime() - goodNanos);
         longestNanos = 0;

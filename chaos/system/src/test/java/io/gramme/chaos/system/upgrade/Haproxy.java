@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** HAProxy in front of all nodes, set as docs/how-to/upgrade.md has it. */
+/** HAProxy in front of all nodes, configured as in docs/how-to/upgrade.md. */
 final class Haproxy implements AutoCloseable {
     private static final Path PROGRAM = Path.of("/usr/sbin/haproxy");
 
@@ -37,7 +37,7 @@ final class Haproxy implements AutoCloseable {
                     .redirectErrorStream(true)
                     .redirectOutput(cluster.directory().resolve("haproxy.log").toFile())
                     .start();
-            // It would outlive this process if a signal ended that.
+            // Otherwise HAProxy would keep running after a signal ends this process.
             Runtime.getRuntime().addShutdownHook(new Thread(process::destroy, "haproxy"));
             return new Haproxy(process, URI.create("http://127.0.0.1:" + port));
         } catch (IOException fault) {

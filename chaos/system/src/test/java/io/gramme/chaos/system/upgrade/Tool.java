@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The operator's tool of the newer release, as a process. */
+/** Runs the CLI of the newer release as a process. */
 final class Tool {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
@@ -25,7 +25,7 @@ final class Tool {
         this.cluster = cluster;
     }
 
-    /** What a command says; it has to succeed. */
+    /** Runs a command, which must succeed, and returns its output. */
     String run(String... words) {
         return ended(start(words));
     }
@@ -53,11 +53,11 @@ final class Tool {
     }
 
     private String ended(Process process) {
-        Await.until("the tool does not end", PATIENCE, () -> process.isAlive() ? "it runs" : "");
+        Await.until("the CLI did not exit", PATIENCE, () -> process.isAlive() ? "still running" : "");
         try {
             String said = Files.readString(said(), StandardCharsets.UTF_8);
             if (process.exitValue() != 0) {
-                throw new AssertionError("the tool ended with " + process.exitValue() + ": " + said);
+                throw new AssertionError("the CLI exited with code " + process.exitValue() + ": " + said);
             }
             return said;
         } catch (IOException fault) {
@@ -66,10 +66,10 @@ final class Tool {
     }
 
     /**
-     * {@code gramme cluster restart --rolling}. Its command asks this process, which the nodes belong to, for each restart:
-     * by a file, which is gone when that is done.
+     * Runs {@code gramme cluster restart --rolling}. This process owns the nodes, so the restart command requests each
+     * restart by creating a file, which this process deletes when it is done.
      *
-     * @param change what is different from a node's next start on
+     * @param change applied to each node while it is stopped
      */
     void restartAll(Consumer<RealNode> change) {
         Path wish = cluster.directory().resolve("restart-");

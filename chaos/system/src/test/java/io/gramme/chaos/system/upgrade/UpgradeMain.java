@@ -4,11 +4,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 
-/** The command {@code ./chaos/run upgrade}, whose script has built both releases. */
+/** The entry point of {@code ./chaos/run upgrade}. The script builds both releases first. */
 public final class UpgradeMain {
     private UpgradeMain() {}
 
-    /** {@code chaos/upgrade} names the folders of the two distributions by system properties. */
+    /** {@code chaos/upgrade} passes the directories of the two distributions as system properties. */
     public static void main(String[] arguments) {
         UpgradeOptions options;
         try {
@@ -22,7 +22,7 @@ public final class UpgradeMain {
         System.exit(play(options) ? 0 : 1);
     }
 
-    /** The folder with the nodes' logs stays whenever a promise broke: also when it ends by an exception. */
+    /** Runs the test. Keeps the nodes' logs if it fails or throws. */
     private static boolean play(UpgradeOptions options) {
         boolean good = false;
         UpgradeRun run = new UpgradeRun(new UpgradeRun.Releases(property("old"), property("new")), options);

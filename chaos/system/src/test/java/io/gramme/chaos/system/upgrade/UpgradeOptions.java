@@ -4,11 +4,10 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * What {@code ./chaos/run upgrade} is told; its script has taken {@code --from}.
+ * The options of {@code ./chaos/run upgrade}, except {@code --from}, which the script handles.
  *
- * @param isShort for builds, which may have to share their machine: one node goes back, not all, and the SDK is more patient
- *     than by default
- * @param perSecond requests of all applications
+ * @param isShort for builds on shared machines: rolls back only one node and uses longer SDK timeouts
+ * @param perSecond the total request rate of all applications
  */
 record UpgradeOptions(boolean isShort, int perSecond) {
     static final String USAGE = "usage: ./chaos/run upgrade [--from RELEASE] [--short] [--rate REQUESTS_PER_SECOND]";
@@ -23,11 +22,11 @@ record UpgradeOptions(boolean isShort, int perSecond) {
             } else if (word.equals("--rate") && words.hasNext()) {
                 String rate = words.next();
                 if (!rate.matches("[1-9][0-9]{1,4}")) {
-                    throw new IllegalArgumentException("--rate takes 10 to 99999, not '" + rate + "'");
+                    throw new IllegalArgumentException("--rate must be between 10 and 99999, not '" + rate + "'");
                 }
                 perSecond = Integer.parseInt(rate);
             } else {
-                throw new IllegalArgumentException("'" + word + "' is no option, or lacks its value");
+                throw new IllegalArgumentException("'" + word + "' is not an option, or its value is missing");
             }
         }
         int usual = isShort ? 100 : 500;

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Three nodes of the older release, replaced by the newer one and back, until the feature level has risen. */
+/** Upgrades three nodes of the older release, rolls back, upgrades again and raises the feature level. */
 final class UpgradeRun implements AutoCloseable {
     private static final List<String> JVM =
             List.of("-Xms48m", "-Xmx320m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
@@ -31,7 +31,7 @@ final class UpgradeRun implements AutoCloseable {
     private final long begun = System.nanoTime();
     private @Nullable Applications applications;
 
-    /** Folders of two unpacked distributions. */
+    /** The directories of the two unpacked distributions. */
     record Releases(Path older, Path newer) {}
 
     UpgradeRun(Releases releases, UpgradeOptions options) {
@@ -45,11 +45,11 @@ final class UpgradeRun implements AutoCloseable {
         this.tool = new Tool(releases.newer, cluster);
     }
 
-    /** Whether every promise was kept. */
+    /** Returns whether all checks passed. */
     boolean play() {
         cluster.nodes().forEach(node -> node.release(releases.older).start());
         cluster.awaitReady();
-        say("three nodes of the older release serve");
+        say("three nodes of the older release are ready");
         Haproxy proxy = Haproxy.isInstalled() ? Haproxy.before(cluster) : null;
         try (Applications working = new Applications(cluster, options, releases.older)) {
             applications = working;
@@ -65,7 +65,7 @@ final class UpgradeRun implements AutoCloseable {
             }
         }
         System.out.println();
-        System.out.println("| what | by | requests | failed for good | p50, p99 ms | longest gap ms | errors |");
+        System.out.println("| step | client | requests | failed | p50, p99 ms | longest gap ms | errors |");
         System.out.println("|---|---|---|---|---|---|---|");
         table.forEach(System.out::println);
         broken.forEach(promise -> System.out.println("BROKEN: " + promise));
@@ -74,35 +74,35 @@ final class UpgradeRun implements AutoCloseable {
 
     private void play(Applications working) {
         pause(SETTLING_MILLIS);
-        felt("nothing changes", () -> pause(SETTLING_MILLIS));
+        felt("baseline", () -> pause(SETTLING_MILLIS));
         int older = level(cluster.node(1));
-        felt("forth, by gramme cluster restart --rolling", () -> tool.restartAll(this::forth));
+        felt("upgrade with gramme cluster restart --rolling", () -> tool.restartAll(this::forth));
         expectLevel(older);
         List<RealNode> returning = options.isShort() ? List.of(cluster.node(3)) : cluster.nodes();
-        felt("back, each node stopped and started", () -> returning.forEach(node -> restart(node, this::back)));
-        felt("forth again, in the same way", () -> returning.forEach(node -> restart(node, this::forth)));
+        felt("rollback, node by node", () -> returning.forEach(node -> restart(node, this::back)));
+        felt("second upgrade, node by node", () -> returning.forEach(node -> restart(node, this::forth)));
         expectLevel(older);
-        felt("the feature level rises", () -> {
+        felt("feature level raised", () -> {
             say("  %s", tool.run("cluster", "upgrade", "--yes").strip());
             pause(3_000);
         });
         expectLevel(FeatureLevel.NEWEST);
-        felt("an older node wants in again", this::refuseOlder);
+        felt("an older node tries to rejoin", this::refuseOlder);
         if (!options.isShort()) {
-            felt("a restart of all, by gramme cluster restart --rolling", () -> tool.restartAll(node -> {}));
+            felt("full restart with gramme cluster restart --rolling", () -> tool.restartAll(node -> {}));
         }
         if (!working.olderUsesStreams()) {
             broken.add("the SDK of the older release uses no client streams");
         }
         List<String> lost = working.lost();
         if (!lost.isEmpty()) {
-            broken.add(lost.size() + " acknowledged writes cannot be found, such as " + lost.get(0));
+            broken.add(lost.size() + " acknowledged writes are missing, such as " + lost.get(0));
         }
-        say("every acknowledged write was looked for at each node with all its owners: %d lost", lost.size());
+        say("read every acknowledged write from all replicas through each node: %d lost", lost.size());
     }
 
     private void forth(RealNode node) {
-        // The cluster is to stay where every node can go back.
+        // Keep the feature level, so that every node can still be rolled back.
         node.release(releases.newer).set("upgrade.auto", "false");
     }
 
@@ -117,32 +117,32 @@ final class UpgradeRun implements AutoCloseable {
         cluster.awaitReady();
     }
 
-    /** On its own disk, and with an empty one: it goes by itself, or stays outside; both say why. */
+    /** Checks that an older node exits on upgraded data and is refused with an empty disk, with a logged reason. */
     private void refuseOlder() {
         RealNode third = cluster.node(3);
         third.stop();
         back(third);
         int code = third.start().awaitExit(ENDING);
         String words = String.join(" ", third.lastLines(3));
-        say("  on its own disk it ends with %d: %s", code, words);
+        say("  with its existing data it exits with code %d: %s", code, words);
         if (code == 0 || !words.contains("the ring in this data directory cannot be read")) {
-            broken.add("an older node on the disk of a newer one does not say why it ends: " + words);
+            broken.add("an older node did not report that it cannot read a newer data directory: " + words);
         }
         RealNode stranger = cluster.more("n4").release(releases.older);
         back(stranger);
         stranger.start();
         Await.until(
-                "nobody says that the older node is too old",
+                "no node logged that the older node is too old",
                 ENDING,
                 () -> refusal(stranger).isEmpty() ? "not yet" : "");
-        say("  of one with an empty disk: %s", refusal(stranger));
+        say("  with an empty disk: %s", refusal(stranger));
         stranger.kill();
         forth(third);
         third.start();
         cluster.awaitReady();
     }
 
-    /** What a node that is too old, or a member, says of that; empty when none does. */
+    /** Returns the refusal that the older node or a member logged, or an empty string. */
     private String refusal(RealNode stranger) {
         return Stream.concat(Stream.of(stranger), cluster.running().stream())
                 .flatMap(node -> node.lastLines(100).stream())
@@ -153,7 +153,7 @@ final class UpgradeRun implements AutoCloseable {
                 .orElse("");
     }
 
-    /** The first release says nothing of levels. */
+    /** Defaults to 1, because the first release does not report a feature level. */
     private int level(RealNode node) {
         return cluster.adminJson(node, "/v1/admin/cluster").path("level").asInt(1);
     }
@@ -171,7 +171,7 @@ final class UpgradeRun implements AutoCloseable {
         say("%s", name);
         Applications working = applications;
         if (working == null) {
-            throw new IllegalStateException("nobody works yet");
+            throw new IllegalStateException("the applications have not started");
         }
         for (Felt felt : working.during(name, change)) {
             long failures = felt.phase().failures();
@@ -189,7 +189,7 @@ final class UpgradeRun implements AutoCloseable {
             table.add(row);
             say("  %s", row);
             if (failures > 0 && felt.application().startsWith("SDK")) {
-                broken.add(name + ": requests of the " + felt.application() + " failed for good: "
+                broken.add(name + ": requests of the " + felt.application() + " failed permanently: "
                         + felt.phase().errors());
             }
         }
@@ -210,7 +210,7 @@ final class UpgradeRun implements AutoCloseable {
         System.out.printf("%4d s: %s%n", seconds, String.format(Locale.ROOT, format, values));
     }
 
-    /** Lets the folder stay. */
+    /** Keeps the log directory after a failure. */
     void keep() {
         cluster.keep();
         System.err.println("logs: " + cluster.directory());

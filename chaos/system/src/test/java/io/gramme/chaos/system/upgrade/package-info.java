@@ -1,5 +1,5 @@
 /**
- * A cluster that gets another release node by node while clients work, on real processes: {@code ./chaos/run upgrade}, which
- * builds the older release from the repository's history.
+ * Tests a rolling upgrade under load on real processes: {@code ./chaos/run upgrade}, which builds the older release
+ * from the repository's history.
  */
 package io.gramme.chaos.system.upgrade;

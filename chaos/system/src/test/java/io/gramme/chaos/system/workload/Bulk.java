@@ -18,12 +18,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/** Every key once, as fast as a few requests at a time go: writes them all, or reads them all at one node. */
+/** Writes all keys, or reads all keys through one node, with bounded concurrency. */
 public final class Bulk {
     private static final int AT_ONCE = 48;
     private static final int MOST_TRIES = 40;
     private static final Duration PATIENCE = Duration.ofSeconds(10);
-    /** Once no key could be read for so long, the others are not asked for. */
+    /** The check skips the remaining keys if no read succeeds for this long. */
     private static final Duration SILENCE = Duration.ofSeconds(30);
 
     private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -39,7 +39,7 @@ public final class Bulk {
         this(client, writes, Map.of("Accept", "*/*"));
     }
 
-    /** @param headers of reads */
+    /** @param headers the headers to send with reads */
     public Bulk(GrammeClient client, KnownWrites writes, Map<String, String> headers) {
         this(client, writes, headers, SILENCE);
     }
@@ -67,7 +67,7 @@ public final class Bulk {
 
     private record Put(int key, int number, Queue<String> failed) {}
 
-    /** Again and again while the answer may be another one next time: the first requests meet nodes that just began. */
+    /** Retries failures, because the first requests reach nodes that have just started. */
     private void fill(Targets targets, Put put, int attempt) {
         RawRequest request = new RawRequest(
                 "PUT",
@@ -96,9 +96,9 @@ public final class Bulk {
     }
 
     /**
-     * Reads every key at one node with all owners. Ends also when the node answers nothing.
+     * Reads every key from all replicas through one node. Terminates even if the node never responds.
      *
-     * @return what is missing, wrong or cannot be read
+     * @return descriptions of the missing, wrong and unreadable keys
      */
     public List<String> check(URI node) throws InterruptedException {
         Queue<String> wrong = new ConcurrentLinkedQueue<>();
@@ -107,7 +107,7 @@ public final class Bulk {
             room.acquire();
             if (isSilent()) {
                 room.release();
-                wrong.add(KnownWrites.name(key) + " and those after it were not asked for: no key could be read for "
+                wrong.add(KnownWrites.name(key) + " and later keys were skipped: no key could be read for "
                         + silence.toSeconds() + " s");
                 break;
             }
@@ -134,7 +134,7 @@ public final class Bulk {
                         return;
                     }
                     String what = values == null
-                            ? KnownWrites.name(key) + " cannot be read at three owners: "
+                            ? KnownWrites.name(key) + " cannot be read with r=3: "
                                     + (answer == null ? fault : answer.status())
                             : writes.wrong(key, before, values);
                     if (what != null) {
@@ -144,7 +144,7 @@ public final class Bulk {
                 });
     }
 
-    /** The values of an answer, or {@code null} when it says nothing of them. */
+    /** Returns the values in a response, or {@code null} if it is an error or malformed. */
     private static @Nullable List<byte[]> values(RawAnswer answer) {
         if (answer.status() == 200) {
             return List.of(answer.body());

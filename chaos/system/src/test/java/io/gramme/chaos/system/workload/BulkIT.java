@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 class BulkIT {
     @Test
     @Timeout(20)
-    void theCheckEndsAtANodeThatNeverAnswers() throws Exception {
+    void theCheckTerminatesIfTheNodeNeverResponds() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             URI node = URI.create("http://127.0.0.1:" + silent.getLocalPort());
             try (GrammeClient client =

@@ -2,20 +2,19 @@ package io.gramme.chaos.system.workload;
 
 import java.util.concurrent.CompletableFuture;
 
-/** How one kind of application sends its requests. Futures fail when the application would have to show an error. */
+/** Sends the requests of one kind of application. A future fails if the application would have to show an error. */
 public interface Client {
-    /**
-     * Replaces what a context covers.
-     *
-     * @param context of the key's last write, empty for its first
-     * @param id of this write, the same should it be sent again
-     * @return the context of what is there now
-     */
+    /** Replaces the versions that the write's context covers, and returns the new context. */
     CompletableFuture<String> put(String bucket, String key, byte[] value, Write write);
 
-    /** Reads whatever is there. */
+    /** Reads a key and discards the result. */
     CompletableFuture<Void> get(String bucket, String key);
 
-    /** What a put says beside its value. */
+    /**
+     * The metadata of a put.
+     *
+     * @param context the context of the key's last write, or empty for the first write
+     * @param id the idempotency key, which stays the same across retries
+     */
     record Write(String context, String id) {}
 }

@@ -12,10 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * An application that knows nothing of Gramme: it sends each request once, to the next of the addresses that it was given,
- * and repeats nothing.
- */
+/** A plain HTTP application that sends requests to its addresses in round-robin order and never retries. */
 public final class HttpApplication implements Client {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
@@ -24,7 +21,7 @@ public final class HttpApplication implements Client {
     private final Map<String, String> headers;
     private final AtomicInteger turn = new AtomicInteger();
 
-    /** @param headers sent with everything */
+    /** @param headers the headers to send with every request */
     public HttpApplication(HttpClient client, List<URI> addresses, Map<String, String> headers) {
         this.client = client;
         this.addresses = addresses;
@@ -43,7 +40,7 @@ public final class HttpApplication implements Client {
     public CompletableFuture<String> put(String bucket, String key, byte[] value, Write write) {
         HttpRequest.Builder put = request(bucket, key)
                 .header("Content-Type", "application/octet-stream")
-                // A proxy may send it a second time.
+                // A proxy may retry the request.
                 .header("Idempotency-Key", write.id())
                 .PUT(BodyPublishers.ofByteArray(value));
         if (!write.context().isEmpty()) {

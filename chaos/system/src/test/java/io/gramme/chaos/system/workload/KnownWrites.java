@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the clients know of each key: the write that was acknowledged last, with its context. A key has at most one write under way, made with the context of the last one: so the value that was
- * acknowledged last has to be there, or one that replaced it knowingly. Thread-safe.
+ * Tracks each key's last acknowledged write and its context. A key has at most one write in flight, which carries that
+ * context. A read must therefore return the last acknowledged value or a successor. Thread-safe.
  */
 public final class KnownWrites {
     private final String bucket;
@@ -19,7 +19,7 @@ public final class KnownWrites {
     private final AtomicIntegerArray attempted;
     private final AtomicReferenceArray<Acknowledged> acknowledged;
 
-    /** A write that was acknowledged, the first of its key is number 1. */
+    /** An acknowledged write. A key's first write is number 1. */
     public record Acknowledged(int number, String context) {}
 
     public KnownWrites(String bucket, int keys, int valueBytes) {
@@ -52,7 +52,7 @@ public final class KnownWrites {
         return "/v1/kv/" + bucket + "/" + name(key);
     }
 
-    /** Takes a key for a write, that one or one of the next; -1 when many are busy. */
+    /** Reserves the given key or a following one for a write. Returns -1 if too many keys are busy. */
     public int begin(int wanted) {
         for (int i = 0; i < 1_000; i++) {
             int key = (wanted + i) % keys;
@@ -63,12 +63,12 @@ public final class KnownWrites {
         return -1;
     }
 
-    /** The number of the write that is to be sent now. */
+    /** Allocates the number of the key's next write. */
     public int next(int key) {
         return attempted.incrementAndGet(key);
     }
 
-    /** The value of a key's write: says which one it is, and cannot be compressed. */
+    /** Returns the value for a write: the key and the write number, followed by pseudorandom padding. */
     public byte[] value(int key, int number) {
         byte[] value = new byte[valueBytes];
         long noise = 0x9E3779B97F4A7C15L * (key * 1_000_003L + number);
@@ -92,7 +92,7 @@ public final class KnownWrites {
         busy.set(key, 0);
     }
 
-    /** Its write was given up: it may have been applied, or may yet be. */
+    /** Releases a key after a write with an unknown outcome, which may have been applied or may still be. */
     public void unknown(int key) {
         busy.set(key, 0);
     }
@@ -106,9 +106,9 @@ public final class KnownWrites {
     }
 
     /**
-     * What is wrong with values that were read, or {@code null}.
+     * Validates the result of a read. Returns a description of the violation, or {@code null}.
      *
-     * @param before {@link #last} when the read was sent: that write has to be there, or a later one, which had its context
+     * @param before the result of {@link #last} when the read was sent; that write or a later one must be present
      */
     @Nullable
     String wrong(int key, @Nullable Acknowledged before, List<byte[]> values) {
@@ -119,15 +119,17 @@ public final class KnownWrites {
         for (byte[] value : values) {
             int number = number(key, value);
             if (number < 0 || !java.util.Arrays.equals(value, value(key, number))) {
-                return name(key) + " has a value that nobody wrote";
+                return name(key) + " has a value that no client wrote";
             }
             found.add(number);
         }
         boolean there = found.stream().anyMatch(number -> number >= before.number);
-        return there ? null : name(key) + ": write " + before.number + " was acknowledged, there is " + found;
+        return there
+                ? null
+                : name(key) + ": write " + before.number + " was acknowledged, but the read returned " + found;
     }
 
-    /** Which write of a key a value is; -1 when it is none. */
+    /** Returns the write number in a value, or -1 if the value is not a write of this key. */
     public static int number(int key, byte[] value) {
         String head = new String(value, 0, Math.min(40, value.length), StandardCharsets.US_ASCII);
         String[] words = head.split(" ", 3);

@@ -7,9 +7,9 @@ import io.gramme.client.GrammeClient;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** An application with the SDK and its defaults. */
+/** An application that uses the SDK. */
 public record SdkClient(GrammeClient client) implements Client, AutoCloseable {
-    /** For callers that have the SDK of another release than this class: both timeouts, then endpoints. */
+    /** Creates a client from JDK types only, for callers that load this class against another release's SDK. */
     public static SdkClient of(Duration attempt, Duration request, String[] endpoints) {
         GrammeClient.Builder builder =
                 GrammeClient.builder().attemptTimeout(attempt).requestTimeout(request);

@@ -14,8 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Where requests go: of two owners of their key to the lighter one, as the SDK sends them, by a ring that is
- * read once a second. One that did not answer is left out for a second. Thread-safe.
+ * Routes each request like the SDK, to the less loaded of two owners of its key. The ring is refreshed once per second.
+ * A node that did not respond is skipped for one second. Thread-safe.
  */
 public final class Targets {
     private static final long REST_NANOS = 1_000_000_000L;
@@ -31,7 +31,7 @@ public final class Targets {
         this.bucket = bucket;
     }
 
-    /** The current rows of a ring document. */
+    /** Adopts the replica sets of a ring document. */
     public void follow(JsonNode ring) {
         Map<Integer, URI> members = new TreeMap<>();
         ring.path("members")
@@ -47,7 +47,7 @@ public final class Targets {
         owners = new Owners(new Partitions(rows.size()), rows);
     }
 
-    /** The node for one more try, which {@link #done} or {@link #over} ends. */
+    /** Chooses the node for an attempt, which the caller must end with {@link #done} or {@link #over}. */
     public URI next(int key) {
         Owners now = owners;
         Key named = Key.of(bucket, KnownWrites.name(key));
@@ -71,12 +71,12 @@ public final class Targets {
         return loads.computeIfAbsent(node, one -> new NodeLoad());
     }
 
-    /** A try has done what was asked. */
+    /** Records a successful attempt. */
     public void done(URI node, long elapsedNanos) {
         load(node).onAnswer(elapsedNanos, System.nanoTime());
     }
 
-    /** A try was refused, or has no answer. */
+    /** Records an attempt that was rejected or got no response. */
     public void over(URI node) {
         load(node).onEnd();
     }
