@@ -2,7 +2,7 @@ package io.gramme.gossip;
 
 import java.util.List;
 
-/** A decoded datagram: the sender and its marks, the message, and the piggybacked changes and announcements. */
+/** A decoded datagram: the sender with its {@link Marks}, the message, and the piggybacked membership updates. */
 record Packet(ProcessId sender, Marks marks, Message message, List<Delta> deltas, List<Announcement> announcements) {
     Packet {
         deltas = List.copyOf(deltas);

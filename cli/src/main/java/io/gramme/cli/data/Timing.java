@@ -5,7 +5,7 @@ import io.gramme.cli.output.Console;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Displays the timing breakdown that a response reports. */
+/** Displays the {@code Server-Timing} header of a response, which shows where the request spent its time. */
 final class Timing {
     /** The request header that enables the breakdown. */
     static final String ASKS = "Gramme-Timing";
