@@ -214,13 +214,14 @@ class SocketWireIT {
         TestNode old = node(Offers.HTTP);
         get(old, "/old");
         old.close();
+        // A closing listener may still accept a connection and reset it. Only a refused connection counts as an outage.
         until(
-                "it is away",
+                "a connection is refused",
                 () -> send(wire, old.address(), "/", WAIT_LIMIT)
-                        .handle((answer, failure) -> failure != null)
+                        .handle((answer, failure) -> failure instanceof WireException refused && !refused.sent())
                         .join());
         TestNode upgraded = node(Offers.STREAMS, old.port());
-        until("it is asked for a stream", () -> {
+        until("a stream is opened", () -> {
             get(upgraded, "/again");
             return !upgraded.streams.isEmpty();
         });

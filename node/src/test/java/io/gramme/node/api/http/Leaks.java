@@ -8,6 +8,8 @@ import ch.qos.logback.core.AppenderBase;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.ResourceLeakDetector;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
@@ -54,7 +56,7 @@ final class Leaks implements AutoCloseable {
         lost.touch(mark);
     }
 
-    /** Bytes of heap in use when the collector has done what it can. */
+    /** Returns the bytes of heap that survive a full collection, without anything that is allocated after it. */
     static long heap() throws InterruptedException {
         long least = Long.MAX_VALUE;
         for (int i = 0; i < 4; i++) {
@@ -62,7 +64,10 @@ final class Leaks implements AutoCloseable {
             Thread.sleep(20);
             least = Math.min(
                     least,
-                    Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory());
+                    ManagementFactory.getMemoryPoolMXBeans().stream()
+                            .filter(pool -> pool.getType() == MemoryType.HEAP)
+                            .mapToLong(pool -> pool.getCollectionUsage().getUsed())
+                            .sum());
         }
         return least;
     }

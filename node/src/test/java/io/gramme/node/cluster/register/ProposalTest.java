@@ -144,7 +144,7 @@ class ProposalTest {
     @Test
     void refusesAGroupThatNamesAnAcceptorTwice() {
         assertThatThrownBy(() -> new ProposalPlan(ID, List.of(1, 2, 1), MINE, 3, 42, 1_000, 100))
-                .hasMessageContaining("twice");
+                .hasMessageContaining("duplicate acceptor");
     }
 
     private static Proposal proposal(@Nullable Value value) {
