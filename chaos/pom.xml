@@ -10,6 +10,11 @@
   <name>Gramme chaos</name>
   <description>The deterministic simulator, its workloads and its checkers.</description>
 
+  <properties>
+    <!-- The simulator runs long enough for the optimising compiler to pay off. -->
+    <gramme.test.compiler/>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.gramme</groupId>
@@ -39,14 +44,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <profiles>
-    <profile>
-      <!-- Hundreds of seeds run long enough to benefit from full JIT optimization. -->
-      <id>slow</id>
-      <properties>
-        <gramme.test.compiler/>
-      </properties>
-    </profile>
-  </profiles>
 </project>
