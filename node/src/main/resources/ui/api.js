@@ -114,7 +114,8 @@ export async function send(path, ask = {}) {
  */
 async function refusal(answer) {
   const problem = await answer.json().catch(() => ({}));
-  const detail = typeof problem.detail === "string" ? problem.detail : `the node responded with status ${answer.status}`;
+  const detail =
+    typeof problem.detail === "string" ? problem.detail : `the node responded with status ${answer.status}`;
   const type = String(problem.type ?? "").replace(/^.*\//u, "");
   return new Refusal(answer.status, type, detail, answer.headers.get("Gramme-Context") ?? "");
 }

@@ -176,9 +176,7 @@ function editor(bucket) {
       {class: "buttons"},
       h("button", {class: "main"}, "Save"),
       button("Cancel", () => void run("bucket", leave)),
-      risky("Reset to defaults", "Reset every setting except siblings?", "bucket", () =>
-        reset(path),
-      ),
+      risky("Reset to defaults", "Reset every setting except siblings?", "bucket", () => reset(path)),
     ),
   );
 }
@@ -199,7 +197,11 @@ function budget({allowed, withinMillis, left, pace}) {
     "div",
     {key: withinMillis ?? ""},
     h("span", {class: `state ${tone}`}, text),
-    h("span", {class: "quiet"}, ` of ${share} ${withinMillis ? `within ${brief(withinMillis / 1000)}` : "availability"}`),
+    h(
+      "span",
+      {class: "quiet"},
+      ` of ${share} ${withinMillis ? `within ${brief(withinMillis / 1000)}` : "availability"}`,
+    ),
   );
 }
 
@@ -231,7 +233,10 @@ export function buckets() {
   );
   const {shown: some, control} = narrow("buckets", all, (path) => decoded(bytesOf(path)) ?? path);
   return [
-    head("Buckets", "A bucket exists as soon as it has a key. This page lists buckets that have settings or are in use."),
+    head(
+      "Buckets",
+      "A bucket exists as soon as it has a key. This page lists buckets that have settings or are in use.",
+    ),
     outcome("buckets"),
     outcome("bucket"),
     edited

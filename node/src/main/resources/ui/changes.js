@@ -95,9 +95,7 @@ function cost(node, staged) {
         ? "No data moves."
         : [
             h("b", null, `${count(staged.moves, "partition replica")} will move`),
-            staged.bytes === 0
-              ? ", with no data yet."
-              : `: ${bytes(staged.bytes)}, about ${span(staged.seconds)}.`,
+            staged.bytes === 0 ? ", with no data yet." : `: ${bytes(staged.bytes)}, about ${span(staged.seconds)}.`,
           ],
     ),
     staged.warnings.map((warning) => h("p", {key: warning, class: "remark"}, open(warning))),
@@ -163,14 +161,22 @@ function progress() {
       })),
     ),
     may("admin") &&
-      h("p", {class: "buttons"}, risky("Cancel the moves", "Keep the remaining partitions on their current owners?", "plan", cancel)),
+      h(
+        "p",
+        {class: "buttons"},
+        risky("Cancel the moves", "Keep the remaining partitions on their current owners?", "plan", cancel),
+      ),
   );
 }
 
 /** @param {{name: string, zone: string}[]} seatless */
 function offers(seatless) {
   if (seatless.length === 0) {
-    return h("p", {class: "quiet"}, "To add a node, start it with the address of a running node. It will then appear here.");
+    return h(
+      "p",
+      {class: "quiet"},
+      "To add a node, start it with the address of a running node. It will then appear here.",
+    );
   }
   const add = (/** @type {string} */ node) => () => void run("plan", () => stage("join", {node}));
   return h(

@@ -290,7 +290,10 @@ function oneBucket(now) {
       field("Key prefix", {name: "prefix", defaultValue: decoded(bytesOf(now.prefix)) ?? ""}),
       h("button", null, "Show"),
     ),
-    now.loaded && now.keys.length === 0 && !now.cursor && empty("No keys found", now.prefix && " with this prefix", "."),
+    now.loaded &&
+      now.keys.length === 0 &&
+      !now.cursor &&
+      empty("No keys found", now.prefix && " with this prefix", "."),
     h(
       "ul",
       {class: "keys"},

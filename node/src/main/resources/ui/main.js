@@ -155,10 +155,7 @@ function signIn(reason) {
       h("button", {class: "main"}, "Sign in"),
       outcome("sign-in"),
     ),
-    empty(
-      "No token? A cluster administrator can create one: ",
-      h("code", null, "gramme token create me --allow read"),
-    ),
+    empty("No token? A cluster administrator can create one: ", h("code", null, "gramme token create me --allow read")),
   );
 }
 

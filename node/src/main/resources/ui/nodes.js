@@ -108,7 +108,11 @@ function orders(member) {
         ),
     button(
       "Run repair",
-      () => void run("node", order(node, "v1/admin/repair", "Comparing all of the node's partitions with their other owners.")),
+      () =>
+        void run(
+          "node",
+          order(node, "v1/admin/repair", "Comparing all of the node's partitions with their other owners."),
+        ),
     ),
     outcome("node"),
   );

@@ -98,8 +98,7 @@ export function overview() {
   const slow = slowness();
   const rest = [
     slow && h("li", {key: "slow"}, slow),
-    hints > 0 &&
-      h("li", null, `${count(hints, "hint")} pending for ${away}. `, h("a", {href: "#/ring"}, "See where")),
+    hints > 0 && h("li", null, `${count(hints, "hint")} pending for ${away}. `, h("a", {href: "#/ring"}, "See where")),
     moves(),
     ...drained(),
   ].filter(Boolean);
@@ -114,7 +113,11 @@ export function overview() {
       h("p", null, h("a", {href: "#/history"}, "All events and the audit log")),
     ),
     members().length === 1 &&
-      empty("A single node stores only one replica of each key. Add nodes under ", h("a", {href: "#/changes"}, "Changes"), "."),
+      empty(
+        "A single node stores only one replica of each key. Add nodes under ",
+        h("a", {href: "#/changes"}, "Changes"),
+        ".",
+      ),
   ];
 }
 

@@ -133,7 +133,8 @@ export function tokens() {
     silent.length > 0 &&
       h("p", {class: "remark"}, `${silent.join(", ")} did not respond, so the last-used times may be incomplete.`),
     control,
-    found.length > 0 && table("Tokens", ["Name", "Permissions", "Buckets", "State", "Expires", "Last used", ""], shown.map(row)),
+    found.length > 0 &&
+      table("Tokens", ["Name", "Permissions", "Buckets", "State", "Expires", "Last used", ""], shown.map(row)),
     may("admin")
       ? section(
           "Create a token",
