@@ -80,7 +80,7 @@ public final class ConfigLoader {
     private List<Token> tokens(Values values, @Nullable Node inFile) {
         Optional<String> path = values.get(Schema.TOKENS_FILE);
         if (path.isEmpty()) {
-            return inFile == null ? List.of() : new Tokens(yaml, faults).read(inFile);
+            return inFile == null ? List.of() : new AccessTokenSettings(yaml, faults).read(inFile);
         }
         if (inFile != null) {
             values.refuse(Schema.TOKENS_FILE, "is set together with auth.tokens; set only one of them");
@@ -88,7 +88,7 @@ public final class ConfigLoader {
         }
         YamlFile tokensFile = new YamlFile(path.get(), faults);
         Node root = tokensFile.root(read(values, Schema.TOKENS_FILE, path.get()));
-        return root == null ? List.of() : new Tokens(tokensFile, faults).read(root);
+        return root == null ? List.of() : new AccessTokenSettings(tokensFile, faults).read(root);
     }
 
     /** Validates the TLS files and returns warnings about certificates that clients may reject. */

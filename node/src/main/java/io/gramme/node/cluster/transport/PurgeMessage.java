@@ -125,7 +125,7 @@ public sealed interface PurgeMessage extends Message {
         /** The record is unknown and newer than the purge horizon, so it cannot have been purged. */
         NEW(3),
         /** The record is unknown and not newer than the partition's purge horizon, so it may have been purged. */
-        FENCED(4),
+        BEHIND_HORIZON(4),
         /** Undetermined: the disk could not be read. */
         NOT_NOW(5);
 

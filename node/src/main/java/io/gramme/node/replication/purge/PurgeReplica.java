@@ -217,7 +217,7 @@ final class PurgeReplica {
         }
         boolean mayBePurged =
                 past.trusted().test(partition) && item.hlc() <= past.horizon().newest(partition);
-        return mayBePurged ? PurgeCheckResult.FENCED : PurgeCheckResult.NEW;
+        return mayBePurged ? PurgeCheckResult.BEHIND_HORIZON : PurgeCheckResult.NEW;
     }
 
     private static boolean covers(KeyRecord record, PurgeCheckItem item) {

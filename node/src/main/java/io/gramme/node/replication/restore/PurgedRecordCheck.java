@@ -194,7 +194,7 @@ public final class PurgedRecordCheck {
 
     private static boolean mayBePurged(List<PurgeCheckResult> said) {
         return !said.contains(PurgeCheckResult.KNOWN)
-                && (said.contains(PurgeCheckResult.PURGED) || said.contains(PurgeCheckResult.FENCED));
+                && (said.contains(PurgeCheckResult.PURGED) || said.contains(PurgeCheckResult.BEHIND_HORIZON));
     }
 
     private static PurgeCheckItem withDots(PurgeCheckItem item, KeyRecord record) {

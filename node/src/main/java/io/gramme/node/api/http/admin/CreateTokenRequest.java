@@ -2,8 +2,8 @@ package io.gramme.node.api.http.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.api.http.exchange.Durations;
+import io.gramme.node.base.config.AccessTokenLimits;
 import io.gramme.node.base.config.GrammeConfig.Permission;
-import io.gramme.node.base.config.TokenLimits;
 import io.gramme.node.cluster.access.AccessTokenSpec;
 import io.gramme.ring.Key;
 import java.nio.charset.StandardCharsets;
@@ -43,8 +43,8 @@ record CreateTokenRequest(AccessTokenSpec terms, long lifetimeMillis) {
                 name,
                 permissions(json.path("allow")),
                 buckets(json.path("buckets")),
-                limit(json, "requests", TokenLimits.REQUESTS),
-                limit(json, "bytes", TokenLimits.BYTES));
+                limit(json, "requests", AccessTokenLimits.REQUESTS),
+                limit(json, "bytes", AccessTokenLimits.BYTES));
         return new CreateTokenRequest(terms, lifetime(json.path("expires")));
     }
 
@@ -87,7 +87,7 @@ record CreateTokenRequest(AccessTokenSpec terms, long lifetimeMillis) {
         return texts.stream().map(String::strip).filter(text -> !text.isEmpty()).toList();
     }
 
-    private static long limit(JsonNode json, String field, TokenLimits limits) {
+    private static long limit(JsonNode json, String field, AccessTokenLimits limits) {
         String text = json.path(field).asText("");
         if (text.isEmpty() || json.path(field).isNull()) {
             return 0;

@@ -134,7 +134,7 @@ final class Families {
             "block");
     static final Family LEDGER_FORGOTTEN =
             Family.counter("gramme_purge_ledger_forgotten_total", "Expired entries removed from the purge ledger.");
-    static final Family FENCED = Family.counter(
+    static final Family BEHIND_HORIZON = Family.counter(
             "gramme_fenced_total", "Records from restored disks quarantined because they may have been purged.");
 
     static final Family BACKGROUND_BYTES =
@@ -247,7 +247,7 @@ final class Families {
             CLOCKS_TRIMMED,
             PURGES_BLOCKED,
             LEDGER_FORGOTTEN,
-            FENCED,
+            BEHIND_HORIZON,
             BACKGROUND_BYTES,
             BACKGROUND_WAIT,
             BACKGROUND_BUDGET,

@@ -16,7 +16,7 @@ final class PurgeRecorder implements PurgeMetrics {
         this.trimmed = instruments.counter(Families.CLOCKS_TRIMMED);
         this.blocked = instruments.counters(Families.PURGES_BLOCKED, Block.class);
         this.forgotten = instruments.counter(Families.LEDGER_FORGOTTEN);
-        this.behindHorizon = instruments.counter(Families.FENCED);
+        this.behindHorizon = instruments.counter(Families.BEHIND_HORIZON);
     }
 
     @Override

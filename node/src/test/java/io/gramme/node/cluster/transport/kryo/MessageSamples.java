@@ -129,7 +129,7 @@ final class MessageSamples {
                     PurgeCheckResult.OTHER,
                     PurgeCheckResult.PURGED,
                     PurgeCheckResult.NEW,
-                    PurgeCheckResult.FENCED,
+                    PurgeCheckResult.BEHIND_HORIZON,
                     PurgeCheckResult.NOT_NOW)),
             new MovesRequest(),
             new MovesState(

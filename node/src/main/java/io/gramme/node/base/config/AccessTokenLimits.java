@@ -4,18 +4,18 @@ import io.gramme.common.text.Units;
 import java.util.function.ToLongFunction;
 
 /** Parses the per-second rate limits of an access token. */
-public final class TokenLimits {
-    public static final TokenLimits REQUESTS = new TokenLimits(
+public final class AccessTokenLimits {
+    public static final AccessTokenLimits REQUESTS = new AccessTokenLimits(
             "a number of requests per second from 1/s to 1000000/s", 1, 1_000_000, Units::countPerSecond);
-    public static final TokenLimits BYTES =
-            new TokenLimits("a rate from 1KiB/s to 1TiB/s", 1L << 10, 1L << 40, Units::bytesPerSecond);
+    public static final AccessTokenLimits BYTES =
+            new AccessTokenLimits("a rate from 1KiB/s to 1TiB/s", 1L << 10, 1L << 40, Units::bytesPerSecond);
 
     private final String expected;
     private final long least;
     private final long most;
     private final ToLongFunction<String> reader;
 
-    private TokenLimits(String expected, long least, long most, ToLongFunction<String> reader) {
+    private AccessTokenLimits(String expected, long least, long most, ToLongFunction<String> reader) {
         this.expected = expected;
         this.least = least;
         this.most = most;

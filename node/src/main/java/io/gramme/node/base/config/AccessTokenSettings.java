@@ -13,14 +13,14 @@ import java.util.TreeSet;
 import org.yaml.snakeyaml.nodes.Node;
 
 /** Parses the list of access tokens. Each has a name, a hash, permissions, and optionally buckets and limits. */
-final class Tokens {
+final class AccessTokenSettings {
     private static final int MOST = 1_000;
     private static final List<String> FIELDS = List.of("name", "hash", "allow", "buckets", "requests", "bytes");
 
     private final YamlFile file;
     private final List<Fault> faults;
 
-    Tokens(YamlFile file, List<Fault> faults) {
+    AccessTokenSettings(YamlFile file, List<Fault> faults) {
         this.file = file;
         this.faults = faults;
     }
@@ -66,12 +66,12 @@ final class Tokens {
                 hash.replace("sha256:", ""),
                 allow(key, fields, node),
                 buckets(key, fields),
-                limit(key, "requests", fields, TokenLimits.REQUESTS),
-                limit(key, "bytes", fields, TokenLimits.BYTES));
+                limit(key, "requests", fields, AccessTokenLimits.REQUESTS),
+                limit(key, "bytes", fields, AccessTokenLimits.BYTES));
     }
 
     /** The limit, or 0 if none is set. */
-    private long limit(String key, String name, Map<String, Node> fields, TokenLimits limits) {
+    private long limit(String key, String name, Map<String, Node> fields, AccessTokenLimits limits) {
         Node node = fields.get(name);
         String text = node == null ? null : file.text(key + "." + name, node);
         if (node == null || text == null) {
