@@ -10,7 +10,7 @@ public interface HttpMetrics {
      *
      * @param route the route's pattern from a fixed set, such as {@code /v1/kv}; never the requested path
      * @param method the upper-case method, or {@code OTHER} for an unknown one
-     * @param status 100 to 599, or 0 if no response was sent
+     * @param status 100 to 599
      * @param nanos the time from the arrival of the headers to the end of the response
      */
     default void answered(String route, String method, int status, long nanos) {}

@@ -9,7 +9,7 @@ final class Families {
 
     static final Family HTTP_REQUESTS = Family.counter(
             "gramme_http_requests_total",
-            "Completed requests; the code is 0 if no response was sent.",
+            "Completed requests; the code is 0 in the overflow series.",
             "route",
             "method",
             "code");
