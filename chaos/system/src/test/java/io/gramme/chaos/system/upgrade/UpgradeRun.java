@@ -87,7 +87,11 @@ final class UpgradeRun implements AutoCloseable {
             pause(3_000);
         });
         expectLevel(FeatureLevel.NEWEST);
-        felt("an older node tries to rejoin", this::refuseOlder);
+        if (older < FeatureLevel.NEWEST) {
+            felt("an older node tries to rejoin", this::refuseOlder);
+        } else {
+            say("both releases have feature level %d, so the cluster does not reject older nodes", older);
+        }
         if (!options.isShort()) {
             felt("full restart with gramme cluster restart --rolling", () -> tool.restartAll(node -> {}));
         }
