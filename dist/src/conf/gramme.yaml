@@ -1,9 +1,8 @@
-# A single node. For all settings, defaults and ranges, see docs/reference/configuration.md or run `gramme config
-# print`.
-# Precedence: defaults < this file < GRAMME_SECTION_KEY in the environment < --section.key VALUE.
+# One node. Every setting, its default and its range: docs/reference/configuration.md, or `gramme config print`.
+# Defaults < this file < GRAMME_SECTION_KEY in the environment < --section.key VALUE.
 cluster:
   name: gramme
-  # Peer addresses of the initial members. Use the same list on all nodes.
+  # Peer addresses of the founders, the same list on all nodes.
   seeds: ["127.0.0.1:7072"]
 node:
   name: n1
@@ -14,5 +13,5 @@ listen:
   admin: "127.0.0.1:7071"
   peer: "127.0.0.1:7072"
 replication:
-  # Replicas per key. Cannot be changed after the cluster is bootstrapped.
+  # Copies of each key; fixed when the cluster is founded.
   n: 1
