@@ -74,7 +74,7 @@
     <spring.boot.log4j.version>2.24.3</spring.boot.log4j.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <picocli.version>4.7.7</picocli.version>
-    <jline.version>4.0.7</jline.version>
+    <jline.version>4.6.0</jline.version>
     <snakeyaml.version>2.5</snakeyaml.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <slf4j.version>2.0.20</slf4j.version>
