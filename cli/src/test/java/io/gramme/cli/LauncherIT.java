@@ -27,6 +27,8 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 import picocli.CommandLine;
@@ -123,6 +125,63 @@ class LauncherIT {
         assertThat(run(Map.of(), List.of(launcher.toString(), "version")))
                 .startsWith("gramme cannot run from ")
                 .contains("colon");
+    }
+
+    /** The columns are the machine's MiB, {@code /proc/self/cgroup}, a limit's file and MiB, and the expected MiB. */
+    @ParameterizedTest
+    @CsvSource({
+        "16384, 0::/system.slice/gramme.service, system.slice/gramme.service/memory.max, 600, 272, 102",
+        "16384, 0::/system.slice/gramme.service, system.slice/gramme.service/memory.high, 600, 272, 102",
+        "16384, 0::/system.slice/gramme.service, system.slice/memory.max, 1000, 500, 202",
+        "16384, 0::/system.slice/gramme.service, system.slice/other.service/memory.max, 600, 1024, 1024",
+        "16384, 0::/, memory.max, 2048, 1024, 464",
+        "16384, 4:memory:/system.slice/g.service, memory/system.slice/g.service/memory.limit_in_bytes, 600, 272, 102",
+        "16384, 4:memory:/docker/mounted-as-the-root, memory/memory.limit_in_bytes, 512, 213, 80",
+        "900, 0::/, memory.max, 4096, 450, 177"
+    })
+    void sizesHeapAndDirectMemoryFromTheLowestLimit(ArgumentsAccessor row) throws Exception {
+        Path launcher = installed(folder.resolve("g"));
+        Files.writeString(
+                launcher,
+                Files.readString(launcher).replace("/proc/", "./proc/").replace("/sys/fs/cgroup", "./cgroup"));
+        write("proc/meminfo", "MemTotal:  " + row.getLong(0) * 1024 + " kB\nMemFree: 1 kB\n");
+        write("proc/self/cgroup", "5:cpu,cpuacct:/\n" + row.getString(1) + "\n");
+        write("cgroup/system.slice/gramme.service/memory.max", "max\n");
+        write("cgroup/memory/memory.limit_in_bytes", "9223372036854771712\n");
+        write("cgroup/" + row.getString(2), (row.getLong(3) << 20) + "\n");
+        assertThat(run(Map.of(), List.of(launcher.toString(), "server")))
+                .contains("[-Xmx" + row.getString(4) + "m]", "[-XX:MaxDirectMemorySize=" + row.getString(5) + "m]");
+    }
+
+    private void write(String path, String text) throws IOException {
+        Files.createDirectories(folder.resolve(path).getParent());
+        Files.writeString(folder.resolve(path), text);
+    }
+
+    @Test
+    void namesAJavaHomeThatHasNoJava() throws Exception {
+        Path launcher = installed(folder.resolve("g"));
+        assertThat(run(Map.of("JAVA_HOME", "/removed/jdk-17.0.2"), List.of(launcher.toString(), "version")))
+                .contains("JAVA_HOME is /removed/jdk-17.0.2, which has no bin/java");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1.8.0_392", "11.0.21"})
+    void namesAJavaThatIsTooOld(String version) throws Exception {
+        Path launcher = installed(folder.resolve("g"));
+        write("the jdk/release", "JAVA_VERSION=\"" + version + "\"\nJAVA_VERSION_DATE=\"2023-10-17\"\n");
+        assertThat(run(Map.of(), List.of(launcher.toString(), "version")))
+                .contains("the jdk/bin/java is Java " + version + ": set JAVA_HOME");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"server", "health", "shell"})
+    void allowsNativeAccessOnNewerJavaEvenIfTheFlagsAreReplaced(String command) throws Exception {
+        Path launcher = installed(folder.resolve("g"));
+        write("the jdk/release", "JAVA_VERSION=\"25\"\n");
+        Map<String, String> replaced = Map.of("GRAMME_NODE_OPTS", "-Xmx2g", "GRAMME_TOOL_OPTS", "-Xmx1g");
+        assertThat(run(replaced, List.of(launcher.toString(), command)))
+                .contains("[--enable-native-access=ALL-UNNAMED]", "[-Dsun.misc.unsafe.memory.access=allow]");
     }
 
     @ParameterizedTest

@@ -55,7 +55,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -371,6 +370,7 @@ final class NodeProcess {
         loops.forEach(loop -> shards.add(new LoopPorts(loop, loop)));
         LoopPorts writing = new LoopPorts(
                 writer, (delayMillis, task) -> loops.get(0).schedule(delayMillis, () -> writer.execute(task)));
+        JvmMemory memory = JvmMemory.now();
         return new NodePorts(
                 clock,
                 randomness,
@@ -383,7 +383,7 @@ final class NodeProcess {
                 this::transport,
                 NodeMetrics.of(metrics),
                 NodeProcess::onFatal,
-                UnaryOperator.identity(),
+                sizes -> sizes.fittingMemory(memory.heapBytes(), memory.directBytes()),
                 FeatureLevel.SPOKEN,
                 traces == null ? Spans.NONE : traces.spans());
     }

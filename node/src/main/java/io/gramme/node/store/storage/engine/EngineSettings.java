@@ -65,6 +65,16 @@ public record EngineSettings(
         return new EngineSettings(partitions, treeKey, shards, fit, merge, delta, age, stepEntries, liveRatio);
     }
 
+    /**
+     * Scales the sizes down for a small JVM, so that a burst of writes is rejected or flushed before memory runs out.
+     * The deltas of all groups get a quarter of the heap. The log's batches get a quarter of the direct memory, because
+     * their buffers grow by doubling and the network needs the rest.
+     */
+    public EngineSettings fittingMemory(long heapBytes, long directBytes) {
+        return withFlush(Math.min(deltaBytes, Math.max(LEAST_DELTA, heapBytes / 4 / Groups.COUNT)), flushAgeBytes)
+                .withLog(log.withAtMostOutstanding(directBytes / 4 / shards));
+    }
+
     public EngineSettings withLog(LogSettings settings) {
         return new EngineSettings(
                 partitions, treeKey, shards, settings, merge, deltaBytes, flushAgeBytes, stepEntries, liveRatio);

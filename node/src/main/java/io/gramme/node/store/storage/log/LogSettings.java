@@ -39,6 +39,13 @@ public record LogSettings(
                 mode, segmentBytes, batchBytes, outstandingBytes, maxPayloadBytes, intervalMillis, preallocate, disk);
     }
 
+    /** Lowers the bytes that one shard may have in flight. */
+    public LogSettings withAtMostOutstanding(long bytes) {
+        long outstanding = Math.min(outstandingBytes, Math.max(LEAST_SEGMENT, bytes));
+        return new LogSettings(
+                sync, segmentBytes, batchBytes, outstanding, maxPayloadBytes, intervalMillis, preallocate, disk);
+    }
+
     /** Scales the limits to a volume, so that the writes in flight can never consume the whole reserve. */
     public LogSettings fitting(long volumeBytes, int shards) {
         long reserve = disk.reserveBytes(volumeBytes);
