@@ -115,8 +115,11 @@ final class Attempts {
             fail(outOfTime());
             return;
         }
-        Node node = requests.nodes()
-                .reserve(call.key(), call.isRead() ? tried : requests.nodes().withFull(tried));
+        Nodes nodes = requests.nodes();
+        Set<Node> avoided = call.isRead() ? tried : nodes.withFull(tried);
+        Node node = call.isConditionalWrite()
+                ? nodes.reserveFirstOwner(call.key(), avoided)
+                : nodes.reserve(call.key(), avoided);
         if (node == null) {
             queueUp();
             return;

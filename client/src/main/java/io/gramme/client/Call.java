@@ -27,6 +27,11 @@ public record Call(
         return method.equals("GET") || method.equals("HEAD");
     }
 
+    /** Whether this is a write with a precondition, which the key's first owner evaluates. */
+    boolean isConditionalWrite() {
+        return !isRead() && (headers.containsKey("If-None-Match") || query.contains("siblings=reject"));
+    }
+
     /**
      * Builds the request for one attempt, passing the remaining time (at most a minute) to the node.
      *

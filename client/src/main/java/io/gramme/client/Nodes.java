@@ -91,6 +91,17 @@ final class Nodes implements NodeNews {
         return node;
     }
 
+    /** Like {@link #reserve}, but prefers the first available owner, to which any other node would forward. */
+    @Nullable
+    Node reserveFirstOwner(@Nullable Key key, Set<Node> tried) {
+        for (Node owner : routes.owners(key)) {
+            if (owner.isUp() && !tried.contains(owner) && owner.tryReserve(settings.maxInFlightPerNode())) {
+                return owner;
+            }
+        }
+        return reserve(key, tried);
+    }
+
     /** Sets the listener to notify when a probe or ring request of this class frees a slot. */
     void onRoom(Runnable listener) {
         onRoom = listener;

@@ -46,8 +46,9 @@ public record WriteOptions(
     }
 
     /**
-     * Returns a copy that fails with {@link ConflictException} instead of creating a sibling. This is best effort: the
-     * coordinator cannot detect a concurrent write that it has not received yet.
+     * Returns a copy that fails with {@link ConflictException} instead of creating a sibling. Writes with this option
+     * are checked one at a time, with the same exceptions as {@link AsyncBucket#create(Object, Object, WriteOptions)}. A
+     * concurrent write without it may still create a sibling.
      */
     public WriteOptions rejectingSiblings() {
         return new WriteOptions(w, pw, ttl, true, extras);

@@ -448,6 +448,17 @@ class RequestsTest {
         }
         assertThat(wire.data().subList(1, 201)).allMatch(RequestsTest::isOwner);
         assertThat(wire.data().stream().map(Sent::node).distinct()).hasSize(4);
+        wire.sent.clear();
+        for (int i = 0; i < 20; i++) {
+            wire.run(bucket(client).create("k0", "v"));
+            wire.run(bucket(client)
+                    .put("k0", "v", Context.none(), WriteOptions.defaults().rejectingSiblings()));
+        }
+        int firstOwner = port(new Partitions(16).of(Key.of("cart", "k0")) % 4);
+        assertThat(wire.data())
+                .as("conditional writes")
+                .hasSize(40)
+                .allMatch(sent -> sent.node().getPort() == firstOwner);
         ownersFail[0] = true;
         assertThat(wire.run(bucket(client).get("k0")).join()).isEmpty();
         assertThat(isOwner(wire.data().get(wire.data().size() - 1))).isFalse();

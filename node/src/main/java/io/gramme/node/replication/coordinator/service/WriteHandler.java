@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Coordinates or forwards writes. A write is coordinated by an owner, or by a fallback if no owner is reachable; any
- * other node forwards it once. Confined to the shard's event loop.
+ * other node forwards it once. Owners also forward a conditional write to the first available owner. Confined to the shard's event loop.
  */
 final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
     private final Shard shard;
@@ -45,7 +45,10 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
         long bytes = request.mutation().content().value().length();
         shard.ports.recent().asked(request.key(), true, bytes, request.phases().begunNanos());
         ShardStore store = shard.store();
-        if (store != null && route.preferences().selfIsOwner() && shard.mayIssueDots(route)) {
+        if (store != null
+                && route.preferences().selfIsOwner()
+                && shard.mayIssueDots(route)
+                && !ForwardOperation.belongsToAnotherOwner(request, route)) {
             Consumer<WriteResult> end = ForwardOperation.elsewhereIfFull(shard, route, request, onResult);
             new WriteOperation(shard, store, route, request, end).start();
         } else {

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * Forwards a write that this node cannot coordinate. The candidates are the live owners by ascending load, then
  * suspected owners, then reachable fallbacks, which may include this node. Confined to the shard's event loop.
  *
+ * <p>A conditional write takes the owners in the order of the replica set instead, this node included. All nodes then
+ * send competing writes of a key to the same owner, which evaluates their conditions one at a time.
+ *
  * <p>If a candidate fails, the next one is tried. This is safe even after an ambiguous failure, because the request id
  * makes the write idempotent. A slow candidate gets only a share of the time budget; then the next one is tried in
  * parallel, and the first success wins.
@@ -58,6 +61,7 @@ public final class ForwardOperation {
     /** Whether a candidate reported a full disk. */
     private boolean full;
 
+    private boolean selfRefused;
     private boolean done;
     private byte @Nullable [] body;
 
@@ -93,11 +97,19 @@ public final class ForwardOperation {
                     && failure.outcome() == Outcome.NONE) {
                 ForwardOperation elsewhere = new ForwardOperation(shard, route, request, deadlineNanos, onResult);
                 elsewhere.refused(route.preferences().self(), failure);
+                elsewhere.selfRefused = true;
                 elsewhere.start();
             } else {
                 onResult.accept(result);
             }
         };
+    }
+
+    /** Whether the write is conditional and the first owner, which evaluates conditions, is another node. */
+    public static boolean belongsToAnotherOwner(WriteRequest request, Route route) {
+        PreferenceList preferences = route.preferences();
+        return !request.options().preconditions().isEmpty()
+                && preferences.current().owner(0) != preferences.self();
     }
 
     private void refused(int node, RequestFailure failure) {
@@ -112,16 +124,17 @@ public final class ForwardOperation {
             return;
         }
         PreferenceList preferences = route.preferences();
+        boolean conditional = !request.options().preconditions().isEmpty();
         List<Integer> outOfReach = new ArrayList<>();
         for (int slot = 0; slot < preferences.current().size(); slot++) {
             int owner = preferences.current().owner(slot);
-            if (owner != preferences.self() && preferences.isUsable(owner)) {
+            if ((owner != preferences.self() || (conditional && !selfRefused)) && preferences.isUsable(owner)) {
                 (isInReach(owner) ? candidates : outOfReach).add(owner);
             }
         }
-        candidates.sort(Comparator.comparing(this::isSuspectOrDead)
-                .thenComparing(this::saysItIsFull)
-                .thenComparingInt(shard::outstanding));
+        Comparator<Integer> fittest =
+                Comparator.comparing(this::isSuspectOrDead).thenComparing(this::saysItIsFull);
+        candidates.sort(conditional ? fittest : fittest.thenComparingInt(shard::outstanding));
         for (int fallback : shard.isSloppy(request.key()) ? preferences.fallbacks() : new int[0]) {
             if (preferences.isUsable(fallback)) {
                 (isInReach(fallback) ? candidates : outOfReach).add(fallback);

@@ -14,8 +14,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evaluates a write's preconditions against a quorum read and again against the coordinator's own copy. Conditions are
- * best effort: two coordinators may evaluate them concurrently, which results in siblings.
+ * Evaluates a write's preconditions against a quorum read and again against the coordinator's own copy. One
+ * coordinator evaluates them one at a time. If nodes disagree about which owner is available, two coordinators may
+ * evaluate them concurrently, which results in siblings.
  */
 final class WriteConditions {
     private WriteConditions() {}
