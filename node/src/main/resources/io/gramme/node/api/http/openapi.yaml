@@ -1039,15 +1039,16 @@ components:
     Durable: {schema: {type: string}, description: "Fsynced acknowledgements, such as `3; owners=2; hinted=1`."}
     Siblings: {schema: {type: integer}}
     Expires: {schema: {type: string, format: date-time}, description: "The value's expiry time, if it has a TTL."}
+    Ttl: {schema: {type: string}, description: "The `ttl` with which a write keeps the key's expiry time, such as `1799500ms`; with siblings, that of the last to expire. Absent if that value never expires or has its bucket's default TTL, which restarts with every write."}
   responses:
     Value:
       description: The stored value, or the siblings document if the client accepts only that type.
-      headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}, Gramme-Replies: {$ref: "#/components/headers/Replies"}, Gramme-Siblings: {$ref: "#/components/headers/Siblings"}, Gramme-Expires: {$ref: "#/components/headers/Expires"}, Last-Modified: {schema: {type: string}}}
+      headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}, Gramme-Replies: {$ref: "#/components/headers/Replies"}, Gramme-Siblings: {$ref: "#/components/headers/Siblings"}, Gramme-Expires: {$ref: "#/components/headers/Expires"}, Gramme-Ttl: {$ref: "#/components/headers/Ttl"}, Last-Modified: {schema: {type: string}}}
       content:
         "*/*": {schema: {$ref: "#/components/schemas/Bytes"}}
     Siblings:
       description: Several concurrent values that have not been resolved yet.
-      headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}}
+      headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}, Gramme-Ttl: {$ref: "#/components/headers/Ttl"}}
       content: {application/vnd.gramme.siblings+json: {schema: {$ref: "#/components/schemas/Siblings"}}}
     Written:
       description: The write reached W replicas.

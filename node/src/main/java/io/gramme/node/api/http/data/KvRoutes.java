@@ -219,6 +219,10 @@ public final class KvRoutes {
             exchange.empty(304);
             return;
         }
+        long ttl = RemainingTtl.millis(view, services.buckets().settings(key.bucket()), services.clock());
+        if (ttl > 0) {
+            exchange.put(Headers.TTL, ttl + "ms");
+        }
         services.shown().view(exchange, key, view, accepted);
     }
 

@@ -13,6 +13,7 @@ public final class Headers {
     public static final CharSequence REPLIES = HttpHeaders.createOptimized("Gramme-Replies");
     public static final CharSequence DURABLE = HttpHeaders.createOptimized("Gramme-Durable");
     public static final CharSequence SIBLINGS = HttpHeaders.createOptimized("Gramme-Siblings");
+    public static final CharSequence TTL = HttpHeaders.createOptimized("Gramme-Ttl");
     public static final CharSequence EXPIRES = HttpHeaders.createOptimized("Gramme-Expires");
     public static final CharSequence READ_AFTER = HttpHeaders.createOptimized("Gramme-Read-After");
     /** Requests a {@code Server-Timing} header in the response. Its value is ignored. */

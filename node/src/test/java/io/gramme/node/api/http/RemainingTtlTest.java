@@ -1,0 +1,55 @@
+package io.gramme.node.api.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** A read reports the TTL with which a write keeps the key's expiry time. */
+class RemainingTtlTest {
+    private static final long MINUTE = 60_000;
+
+    private final SimHttp cluster = SimHttp.start(3);
+
+    private void put(String target, String body) {
+        byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
+        int status = cluster.data(0)
+                .request("PUT", target, Map.of("Content-Type", "application/json"), bytes)
+                .status();
+        assertThat(status).isBetween(200, 204);
+    }
+
+    private String ttl(String key) {
+        return cluster.data(0).get("/v1/kv/" + key).header("Gramme-Ttl");
+    }
+
+    private long ttlMillis(String key) {
+        return Long.parseLong(ttl(key).replace("ms", ""));
+    }
+
+    @Test
+    void countsDownAndFollowsTheLongestLivedSibling() {
+        put("/v1/kv/b/k?ttl=30m", "1");
+        cluster.run(Duration.ofSeconds(5));
+        assertThat(ttlMillis("b/k")).isBetween(29 * MINUTE, 30 * MINUTE - 5_000);
+        put("/v1/kv/b/k?ttl=1h", "2");
+        put("/v1/kv/b/k?ttl=1m", "3");
+        assertThat(ttlMillis("b/k")).isBetween(59 * MINUTE, 60 * MINUTE);
+        put("/v1/kv/b/k", "4");
+        assertThat(ttl("b/k")).isNull();
+    }
+
+    @Test
+    void isAbsentForTheDefaultTtlOfTheBucketOnly() {
+        put("/v1/buckets/carts", "{\"ttl\":\"7d\"}");
+        cluster.run(Duration.ofSeconds(5));
+        put("/v1/kv/carts/sliding", "1");
+        put("/v1/kv/carts/fixed?ttl=30m", "1");
+        assertThat(cluster.data(0).get("/v1/kv/carts/sliding").header("Gramme-Expires"))
+                .isNotNull();
+        assertThat(ttl("carts/sliding")).isNull();
+        assertThat(ttlMillis("carts/fixed")).isBetween(29 * MINUTE, 30 * MINUTE);
+    }
+}
