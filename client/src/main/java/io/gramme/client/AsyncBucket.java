@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -89,7 +89,7 @@ public final class AsyncBucket<K, V> {
      * @return the value and its causal context, or empty if the key has no value
      */
     public CompletableFuture<Optional<Versioned<V>>> get(K key, ReadOptions options) {
-        return read(key, options, this::resolved);
+        return read(key, options, (siblings, response) -> resolved(siblings));
     }
 
     /** Calls {@link #getAll(Object, ReadOptions)} with the bucket's default settings. */
@@ -102,10 +102,10 @@ public final class AsyncBucket<K, V> {
      * context of the tombstone, if there is one.
      */
     public CompletableFuture<Siblings<V>> getAll(K key, ReadOptions options) {
-        return read(key, options, siblings -> siblings);
+        return read(key, options, (siblings, response) -> siblings);
     }
 
-    private <T> CompletableFuture<T> read(K key, ReadOptions options, Function<Siblings<V>, T> then) {
+    private <T> CompletableFuture<T> read(K key, ReadOptions options, BiFunction<Siblings<V>, FinalResponse, T> then) {
         Key full = full(key);
         Call call = call(full)
                 .header("Accept", "*/*")
@@ -115,7 +115,7 @@ public final class AsyncBucket<K, V> {
         return calls.ask("get", name, call, answered -> {
             Siblings<V> siblings = Values.siblings(answered, values);
             policy.onSeen(full, siblings.context());
-            return then.apply(siblings);
+            return then.apply(siblings, answered);
         });
     }
 
@@ -143,8 +143,20 @@ public final class AsyncBucket<K, V> {
     }
 
     /**
-     * Writes a value only if the key has none; otherwise the future fails with {@link PreconditionFailedException}. The
-     * check is not atomic across a network partition, so concurrent creates may both succeed.
+     * Writes a value only if the key has none; otherwise the future fails with {@link PreconditionFailedException}.
+     *
+     * <p>The first available owner of the key checks all creates one at a time, so exactly one of several concurrent
+     * creates succeeds while the nodes agree on that owner. Several may succeed, leaving their values as siblings, if:
+     *
+     * <ul>
+     *   <li>the network is partitioned, or the nodes disagree about whether that owner is available;
+     *   <li>that owner fails, is overloaded, has a full disk, or takes more than half of the request timeout;
+     *   <li>the key's partition is moving to other owners;
+     *   <li>the read quorum misses an earlier create, because R + W does not exceed N or a fallback stored it; or
+     *   <li>a node runs release 0.3.0 or older.
+     * </ul>
+     *
+     * <p>Do not use it as a lock, or where two winners would do harm.
      */
     public CompletableFuture<WriteResult> create(K key, V value, WriteOptions options) {
         Key full = full(key);
@@ -204,6 +216,11 @@ public final class AsyncBucket<K, V> {
      * <p>A concurrent writer creates a sibling, which the next reader resolves, so no update is lost as long as the
      * resolver preserves it. If the server rejects the write because of a conflict or too many siblings, the update
      * starts again, up to five tries in total. The request timeout applies separately to each read and each write.
+     * Because concurrent updates all succeed, an update cannot implement a counter.
+     *
+     * <p>The update keeps the parts of the stored value that {@code change} cannot see: its metadata, the JSON fields
+     * that the class of a {@linkplain Codec#json(Class) JSON codec} lacks, and its expiry time, unless the options set a
+     * TTL. A bucket's default TTL restarts, as with every write. The content type is that of the codec.
      *
      * @param initial supplies the value to change if the key has none
      * @param change computes the new value; may be called more than once and must not return {@code null}
@@ -217,13 +234,13 @@ public final class AsyncBucket<K, V> {
         }
         requireNonNull(initial, "initial is null");
         requireNonNull(change, "change is null");
-        return update(key, siblings -> changed(siblings, initial, change), options, UPDATE_TRIES);
+        return update(key, (siblings, response) -> changed(siblings, response, initial, change), options, UPDATE_TRIES);
     }
 
     private CompletableFuture<V> update(
-            K key, Function<Siblings<V>, Changed<V>> change, WriteOptions options, int tries) {
+            K key, BiFunction<Siblings<V>, FinalResponse, Changed<V>> change, WriteOptions options, int tries) {
         return read(key, ReadOptions.defaults(), change)
-                .thenCompose(changed -> put(key, changed.value, changed.context, options)
+                .thenCompose(changed -> replace(full(key), changed, options)
                         .handle((written, failure) -> {
                             if (failure == null) {
                                 return CompletableFuture.completedFuture(changed.value);
@@ -236,14 +253,28 @@ public final class AsyncBucket<K, V> {
                         .thenCompose(next -> next));
     }
 
-    /** A value to write and the context of the versions that it replaces. */
-    private record Changed<V>(V value, Context context) {}
+    /** A value to write, and the versions that it replaces. */
+    private record Changed<V>(V value, Replaced replaced) {}
 
-    private Changed<V> changed(Siblings<V> siblings, Supplier<V> initial, UnaryOperator<V> change) {
+    private Changed<V> changed(
+            Siblings<V> siblings, FinalResponse response, Supplier<V> initial, UnaryOperator<V> change) {
+        Replaced replaced = Replaced.of(response, calls.requests().wire().nanos());
         V before = resolved(siblings).map(Versioned::value).orElseGet(initial);
         V after = requireNonNull(
                 change.apply(before), "the change function returned null: to remove the value, delete the key");
-        return new Changed<>(after, siblings.context());
+        return new Changed<>(after, replaced);
+    }
+
+    private CompletableFuture<WriteResult> replace(Key key, Changed<V> changed, WriteOptions options) {
+        Replaced replaced = changed.replaced;
+        byte[] body = values instanceof StructuredCodec<V> structured
+                ? structured.encodeReplacing(changed.value, replaced.values())
+                : values.encode(changed.value);
+        KvCall call = call(key).context("Gramme-Context", replaced.context()).options(options, newId());
+        replaced.metadataHeaders().forEach(call::header);
+        WriteOptions expiring =
+                replaced.keepingExpiry(options, calls.requests().wire().nanos());
+        return write("put", key, call.put(body, values.contentType(), expiring));
     }
 
     /** Lists one page of keys. An empty page is not necessarily the last: check {@link KeyPage#next()}. */
@@ -295,12 +326,28 @@ public final class AsyncBucket<K, V> {
      * called after each change. Rapid changes may be coalesced, but the latest state is always delivered. Siblings are
      * not resolved.
      *
+     * <p>A watch that fails, for example because its access token has expired, logs a warning and keeps trying. Use
+     * {@link #watch(Object, Consumer, Consumer)} or {@link Watch#failure()} to react to that.
+     *
      * @param listener called on the callback executor; the next change is not delivered until it returns
      * @return a handle that stops the watch when closed; closing the client also stops it
      */
     public Watch watch(K key, Consumer<Siblings<V>> listener) {
+        return watch(key, listener, failure -> {});
+    }
+
+    /**
+     * Like {@link #watch(Object, Consumer)}, but also reports when the listener may be missing changes.
+     *
+     * @param onFailure called on the callback executor: with a {@link GrammeException} when a node rejects the watch or
+     *     no node has served it for the request timeout, once until the watch recovers or the cause changes; and with
+     *     the exception of a codec or listener that throws
+     */
+    public Watch watch(K key, Consumer<Siblings<V>> listener, Consumer<? super RuntimeException> onFailure) {
         requireNonNull(listener, "the listener is null");
-        return new Watch(calls, full(key), answered -> listener.accept(Values.siblings(answered, values))).start();
+        requireNonNull(onFailure, "onFailure is null");
+        return new Watch(calls, full(key), answered -> listener.accept(Values.siblings(answered, values)), onFailure)
+                .start();
     }
 
     private Optional<Versioned<V>> resolved(Siblings<V> siblings) {
@@ -346,6 +393,8 @@ public final class AsyncBucket<K, V> {
     }
 
     Key full(K key) {
-        return Key.of(name, keys.encode(requireNonNull(key, "the key is null")));
+        requireNonNull(key, "the key is null");
+        return Key.of(
+                name, keys instanceof StructuredCodec<K> structured ? structured.encodeKey(key) : keys.encode(key));
     }
 }

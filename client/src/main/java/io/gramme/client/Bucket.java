@@ -138,6 +138,11 @@ public final class Bucket<K, V> {
         return async.watch(key, listener);
     }
 
+    /** Watches a key and reports failures; see {@link AsyncBucket#watch(Object, Consumer, Consumer)}. */
+    public Watch watch(K key, Consumer<Siblings<V>> listener, Consumer<? super RuntimeException> onFailure) {
+        return async.watch(key, listener, onFailure);
+    }
+
     static Throwable cause(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }

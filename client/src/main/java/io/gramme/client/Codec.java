@@ -67,7 +67,12 @@ public interface Codec<T> {
     /**
      * Returns a JSON codec that uses Jackson, for records, beans and maps. It throws
      * {@link java.io.UncheckedIOException} if a value cannot be encoded or decoded. {@code java.time} values are
-     * written as ISO 8601 text if {@code jackson-datatype-jsr310} is on the class path, and rejected otherwise.
+     * written as ISO 8601 text if {@code jackson-datatype-jsr310} is on the class path, and rejected otherwise. They keep
+     * their offset, and a {@code ZonedDateTime} keeps its zone: {@code 2027-03-01T00:30:00+01:00[Europe/Berlin]}.
+     *
+     * <p>Fields that the class lacks are ignored, so older and newer versions of a class can share a bucket. An
+     * {@linkplain Bucket#update update} keeps such fields, except inside an array element that it changes; a put
+     * replaces the whole document. A key class must not contain sets or maps, whose order differs between processes.
      */
     static <T> Codec<T> json(Class<T> type) {
         return new JsonCodec<>(JsonCodec.USUAL, type);

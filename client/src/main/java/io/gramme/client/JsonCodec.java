@@ -2,11 +2,15 @@ package io.gramme.client;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,10 +23,11 @@ import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.OffsetTime;
 import java.time.ZonedDateTime;
+import java.util.Arrays;
 import java.util.List;
 
 /** A JSON codec based on Jackson. Jackson is not loaded until this class is. */
-final class JsonCodec<T> implements Codec<T> {
+final class JsonCodec<T> implements StructuredCodec<T> {
     private static final String JAVA_TIME = "com.fasterxml.jackson.datatype.jsr310.JavaTimeModule";
     private static final List<Class<?>> TIMES = List.of(
             Instant.class,
@@ -38,23 +43,33 @@ final class JsonCodec<T> implements Codec<T> {
     static final ObjectMapper USUAL = usual();
 
     private final String name;
+    private final ObjectMapper mapper;
+    private final JavaType type;
     private final ObjectReader reader;
+    private final ObjectWriter keyWriter;
     private final ObjectWriter writer;
 
     JsonCodec(ObjectMapper mapper, Type type) {
-        JavaType known = mapper.constructType(type);
-        name = type.getTypeName();
-        reader = mapper.readerFor(known);
+        this.name = type.getTypeName();
+        this.mapper = mapper;
+        this.type = mapper.constructType(type);
+        this.reader = mapper.readerFor(this.type);
         // Write the elements of a list or map as their declared type, so that they can be read back.
-        writer = known.isContainerType() ? mapper.writerFor(known) : mapper.writer();
+        this.keyWriter = this.type.isContainerType() ? mapper.writerFor(this.type) : mapper.writer();
+        this.writer = mapper.equals(USUAL) ? keyWriter.with(SerializationFeature.WRITE_DATES_WITH_ZONE_ID) : keyWriter;
     }
 
     /**
      * Creates a mapper that writes {@code java.time} as ISO 8601 text if the JSR 310 module is present. Otherwise
-     * Jackson's error message names the missing module.
+     * Jackson's error message names the missing module. Unknown fields are ignored: they come from a newer version of
+     * the class, or from a method such as {@code isEmpty()}.
      */
     private static ObjectMapper usual() {
-        JsonMapper mapper = JsonMapper.builder().build();
+        JsonMapper mapper = JsonMapper.builder()
+                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+                .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                .build();
         try {
             Class<?> module = Class.forName(JAVA_TIME);
             mapper.registerModule((Module) module.getDeclaredConstructor().newInstance());
@@ -68,17 +83,61 @@ final class JsonCodec<T> implements Codec<T> {
 
     @Override
     public byte[] encode(T value) {
+        // The type arguments of a generic class decide how its fields are written, and its instance lacks them.
+        boolean generic = type.hasGenericTypes() && value.getClass() == type.getRawClass();
+        return write(generic ? writer.forType(type) : writer, value);
+    }
+
+    @Override
+    public byte[] encodeKey(T key) {
+        return write(keyWriter, key);
+    }
+
+    private byte[] write(ObjectWriter with, T value) {
         try {
-            return writer.writeValueAsBytes(value);
+            return with.writeValueAsBytes(value);
         } catch (IOException wrong) {
             throw new UncheckedIOException(name + " cannot be written as JSON: " + words(wrong), wrong);
         }
     }
 
     @Override
+    public byte[] encodeReplacing(T value, List<byte[]> stored) {
+        byte[] plain = encode(value);
+        try {
+            byte[] merged = plain;
+            for (byte[] old : stored) {
+                byte[] before = encode(decode(old, ""));
+                if (!Arrays.equals(old, before)) {
+                    merged = mapper.writeValueAsBytes(JsonMerge.merge(tree(old), tree(before), tree(merged)));
+                }
+            }
+            // A restored field, such as an alias, must not change the value that readers get.
+            boolean same = Arrays.equals(merged, plain) || decodedTree(merged).equals(decodedTree(plain));
+            return same ? merged : plain;
+        } catch (IOException | UncheckedIOException unreadable) {
+            return plain;
+        }
+    }
+
+    private JsonNode decodedTree(byte[] bytes) throws IOException {
+        return tree(encode(decode(bytes, "")));
+    }
+
+    private JsonNode tree(byte[] bytes) throws IOException {
+        return mapper.reader(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+                .without(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+                .readTree(bytes);
+    }
+
+    @Override
     public T decode(byte[] bytes, String contentType) {
         try {
-            return reader.readValue(bytes);
+            T value = reader.readValue(bytes);
+            if (value == null) {
+                throw new IOException("it is null");
+            }
+            return value;
         } catch (IOException wrong) {
             throw new UncheckedIOException(
                     "the stored value is not valid JSON for " + name + ": " + words(wrong), wrong);

@@ -41,7 +41,7 @@ final class Values {
         return new Siblings<>(siblings(json(answered), codec), context, etag);
     }
 
-    private static Json json(FinalResponse answered) {
+    static Json json(FinalResponse answered) {
         try {
             return Json.of(answered.answer().body());
         } catch (IOException e) {
@@ -88,7 +88,7 @@ final class Values {
     }
 
     /** Returns a sibling's stored bytes. JSON may be inline; if it spans lines, Base64 is included too. */
-    private static byte[] bytes(Json sibling) {
+    static byte[] bytes(Json sibling) {
         for (String name : List.of("valueBase64", "base64")) {
             if (!sibling.at(name).isMissing()) {
                 return Base64.getDecoder().decode(sibling.at(name).text(""));
@@ -138,7 +138,7 @@ final class Values {
         return number;
     }
 
-    private static Context context(RawAnswer answer) {
+    static Context context(RawAnswer answer) {
         return new Context(header(answer, "gramme-context"));
     }
 

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -20,24 +21,33 @@ import org.slf4j.LoggerFactory;
  * <p>The listener first receives the current state and is then called after each change. Rapid changes may be
  * coalesced, but the latest state is always delivered. If a node does not respond, the watch fails over to another node
  * with exponential backoff.
+ *
+ * <p>A watch never gives up. If a node rejects it, or no node has served it for the request timeout, it logs a warning,
+ * calls its failure listener and keeps trying.
  */
 public final class Watch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
     private static final int WAIT_SECONDS = 20;
     private static final Duration WAIT = Duration.ofSeconds(WAIT_SECONDS);
+    /** The pause after a rejection, such as an expired access token, which a quick retry would not resolve. */
+    private static final Duration AFTER_REJECTION = Duration.ofSeconds(2);
 
     private final Calls calls;
     private final Requests requests;
     private final Key key;
     private final Consumer<FinalResponse> onChange;
+    private final Consumer<? super RuntimeException> onFailure;
     private final Set<Node> failed = new HashSet<>();
     private String etag = "";
     private int failures;
+    private long failingSinceNanos;
+    private @Nullable GrammeException reported;
     private boolean closed;
     private @Nullable CompletableFuture<RawAnswer> asked;
 
     /** @param onChange receives each response that shows a change: 200, 300 or 404 */
-    Watch(Calls calls, Key key, Consumer<FinalResponse> onChange) {
+    Watch(Calls calls, Key key, Consumer<FinalResponse> onChange, Consumer<? super RuntimeException> onFailure) {
+        this.onFailure = onFailure;
         this.calls = calls;
         this.requests = calls.requests();
         this.key = key;
@@ -47,6 +57,11 @@ public final class Watch implements AutoCloseable {
     Watch start() {
         poll();
         return this;
+    }
+
+    /** Returns the reason why the listener may be missing changes, or empty while the watch is working. */
+    public synchronized Optional<GrammeException> failure() {
+        return Optional.ofNullable(reported);
     }
 
     /** Stops the watch. A listener call in progress may finish, but no new one starts. Idempotent. */
@@ -76,11 +91,14 @@ public final class Watch implements AutoCloseable {
             headers.put("Accept", "*/*");
             if (!etag.isEmpty()) {
                 headers.put("If-None-Match", etag);
+            }
+            // After a failure, an immediate response shows that the watch has recovered.
+            if (!etag.isEmpty() && failures == 0) {
                 headers.put("Prefer", "wait=" + WAIT_SECONDS);
             }
         }
         if (node == null) {
-            again();
+            again(Duration.ZERO);
             return;
         }
         // Not counted against the node's in-flight limit, because a waiting poll causes no load.
@@ -107,14 +125,16 @@ public final class Watch implements AutoCloseable {
                 : new FinalResponse(answer, Outcome.NONE, node.address());
         boolean unchanged = answered != null && answered.answer().status() == 304;
         if (answered == null || !(unchanged || answered.answer().status() < 304 || answered.isNotFound())) {
-            synchronized (this) {
-                failed.add(node);
-            }
-            again();
+            Throwable cause = answer == null ? failure : Problems.foreign(answer);
+            onFailed(node, answered == null ? Problems.noAnswer(node.address(), cause) : answered.exception());
             return;
         }
         boolean tell;
         synchronized (this) {
+            if (reported != null) {
+                LOG.info("a watch in bucket {} has recovered", bucket());
+                reported = null;
+            }
             failures = 0;
             failed.clear();
             String named = answered.answer().header("etag");
@@ -132,9 +152,48 @@ public final class Watch implements AutoCloseable {
         }
     }
 
+    private void onFailed(Node node, GrammeException failure) {
+        boolean rejected = !failure.retryable();
+        boolean report;
+        synchronized (this) {
+            failed.add(node);
+            long now = requests.wire().nanos();
+            failingSinceNanos = failures == 0 ? now : failingSinceNanos;
+            boolean lasting = now - failingSinceNanos
+                    >= requests.settings().requestTimeout().toNanos();
+            // A rejection replaces a report of unavailability, but not the reverse, so that reports do not alternate.
+            report = reported == null ? rejected || lasting : rejected && reported.retryable();
+            reported = report ? failure : reported;
+        }
+        Duration leastPause = rejected ? AFTER_REJECTION : Duration.ZERO;
+        if (report) {
+            LOG.warn("a watch in bucket {} receives no changes and keeps trying: {}", bucket(), failure.getMessage());
+            calls.users().execute(() -> {
+                report(failure);
+                again(leastPause);
+            });
+        } else {
+            again(leastPause);
+        }
+    }
+
+    private String bucket() {
+        return Paths.segment(key.bucket());
+    }
+
+    private void report(RuntimeException failure) {
+        try {
+            if (!isClosed()) {
+                onFailure.accept(failure);
+            }
+        } catch (RuntimeException | Error fault) {
+            LOG.warn("the failure listener of a watch threw an exception", fault);
+        }
+    }
+
     private void next() {
         if (isUnnamed()) {
-            again();
+            again(Duration.ZERO);
         } else {
             poll();
         }
@@ -149,6 +208,9 @@ public final class Watch implements AutoCloseable {
             onChange.accept(answered);
         } catch (RuntimeException | Error fault) {
             LOG.warn("a watch listener threw an exception", fault);
+            if (fault instanceof RuntimeException exception) {
+                report(exception);
+            }
         }
     }
 
@@ -160,14 +222,17 @@ public final class Watch implements AutoCloseable {
         return etag.isEmpty();
     }
 
-    private void again() {
+    private void again(Duration leastPause) {
         Duration pause;
         synchronized (this) {
+            failingSinceNanos = failures == 0 ? requests.wire().nanos() : failingSinceNanos;
             failures++;
             if (failures % requests.nodes().count() == 0) {
                 failed.clear();
             }
-            pause = requests.backoff().before(failures, requests.wire().random());
+            pause = requests.backoff()
+                    .before(failures, requests.wire().random())
+                    .plus(leastPause);
         }
         requests.wire().after(pause.isZero() ? Duration.ofMillis(1) : pause, this::poll);
     }

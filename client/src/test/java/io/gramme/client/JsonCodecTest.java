@@ -10,9 +10,13 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** JSON values: as ever by default, and as the application's own mapper and types want them. */
 class JsonCodecTest {
@@ -69,5 +73,46 @@ class JsonCodecTest {
     void javaTimeWithoutItsModuleNamesTheModule() {
         Codec<Instant> codec = Codec.json(new ObjectMapper(), Instant.class);
         assertThatThrownBy(() -> codec.encode(Instant.EPOCH)).hasMessageContaining("jackson-datatype-jsr310");
+    }
+
+    record Basket(List<String> items) {
+        public boolean isEmpty() {
+            return items.isEmpty();
+        }
+    }
+
+    record Times(ZonedDateTime zoned, OffsetDateTime offset) {}
+
+    record Box<T>(T content) {}
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.CLASS)
+    interface Animal {}
+
+    record Cat(String name) implements Animal {}
+
+    private static <T> void assertRoundTrip(Codec<T> codec, T value) {
+        assertThat(codec.decode(codec.encode(value), "")).isEqualTo(value);
+    }
+
+    @Test
+    void readsBackDerivedPropertiesTimeZonesAndGenericClasses() {
+        assertRoundTrip(Codec.json(Basket.class), new Basket(List.of("x")));
+        ZonedDateTime berlin = ZonedDateTime.parse("2027-03-01T00:30+01:00[Europe/Berlin]");
+        assertRoundTrip(Codec.json(Times.class), new Times(berlin, berlin.toOffsetDateTime()));
+        assertRoundTrip(Codec.json(new TypeReference<Box<List<Animal>>>() {}), new Box<>(List.of(new Cat("Tom"))));
+    }
+
+    @Test
+    void encodesKeysWithoutTheZoneAsEarlierReleasesDid() {
+        var codec = (StructuredCodec<ZonedDateTime>) Codec.json(ZonedDateTime.class);
+        assertThat(text(codec.encodeKey(ZonedDateTime.parse("2027-03-01T00:30+01:00[Europe/Berlin]"))))
+                .isEqualTo("\"2027-03-01T00:30:00+01:00\"");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"null", "{\"count\":1}{\"count\":2}"})
+    void rejectsNullAndSeveralDocuments(String stored) {
+        assertThatThrownBy(() -> Codec.json(Line.class).decode(stored.getBytes(StandardCharsets.UTF_8), ""))
+                .hasMessageContaining("is not valid JSON for");
     }
 }

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A lazily parsed value in a JSON document. If a member is missing or has the wrong type, accessors return the caller's
@@ -71,6 +73,23 @@ public final class Json {
             at = space(bytes, space(bytes, valueEnd) + 1);
         }
         return MISSING;
+    }
+
+    /** Returns the members of an object in their order, or an empty map for any other value. */
+    public Map<String, Json> members() {
+        Map<String, Json> members = new LinkedHashMap<>();
+        int at = is('{') ? space(bytes, from + 1) : to;
+        while (at < to && bytes[at] == '"') {
+            int nameEnd = end(bytes, at);
+            int value = nameEnd < 0 ? to : space(bytes, space(bytes, nameEnd) + 1);
+            int valueEnd = end(bytes, value);
+            if (valueEnd < 0) {
+                break;
+            }
+            members.putIfAbsent(new Json(bytes, at, nameEnd).text(""), new Json(bytes, value, valueEnd));
+            at = space(bytes, space(bytes, valueEnd) + 1);
+        }
+        return members;
     }
 
     /** Returns the elements of an array, or an empty list for any other value. */

@@ -127,8 +127,8 @@ public final class SdkTour {
     }
 
     /** Watches a key until the watch is closed. */
-    public Watch watch(Consumer<Siblings<String>> show) {
-        Watch watch = notes.watch("alice", now -> show.accept(now));
+    public Watch watch(Consumer<Siblings<String>> show, Consumer<RuntimeException> alert) {
+        Watch watch = notes.watch("alice", now -> show.accept(now), failure -> alert.accept(failure));
         return watch;
     }
 

@@ -24,8 +24,8 @@ class SdkTourIT {
     void everySnippetRuns(RealCluster cluster) {
         SdkTour tour = new SdkTour(cluster.client());
         List<String> seen = new CopyOnWriteArrayList<>();
-        try (Watch watch =
-                tour.watch(now -> now.all().stream().map(Sibling::value).forEach(seen::add))) {
+        try (Watch watch = tour.watch(
+                now -> now.all().stream().map(Sibling::value).forEach(seen::add), Throwable::printStackTrace)) {
             tour.readAndWrite();
             Await.until(watch + " saw " + seen, PATIENCE, () -> seen.contains("milk, bread") ? "" : "no bread yet");
         }

@@ -1,0 +1,77 @@
+package io.gramme.client;
+
+import io.gramme.client.json.Json;
+import io.gramme.client.transport.RawAnswer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stored versions that an update replaces, with the properties that the new version inherits.
+ *
+ * @param values the stored bytes of each sibling, newest first
+ * @param metadataHeaders the metadata of the newest sibling
+ * @param ttl the remaining TTL that the node reported, or {@code null} if the write needs none
+ * @param readNanos the time of the read, on the client's monotonic clock
+ */
+record Replaced(
+        Context context,
+        List<byte[]> values,
+        Map<String, String> metadataHeaders,
+        @Nullable Duration ttl,
+        long readNanos) {
+    private static final String METADATA = "gramme-meta-";
+    private static final Pattern MILLIS = Pattern.compile("[0-9]{1,15}ms");
+    private static final Pattern HEADER_NAME = Pattern.compile("[-!#$%&'*+.^_`|~0-9a-zA-Z]+");
+    private static final Pattern HEADER_VALUE = Pattern.compile("[\\t\\x20-\\x7e\\x80-\\xff]*");
+
+    /** Reads the response to a GET, which has the status 200, 300 or 404. */
+    static Replaced of(FinalResponse response, long nowNanos) {
+        RawAnswer answer = response.answer();
+        List<byte[]> values = new ArrayList<>();
+        Map<String, String> metadata = new HashMap<>();
+        if (answer.status() == 200) {
+            values.add(answer.body());
+            metadata.putAll(answer.headers());
+            metadata.keySet().removeIf(name -> !name.startsWith(METADATA));
+        } else if (answer.status() == 300) {
+            List<Json> siblings =
+                    new ArrayList<>(Values.json(response).at("siblings").items());
+            siblings.sort(
+                    Comparator.comparing((Json one) -> one.at("lastModified").text(""))
+                            .reversed());
+            siblings.forEach(sibling -> values.add(Values.bytes(sibling)));
+            siblings.stream().findFirst().ifPresent(newest -> addMetadata(newest, metadata));
+        }
+        String ttl = answer.header("gramme-ttl");
+        Duration remaining = ttl == null || !MILLIS.matcher(ttl).matches()
+                ? null
+                : Duration.ofMillis(Long.parseLong(ttl, 0, ttl.length() - 2, 10));
+        return new Replaced(Values.context(answer), values, metadata, remaining, nowNanos);
+    }
+
+    /** A batch can store metadata that no header can carry. A read of a single value omits that too. */
+    private static void addMetadata(Json sibling, Map<String, String> headers) {
+        sibling.at("metadata").members().forEach((name, json) -> {
+            String value = json.text("");
+            if (HEADER_NAME.matcher(name).matches()
+                    && HEADER_VALUE.matcher(value).matches()) {
+                headers.put(METADATA + name, value);
+            }
+        });
+    }
+
+    /** Returns the options with the TTL that keeps the expiry time, unless they have their own. */
+    WriteOptions keepingExpiry(WriteOptions options, long nowNanos) {
+        if (ttl == null || options.ttl() != null) {
+            return options;
+        }
+        long leftMillis = ttl.minusNanos(nowNanos - readNanos).toMillis();
+        return options.withTtl(Duration.ofMillis(Math.max(1, leftMillis)));
+    }
+}
