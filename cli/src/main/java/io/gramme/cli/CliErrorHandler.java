@@ -4,8 +4,10 @@ import io.gramme.cli.api.CliContext;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.UnexpectedErrors;
+import io.gramme.common.text.Redaction;
 import io.gramme.common.text.Suggestions;
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +34,9 @@ final class CliErrorHandler implements CommandLine.IParameterExceptionHandler, C
         CommandFailure failure = UnexpectedErrors.failure(thrown);
         tool.console().fail(failure);
         if (failure.getCause() != null && tool.verbose) {
-            failure.getCause().printStackTrace(tool.console().err());
+            StringWriter trace = new StringWriter();
+            failure.getCause().printStackTrace(new PrintWriter(trace));
+            tool.console().err().print(Redaction.of(trace.toString()));
         }
         return failure.exitCode();
     }
@@ -40,7 +44,8 @@ final class CliErrorHandler implements CommandLine.IParameterExceptionHandler, C
     @Override
     public int handleParseException(ParameterException wrong, String[] arguments) {
         CommandLine command = wrong.getCommandLine();
-        PrintWriter err = command.getErr();
+        StringWriter text = new StringWriter();
+        PrintWriter err = new PrintWriter(text);
         String unmatched = unmatched(wrong);
         boolean hasCommands = !command.getSubcommands().isEmpty();
         if (unmatched.startsWith("-")) {
@@ -53,7 +58,8 @@ final class CliErrorHandler implements CommandLine.IParameterExceptionHandler, C
             err.println("gramme: " + wrong.getMessage());
             err.println("next: " + command.getCommandSpec().qualifiedName() + " --help");
         }
-        err.flush();
+        command.getErr().print(Redaction.of(text.toString()));
+        command.getErr().flush();
         return ExitCodes.USAGE;
     }
 
@@ -82,7 +88,8 @@ final class CliErrorHandler implements CommandLine.IParameterExceptionHandler, C
         }
         err.println(meant.isEmpty() ? "next: " + name + " --help" : "did you mean: " + String.join(", ", meant));
         if (meant.isEmpty() && !command.getCommandSpec().positionalParameters().isEmpty()) {
-            err.println("to pass it as an argument, put -- before it: " + name + " ... -- " + word);
+            err.println("to pass it as an argument, put -- before it: " + name + " ... -- " + typed
+                    + (typed.equals(word) ? "" : "=..."));
         }
     }
 

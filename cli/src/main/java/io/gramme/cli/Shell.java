@@ -4,10 +4,12 @@ import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.TargetCluster;
 import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.CommandFailure;
+import io.gramme.common.text.Redaction;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -20,6 +22,7 @@ import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.ParsedLine;
 import org.jline.reader.UserInterruptException;
 import org.jline.reader.impl.DefaultParser;
+import org.jline.reader.impl.history.DefaultHistory;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +62,7 @@ public final class Shell {
                     .terminal(terminal)
                     .parser(parser)
                     .completer(new TreeCompleter(tree.getCommandSpec(), names))
+                    .history(new HistoryWithoutSecrets())
                     .variable(LineReader.HISTORY_FILE, history(CliDirectory.directory()))
                     // Treat an exclamation mark as data, not as history expansion.
                     .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
@@ -66,6 +70,16 @@ public final class Shell {
             boolean more = true;
             while (more) {
                 more = line(reader, tree);
+            }
+        }
+    }
+
+    /** Leaves out the commands that contain a secret, because the history is saved to a file. */
+    static final class HistoryWithoutSecrets extends DefaultHistory {
+        @Override
+        public void add(Instant time, String line) {
+            if (!line.contains("--token") && !Redaction.containsSecret(line)) {
+                super.add(time, line);
             }
         }
     }

@@ -47,4 +47,10 @@ public record Call(
         }
         return new RawRequest(method, target, all, body);
     }
+
+    /** Omits the headers, which contain the access token. */
+    @Override
+    public String toString() {
+        return method + " " + path + (query.isEmpty() ? "" : "?" + query);
+    }
 }

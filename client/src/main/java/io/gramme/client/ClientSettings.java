@@ -50,4 +50,10 @@ record ClientSettings(
             throw new IllegalArgumentException(message);
         }
     }
+
+    /** Omits the headers, which contain the access token. */
+    @Override
+    public String toString() {
+        return "ClientSettings" + endpoints;
+    }
 }

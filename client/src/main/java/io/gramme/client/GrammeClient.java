@@ -8,7 +8,9 @@ import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.RawRequest;
 import io.gramme.client.transport.SocketWire;
 import io.gramme.client.transport.Wire;
+import io.gramme.common.text.AccessTokenText;
 import io.gramme.common.text.FileErrors;
+import io.gramme.common.text.Redaction;
 import io.gramme.common.text.TextDecoding;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -247,22 +249,14 @@ public final class GrammeClient implements AutoCloseable {
 
         /**
          * Sets the access token, which is sent as a bearer token with every request. Surrounding whitespace, such as a
-         * file's trailing newline, is removed.
+         * file's trailing newline, and a byte-order mark are removed.
          *
          * @param secret the token; {@code null} or an empty string means no token, so an unset variable can be passed
          *     directly
          */
         public Builder token(@Nullable String secret) {
-            String token = secret == null ? "" : secret.strip();
-            if (token.isEmpty()) {
-                headers = Map.of();
-                return this;
-            }
-            if (!token.chars().allMatch(c -> c > ' ' && c <= '~')) {
-                throw new IllegalArgumentException(
-                        "invalid access token: it must consist of visible ASCII characters without spaces");
-            }
-            headers = Map.of("Authorization", "Bearer " + token);
+            String token = secret == null ? "" : AccessTokenText.read(secret, false);
+            headers = token.isEmpty() ? Map.of() : Map.of("Authorization", "Bearer " + token);
             return this;
         }
 
@@ -276,8 +270,10 @@ public final class GrammeClient implements AutoCloseable {
             try {
                 return token(TextDecoding.of(Files.readAllBytes(file)));
             } catch (IOException unreadable) {
+                IOException shown = FileErrors.ofSecretFile(file.toString(), unreadable);
                 throw new UncheckedIOException(
-                        "cannot read the access token: " + FileErrors.words(file.toString(), unreadable), unreadable);
+                        "cannot read the access token: " + shown.getMessage(),
+                        Redaction.mayBeSecret(file.toString()) ? shown : unreadable);
             }
         }
 

@@ -1,6 +1,7 @@
 package io.gramme.client;
 
 import io.gramme.common.text.FileErrors;
+import io.gramme.common.text.Redaction;
 import io.gramme.common.text.Suggestions;
 import io.gramme.common.text.TextDecoding;
 import io.gramme.common.text.Units;
@@ -69,7 +70,10 @@ final class SavedSettings {
             String name = name(written);
             if (name == null) {
                 String hint = Suggestions.didYouMean(written, SETTINGS.keySet());
-                throw new IllegalArgumentException(file + " has an unknown setting " + written + "; "
+                // A line that holds only a token is a name without a value.
+                boolean hide = saved.getProperty(written).matches("=*") && Redaction.mayBeSecret(written);
+                String shown = hide ? Redaction.MASK : Redaction.of(written);
+                throw new IllegalArgumentException(file + " has an unknown setting " + shown + "; "
                         + (hint.isEmpty() ? "valid settings are " + String.join(", ", SETTINGS.keySet()) : hint));
             }
             String value = saved.getProperty(written).strip();
@@ -163,7 +167,7 @@ final class SavedSettings {
             throw new IllegalArgumentException(name + " is not an integer: " + value, none);
         } catch (IllegalArgumentException wrong) {
             // Even an invalid token is a secret, so it must not appear in the message.
-            String told = name.toLowerCase(Locale.ROOT).contains("token") ? "" : " is " + value;
+            String told = name.toLowerCase(Locale.ROOT).contains("token") ? "" : " is " + Redaction.ofUrl(value);
             throw new IllegalArgumentException(name + told + ": " + wrong.getMessage(), wrong);
         }
     }

@@ -37,4 +37,10 @@ public record Credentials(
                     ExitCodes.ERROR, String.valueOf(unusable.getMessage()), "check --ca, --cert and --key");
         }
     }
+
+    /** Omits the token. */
+    @Override
+    public String toString() {
+        return "Credentials[ca=" + ca + ", cert=" + cert + "]";
+    }
 }

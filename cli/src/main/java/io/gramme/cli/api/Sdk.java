@@ -1,5 +1,7 @@
 package io.gramme.cli.api;
 
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
 import io.gramme.client.GrammeClient;
 import java.util.logging.LogManager;
 
@@ -15,7 +17,11 @@ public final class Sdk {
     /** Applies the credentials to a builder. */
     static GrammeClient.Builder with(GrammeClient.Builder builder, Credentials credentials) {
         if (credentials.token() != null) {
-            builder.token(credentials.token());
+            try {
+                builder.token(credentials.token());
+            } catch (IllegalArgumentException spaces) {
+                throw new CommandFailure(ExitCodes.USAGE, String.valueOf(spaces.getMessage()));
+            }
         }
         if (credentials.areForTls()) {
             // Loads the files now, to report any problem with them clearly.

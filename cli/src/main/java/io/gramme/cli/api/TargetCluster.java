@@ -4,6 +4,7 @@ import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.client.transport.NodeAddress;
+import io.gramme.common.text.AccessTokenText;
 import io.gramme.common.text.FileErrors;
 import io.gramme.common.text.TextDecoding;
 import java.io.IOException;
@@ -57,11 +58,23 @@ public record TargetCluster(List<URI> bases, @Nullable URI admin, Credentials cr
     private static Credentials credentials(CliContext tool, Profiles profiles, @Nullable String profile) {
         String tokenFile = profiles.setting(profile, "token-file");
         return new Credentials(
-                CliDirectory.first(
-                        tool.token, System.getenv("GRAMME_TOKEN"), tokenFile == null ? null : read(tokenFile)),
+                trimmed(CliDirectory.first(
+                        tool.token, System.getenv("GRAMME_TOKEN"), tokenFile == null ? null : read(tokenFile))),
                 file(tool.ca, "GRAMME_CA", profiles.setting(profile, "ca")),
                 file(tool.cert, "GRAMME_CERT", profiles.setting(profile, "cert")),
                 file(tool.key, "GRAMME_KEY", profiles.setting(profile, "key")));
+    }
+
+    /** Allows spaces inside the token, because a token in a node's configuration may be a pass phrase. */
+    private static @Nullable String trimmed(@Nullable String token) {
+        try {
+            return token == null ? null : CliDirectory.first(AccessTokenText.read(token, true));
+        } catch (IllegalArgumentException invalid) {
+            throw new CommandFailure(
+                    ExitCodes.USAGE,
+                    String.valueOf(invalid.getMessage()),
+                    "check --token, GRAMME_TOKEN and the profile's token-file");
+        }
     }
 
     private static @Nullable Path file(@Nullable String option, String variable, @Nullable String kept) {
@@ -85,7 +98,10 @@ public record TargetCluster(List<URI> bases, @Nullable URI admin, Credentials cr
         try {
             return TextDecoding.of(Files.readAllBytes(Path.of(file))).strip();
         } catch (IOException unreadable) {
-            throw new CommandFailure(ExitCodes.ERROR, "cannot read the token: " + FileErrors.words(file, unreadable));
+            throw new CommandFailure(
+                    ExitCodes.ERROR,
+                    "cannot read the token: "
+                            + FileErrors.ofSecretFile(file, unreadable).getMessage());
         }
     }
 

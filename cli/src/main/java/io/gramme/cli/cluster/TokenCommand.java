@@ -7,9 +7,11 @@ import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
+import io.gramme.common.text.Redaction;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -147,6 +149,10 @@ public final class TokenCommand {
                                     "Revokes even the last admin token. Afterwards, only a token in the nodes' configuration"
                                             + " can administer the cluster.")
                     boolean force) {
+        if (Redaction.containsSecret(name)) {
+            throw new CommandFailure(
+                    ExitCodes.USAGE, "give the token's name, not the token itself", "gramme token list");
+        }
         String path = ALL + "/" + KeyName.escaped(name) + (force ? "?force=true" : "");
         JsonNode answer = send(tool, new CliRequest("DELETE", path, Map.of(), null));
         tool.console().document(answer, () -> "");

@@ -3,6 +3,7 @@ package io.gramme.cli.output;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.common.text.Redaction;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -147,9 +148,9 @@ public final class Console {
         if (failure.exitCode() == ExitCodes.NO_READER) {
             return;
         }
-        err.println(coloured(isErrColoured(), "31", "gramme: ") + failure.getMessage());
+        err.println(coloured(isErrColoured(), "31", "gramme: ") + Redaction.of(String.valueOf(failure.getMessage())));
         if (failure.next() != null) {
-            next(failure.next());
+            next(Redaction.of(failure.next()));
         }
     }
 

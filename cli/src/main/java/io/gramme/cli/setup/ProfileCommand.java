@@ -9,6 +9,9 @@ import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
+import io.gramme.common.text.Redaction;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -84,19 +87,30 @@ public final class ProfileCommand {
             if (sign < 0 || !Profiles.SETTINGS.contains(key)) {
                 throw new CommandFailure(
                         ExitCodes.USAGE,
-                        "'" + setting
+                        "'" + key
                                 + "' is not a profile setting; use endpoints=, admin=, token-file=, ca=, cert= or key=");
             }
             String value = setting.substring(sign + 1);
             if (key.equals("endpoints") && !value.isEmpty()) {
                 List.of(value.split(",", -1)).forEach(TargetCluster::base);
             }
-            profiles.set(name, key, value);
+            profiles.set(name, key, withoutSecrets(key, value));
         }
         profiles.save();
         tool.console().done("saved profile " + name);
         tool.console().next("gramme profile use " + name);
         return ExitCodes.OK;
+    }
+
+    /** Profiles are listed and not kept private, so they hold neither a secret nor the password of a URL. */
+    private static String withoutSecrets(String key, String value) {
+        if (key.equals("endpoints") || key.equals("admin")) {
+            return value.replaceAll("[^,/]*@", "");
+        }
+        if (Redaction.mayBeSecret(value) && !Files.exists(Path.of(value))) {
+            throw new CommandFailure(ExitCodes.USAGE, key + ": " + Redaction.NOT_A_FILE);
+        }
+        return value;
     }
 
     @Command(name = "delete", description = "Deletes a profile.")

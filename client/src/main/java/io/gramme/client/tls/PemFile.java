@@ -33,7 +33,7 @@ public record PemFile(String name, List<Block> blocks) {
         try {
             bytes = Files.readAllBytes(file);
         } catch (IOException unreadable) {
-            throw new IOException(FileErrors.words(name, unreadable), unreadable);
+            throw FileErrors.ofSecretFile(name, unreadable);
         }
         if (bytes.length > 1 && bytes[0] == DER_SEQUENCE && bytes[1] < 0) {
             // A binary DER certificate (.cer, .der), as browsers export it.

@@ -1,5 +1,6 @@
 package io.gramme.client.transport;
 
+import io.gramme.common.text.Redaction;
 import java.net.URI;
 import java.util.Locale;
 import java.util.Set;
@@ -59,6 +60,6 @@ public final class NodeAddress {
     }
 
     private static IllegalArgumentException wrong(String text, String remedy) {
-        return new IllegalArgumentException("'" + text + "' is not a valid address: " + remedy);
+        return new IllegalArgumentException("'" + Redaction.ofUrl(text) + "' is not a valid address: " + remedy);
     }
 }

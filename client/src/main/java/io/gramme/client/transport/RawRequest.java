@@ -17,4 +17,10 @@ public record RawRequest(String method, String target, Map<String, String> heade
     public static RawRequest of(String method, String target, Map<String, String> headers) {
         return new RawRequest(method, target, headers, NOTHING);
     }
+
+    /** Omits the headers, which contain the access token. */
+    @Override
+    public String toString() {
+        return method + " " + target;
+    }
 }

@@ -69,6 +69,22 @@ public final class FileErrors {
         return MEANINGS.containsKey(message) ? meaning(file, message) : message;
     }
 
+    /**
+     * Returns the exception to throw for an unreadable file that holds a secret. If the file's name may be the secret
+     * itself, the exception has neither the name nor a cause, whose message would repeat it.
+     */
+    public static IOException ofSecretFile(String file, IOException fault) {
+        return hidesName(file, fault)
+                ? new IOException(Redaction.NOT_A_FILE)
+                : new IOException(words(file, fault), fault);
+    }
+
+    private static boolean hidesName(String file, IOException fault) {
+        return fault instanceof FileSystemException
+                && !(fault instanceof AccessDeniedException)
+                && Redaction.mayBeSecret(file);
+    }
+
     private static String ofFile(String file, FileSystemException fault) {
         if (fault instanceof NoSuchFileException) {
             return file + " does not exist, or its directory does not";

@@ -1,6 +1,7 @@
 package io.gramme.node.app;
 
 import io.gramme.common.text.FileErrors;
+import io.gramme.common.text.Redaction;
 import io.gramme.common.text.TextDecoding;
 import io.gramme.node.base.config.ConfigArguments;
 import io.gramme.node.base.config.ConfigLoader;
@@ -95,7 +96,7 @@ public final class Main {
     }
 
     private static int usage(String problem) {
-        System.err.println(problem);
+        System.err.println(Redaction.of(problem));
         System.err.println(USES);
         return USAGE;
     }

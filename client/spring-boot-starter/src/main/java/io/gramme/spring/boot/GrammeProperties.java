@@ -75,4 +75,11 @@ public record GrammeProperties(
     public record Session(
             @DefaultValue("false") boolean enabled,
             @DefaultValue("sessions") String bucket) {}
+
+    /** Omits the token, and the file names, which may have been set to a secret by mistake. */
+    @Override
+    public String toString() {
+        String addresses = String.valueOf(endpoints).replaceAll("[^\[,/]*@", "");
+        return "GrammeProperties[endpoints=" + addresses + ", token=" + (token == null ? null : "***") + ", cache=" + cache + ", session=" + session + "]";
+    }
 }

@@ -50,7 +50,8 @@ final class AccessTokenSettings {
         for (String field : fields.keySet()) {
             if (!FIELDS.contains(field)) {
                 String hint = Suggestions.didYouMean(field, FIELDS);
-                faults.add(new Fault(key + "." + field, "", file.at(node), ("unknown key; " + hint).strip()));
+                faults.add(new Fault(
+                        key + "." + MisplacedSecrets.key(field), "", file.at(node), ("unknown key; " + hint).strip()));
             }
         }
         String name = field(key, "name", fields, node);

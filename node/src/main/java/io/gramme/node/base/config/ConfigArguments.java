@@ -27,7 +27,10 @@ public record ConfigArguments(Optional<String> file, Map<String, String> flags, 
             String argument = arguments.get(at).equals("-c") ? "--" + FILE : arguments.get(at);
             int equals = argument.indexOf('=');
             if (!argument.startsWith("--") || argument.length() < 3) {
-                faults.add(new Fault(argument, "", "command line", "is not a flag; flags look like --replication.n 3"));
+                // After a secret's flag, a stray word may be the secret or a part of it.
+                boolean hide = arguments.subList(0, at).stream().anyMatch(MisplacedSecrets::isMentionedIn);
+                String shown = hide ? "argument " + (at + 1) : MisplacedSecrets.key(argument);
+                faults.add(new Fault(shown, "", "command line", "is not a flag; flags look like --replication.n 3"));
             } else if (equals > 0) {
                 flags.put(argument.substring(2, equals), argument.substring(equals + 1));
             } else if (argument.equals("--insecure")) {
@@ -36,10 +39,16 @@ public record ConfigArguments(Optional<String> file, Map<String, String> flags, 
                 at++;
                 flags.put(argument.substring(2), arguments.get(at));
             } else {
-                faults.add(new Fault(argument, "", "command line", "has no value"));
+                faults.add(new Fault(MisplacedSecrets.key(argument), "", "command line", "has no value"));
             }
         }
         Optional<String> file = Optional.ofNullable(flags.remove(FILE));
         return new ConfigArguments(file, Collections.unmodifiableMap(new TreeMap<>(flags)), List.copyOf(faults));
+    }
+
+    /** Omits the values, which may be secrets. */
+    @Override
+    public String toString() {
+        return "ConfigArguments" + flags.keySet();
     }
 }

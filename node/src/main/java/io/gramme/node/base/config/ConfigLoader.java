@@ -109,7 +109,10 @@ public final class ConfigLoader {
         try {
             return files.read(path);
         } catch (IOException unreadable) {
-            values.refuse(setting, "cannot be read: " + FileErrors.words(path, unreadable));
+            values.refuse(
+                    setting,
+                    "cannot be read: "
+                            + FileErrors.ofSecretFile(path, unreadable).getMessage());
             return "";
         }
     }

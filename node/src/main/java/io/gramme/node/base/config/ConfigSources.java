@@ -28,12 +28,24 @@ public record ConfigSources(
     }
 
     /** A file's name, as shown in messages, and its text. */
-    public record TextFile(String name, String text) {}
+    public record TextFile(String name, String text) {
+        /** Omits the text, which may contain secrets. */
+        @Override
+        public String toString() {
+            return "TextFile[" + name + "]";
+        }
+    }
 
     /** Reads small text files. */
     @FunctionalInterface
     public interface TextFiles {
         /** @throws IOException with the reason, if the file cannot be read */
         String read(String path) throws IOException;
+    }
+
+    /** Omits the values, which may be secrets. */
+    @Override
+    public String toString() {
+        return "ConfigSources[" + file + ", " + flags.keySet() + "]";
     }
 }

@@ -1,5 +1,6 @@
 package io.gramme.node.base.config;
 
+import io.gramme.common.text.Redaction;
 import java.util.List;
 
 /**
@@ -13,10 +14,10 @@ import java.util.List;
 public record Fault(String key, String value, String origin, String problem) {
     @Override
     public String toString() {
-        return key
+        return Redaction.of(key
                 + (value.isEmpty() ? "" : " = " + value)
                 + (origin.isEmpty() ? "" : " (" + origin + ")")
-                + ": " + problem;
+                + ": " + problem);
     }
 
     /** Formats all errors as one message: a heading, then one line per error. */

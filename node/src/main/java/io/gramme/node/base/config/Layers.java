@@ -129,7 +129,9 @@ final class Layers {
                 .findFirst()
                 .map(each -> "did you mean " + each + "?")
                 .orElseGet(() -> Suggestions.didYouMean(key, candidates));
-        return new Fault(key, "", origin, hint.isEmpty() ? "unknown key" : "unknown key; " + hint);
+        String shown = MisplacedSecrets.key(key);
+        return new Fault(
+                shown, "", origin.replace(key, shown), hint.isEmpty() ? "unknown key" : "unknown key; " + hint);
     }
 
     private static List<String> sections() {

@@ -77,7 +77,10 @@ public record TlsFiles(Credentials credentials, List<X509Certificate> clientCa) 
             } catch (PemFault unusable) {
                 refuse.accept(setting, unusable.words());
             } catch (FileSystemException | FileNotFoundException unreadable) {
-                refuse.accept(setting, "cannot be read: " + FileErrors.words(name, unreadable));
+                refuse.accept(
+                        setting,
+                        "cannot be read: "
+                                + FileErrors.ofSecretFile(name, unreadable).getMessage());
             } catch (IOException noText) {
                 refuse.accept(setting, Pem.NO_TEXT);
             }

@@ -1,10 +1,12 @@
 package io.gramme.node.base.config;
 
+import io.gramme.common.text.Redaction;
 import io.gramme.common.text.Suggestions;
 import io.gramme.common.text.Units;
 import io.gramme.node.base.config.GrammeConfig.TlsMode;
 import java.math.BigDecimal;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -18,7 +20,7 @@ import java.util.function.Function;
 /** The types of setting values, each with its allowed range. */
 final class ValueTypes {
     /** The mask that is displayed in place of a secret. */
-    static final String HIDDEN = "***";
+    static final String HIDDEN = Redaction.MASK;
 
     private ValueTypes() {}
 
@@ -165,7 +167,7 @@ final class ValueTypes {
             if (text.isEmpty()) {
                 return Optional.empty();
             }
-            URI url = URI.create(text);
+            URI url = uri(text);
             boolean http = "http".equalsIgnoreCase(url.getScheme()) || "https".equalsIgnoreCase(url.getScheme());
             if (!http || url.getHost() == null) {
                 throw ValueType.wrong("it must begin with http:// or https:// and include a host");
@@ -176,6 +178,15 @@ final class ValueTypes {
             }
             return Optional.of(url);
         });
+    }
+
+    private static URI uri(String text) {
+        try {
+            return new URI(text);
+        } catch (URISyntaxException malformed) {
+            // The exception's message repeats the URL, with any password in it.
+            throw ValueType.wrong(malformed.getReason().toLowerCase(Locale.ROOT));
+        }
     }
 
     static ValueType<Optional<Secret>> secret(int leastLength) {

@@ -28,7 +28,7 @@ final class Values {
             try {
                 return setting.type().read().apply(given.text().strip());
             } catch (IllegalArgumentException | ArithmeticException wrong) {
-                String shown = setting.secret() ? "***" : "\"" + given.text() + "\"";
+                String shown = MisplacedSecrets.value(setting, given.text());
                 String more =
                         wrong instanceof ArithmeticException || wrong.getMessage() == null ? "" : wrong.getMessage();
                 String problem = "must be " + setting.type().expected() + (more.isEmpty() ? "" : "; " + more);
@@ -76,11 +76,7 @@ final class Values {
     void refuse(Setting<?> setting, String problem) {
         RawValue given = raw.get(setting.key());
         String text = given == null ? setting.standard() : given.text();
-        fault(
-                setting,
-                setting.secret() ? "***" : "\"" + text + "\"",
-                given == null ? "default" : given.origin(),
-                problem);
+        fault(setting, MisplacedSecrets.value(setting, text), given == null ? "default" : given.origin(), problem);
     }
 
     /** Every setting with text and origin, in the schema's order. */
@@ -88,7 +84,9 @@ final class Values {
         List<ConfigResult.EffectiveSetting> shown = new ArrayList<>();
         for (Setting<?> setting : Schema.ALL) {
             RawValue given = raw.getOrDefault(setting.key(), new RawValue(setting.standard(), "default"));
-            boolean hide = setting.secret() && !given.text().isBlank();
+            // A file that is not in use is never read, so its setting may hold a key without causing an error.
+            boolean hide = (setting.secret() && !given.text().isBlank())
+                    || given.text().contains("PRIVATE KEY-----");
             shown.add(new ConfigResult.EffectiveSetting(
                     setting.key(), hide ? "***" : given.text().strip(), given.origin()));
         }

@@ -169,4 +169,10 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
             return false;
         }
     }
+
+    /** Omits the key. */
+    @Override
+    public String toString() {
+        return "Credentials[" + name(own()) + "]";
+    }
 }

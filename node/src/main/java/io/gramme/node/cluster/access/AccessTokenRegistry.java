@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.access;
 
+import io.gramme.common.text.Redaction;
 import io.gramme.node.base.config.GrammeConfig.Token;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.SerialExecutor;
@@ -273,7 +274,7 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
         if (next.equals(map.entries())) {
             String text = isConfigured(name)
                     ? name + " is defined in this node's configuration; remove it from the configuration of every node"
-                    : "there is no token " + name;
+                    : "there is no token " + Redaction.of(name);
             onEdited.accept(new Refused(isConfigured(name) ? Reason.CONFLICT : Reason.UNKNOWN, text));
         } else if (!force && administeredUntil(next) < leastAdministered()) {
             onEdited.accept(new Refused(Reason.NO_ADMIN_LEFT, lastAdmin(name, administeredUntil(next) > 0)));

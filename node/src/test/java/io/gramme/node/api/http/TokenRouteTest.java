@@ -319,4 +319,12 @@ class TokenRouteTest {
                 () -> admin(1, root, "GET", "/v1/admin/audit", "").text(),
                 text -> text.contains("\"what\":\"snapshot restore\""));
     }
+
+    @Test
+    void aTokenGivenInPlaceOfItsNameIsNotRecorded() {
+        createRoot();
+        Response refused = admin(0, root, "DELETE", TOKENS + "/" + root, "");
+        assertThat(refused.json().path("detail").asText()).isEqualTo("there is no token ***");
+        assertThat(audit(0).toString()).contains("no-such-token").doesNotContain(root);
+    }
 }

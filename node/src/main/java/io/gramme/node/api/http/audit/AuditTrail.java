@@ -1,5 +1,6 @@
 package io.gramme.node.api.http.audit;
 
+import io.gramme.common.text.Redaction;
 import io.gramme.node.api.audit.AuditLog;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.LogThrottle;
@@ -116,7 +117,9 @@ public final class AuditTrail {
         LOG.info("{}", event);
     }
 
-    private static String cut(String text) {
+    /** Also masks secrets, which a request may contain in place of a name. */
+    private static String cut(String whole) {
+        String text = Redaction.of(whole);
         return text.length() <= MOST_TEXT ? text : text.substring(0, MOST_TEXT) + "...";
     }
 }

@@ -12,4 +12,10 @@ import org.jspecify.annotations.Nullable;
 public record StreamClient(
         @Nullable String authorization,
         @Nullable String certificate,
-        @Nullable String from) {}
+        @Nullable String from) {
+    /** Omits the access token. */
+    @Override
+    public String toString() {
+        return "StreamClient[" + from + "]";
+    }
+}
