@@ -79,7 +79,8 @@ public record GrammeProperties(
     /** Omits the token, and the file names, which may have been set to a secret by mistake. */
     @Override
     public String toString() {
-        String addresses = String.valueOf(endpoints).replaceAll("[^\[,/]*@", "");
-        return "GrammeProperties[endpoints=" + addresses + ", token=" + (token == null ? null : "***") + ", cache=" + cache + ", session=" + session + "]";
+        String addresses = String.valueOf(endpoints).replaceAll("[^\\[,/]*@", "");
+        return "GrammeProperties[endpoints=" + addresses + ", token=" + (token == null ? null : "***") + ", cache="
+                + cache + ", session=" + session + "]";
     }
 }
