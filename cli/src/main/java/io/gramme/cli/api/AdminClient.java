@@ -218,6 +218,21 @@ public record AdminClient(NodeHttp http, URI admin, List<URI> doors) {
         return all.length() == 0 ? document.path("detail").asText() : all.toString();
     }
 
+    /** Whether a readiness response lists one of these conditions. Releases up to 0.3.0 send no codes. */
+    public static boolean waitsFor(CliResponse ready, String... codes) {
+        for (JsonNode code : ready.json().path("codes")) {
+            if (List.of(codes).contains(code.asText())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether a node runs, but is not ready until an operator acts or its partitions have been transferred. */
+    public static boolean isOutOfService(CliResponse ready) {
+        return waitsFor(ready, "replacement", "refill", "removed");
+    }
+
     /**
      * Adds each member's number of pending hints to its entry, or -1 if the member is unreachable or slow. Queries run
      * concurrently with a short timeout: a node that was just partitioned still considers its peers alive for a few

@@ -26,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 
 /**
  * A cluster of node processes on this machine. Its directory holds {@code cluster.properties} and one subdirectory per
@@ -180,6 +179,9 @@ public final class LocalCluster {
         try {
             CliResponse ready = http.send(node.admin(), CliRequest.get("/health/ready"));
             String waitingFor = ready.isGood() ? "" : AdminClient.waitingFor(ready);
+            if (AdminClient.isOutOfService(ready)) {
+                return "";
+            }
             // A drained node is intentionally not ready, so do not wait for it.
             if (!waitingFor.isEmpty() && !waitingFor.equals(DRAINED)) {
                 return node.name() + " is waiting for: " + waitingFor;
@@ -203,13 +205,18 @@ public final class LocalCluster {
 
     /** A node that has not joined the ring is listed only while it is alive. */
     private static boolean isAlive(JsonNode known, String name) {
+        for (JsonNode waiting : known.path("withoutSeat")) {
+            // A node with an empty disk has a suffix until it replaces the member of its name.
+            if (waiting.path("name").asText().split("~", -1)[0].equals(name)) {
+                return true;
+            }
+        }
         for (JsonNode member : known.path("members")) {
             if (member.path("name").asText().equals(name)) {
                 return member.path("state").asText().equals("alive");
             }
         }
-        return StreamSupport.stream(known.path("withoutSeat").spliterator(), false)
-                .anyMatch(waiting -> waiting.path("name").asText().equals(name));
+        return false;
     }
 
     /** Kills all running nodes without waiting; used when the CLI exits. */

@@ -40,8 +40,17 @@ final class InstalledNodeStarter {
             if (node.folder().process().isEmpty()) {
                 throw node.folder().ended(node.name());
             }
-            return isLive(node.admin()) ? "" : "see " + node.folder().log();
+            return hasOpened() ? "" : "see " + node.folder().log();
         });
+    }
+
+    /** The admin port responds while the store is still opening, which may yet fail. */
+    private boolean hasOpened() {
+        try {
+            return !AdminClient.waitsFor(http.send(node.admin(), CliRequest.get("/health/ready")), "starting");
+        } catch (CommandFailure silent) {
+            return false;
+        }
     }
 
     /**
@@ -69,6 +78,10 @@ final class InstalledNodeStarter {
             CliResponse answer = node.isInitialMember()
                     ? http.send(node.admin(), CliRequest.get("/health/ready"))
                     : http.send(node.data(), CliRequest.get("/v1/ring"));
+            if (AdminClient.isOutOfService(answer)) {
+                tool.console().note(node.name() + " is waiting for " + AdminClient.waitingFor(answer));
+                return "";
+            }
             return answer.isGood() ? "" : AdminClient.waitingFor(answer);
         } catch (CommandFailure notYet) {
             return String.valueOf(notYet.getMessage());

@@ -24,6 +24,9 @@ public final class DnsCache {
     /** The maximum number of addresses per name. */
     public static final int MOST_ADDRESSES = 16;
 
+    /** How long a {@linkplain #suggest suggested} address is kept although lookups do not return it. */
+    public static final long SUGGESTION_MILLIS = 120_000;
+
     /** In access order, for LRU eviction. */
     private final Map<String, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -34,6 +37,12 @@ public final class DnsCache {
         private long lookedUpMillis = Long.MIN_VALUE / 2;
         private boolean lookingUp;
         private boolean distrusted = true;
+        /** The result of the last successful lookup. */
+        private List<String> resolved = List.of();
+        /** The last suggested address, even if it has expired; empty if there was none. */
+        private String suggested = "";
+
+        private long suggestedMillis = Long.MIN_VALUE / 2;
     }
 
     /** Whether a host is an IP literal, which needs no lookup. */
@@ -53,6 +62,23 @@ public final class DnsCache {
     /** The cached addresses of a name, in the order to try them; empty if there are none yet. */
     public List<String> addresses(String name) {
         return entry(name).addresses;
+    }
+
+    /**
+     * Adds an address at which the host was seen, to bridge the time in which DNS returns an outdated one. It is tried
+     * last, and dropped by the first lookup after {@link #SUGGESTION_MILLIS}, so that a wrong DNS record is still
+     * noticed. Repeating a suggestion does not extend it.
+     */
+    public void suggest(String name, String address, long now) {
+        Entry entry = entry(name);
+        if (!address.equals(entry.suggested)) {
+            entry.suggested = address;
+            entry.suggestedMillis = now;
+            // Without cached addresses, the next lookup adds it, so that DNS still comes first.
+            if (!entry.addresses.isEmpty()) {
+                merge(entry, now);
+            }
+        }
     }
 
     /** Returns true if a lookup is due. The caller must then perform it and call {@link #found}. */
@@ -79,17 +105,32 @@ public final class DnsCache {
         entry.lookingUp = false;
         if (addresses.isEmpty()) {
             entry.distrusted = true;
-            return;
+        } else {
+            entry.resolved = List.copyOf(addresses);
         }
+        merge(entry, entry.lookedUpMillis);
+    }
+
+    private static void merge(Entry entry, long now) {
+        List<String> addresses = entry.resolved;
+        boolean suggests = now - entry.suggestedMillis < SUGGESTION_MILLIS;
         // DNS rotates its results, so keep the address in use first and previously known ones last.
         List<String> known = entry.addresses;
         LinkedHashSet<String> merged = new LinkedHashSet<>();
-        if (!known.isEmpty() && addresses.contains(known.get(0))) {
+        if (!known.isEmpty() && (addresses.contains(known.get(0)) || (suggests && staysFirst(entry)))) {
             merged.add(known.get(0));
         }
         addresses.stream().filter(address -> !known.contains(address)).forEach(merged::add);
         known.stream().filter(addresses::contains).forEach(merged::add);
+        if (suggests) {
+            merged.add(entry.suggested);
+        }
         entry.addresses = merged.stream().limit(MOST_ADDRESSES).toList();
+    }
+
+    /** Whether the suggested address is in use because the name's own addresses were tried before it. */
+    private static boolean staysFirst(Entry entry) {
+        return entry.addresses.get(0).equals(entry.suggested) && entry.addresses.containsAll(entry.resolved);
     }
 
     /** Records that an address responded, so that it is tried first from now on. */

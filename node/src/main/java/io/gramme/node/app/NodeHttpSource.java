@@ -3,6 +3,7 @@ package io.gramme.node.app;
 import io.gramme.node.api.audit.AuditLog;
 import io.gramme.node.api.http.HttpAssembly;
 import io.gramme.node.api.http.admin.AdminRoutes;
+import io.gramme.node.api.http.admin.AdminServices;
 import io.gramme.node.api.http.admin.AuditRoutes;
 import io.gramme.node.api.http.admin.DrainRoutes;
 import io.gramme.node.api.http.admin.EventRoutes;
@@ -13,10 +14,16 @@ import io.gramme.node.api.http.admin.RequestRoutes;
 import io.gramme.node.api.http.admin.SnapshotRoutes;
 import io.gramme.node.api.http.admin.TokenRoutes;
 import io.gramme.node.api.http.admin.TransferRoutes;
+import io.gramme.node.api.http.admin.UnmetCondition;
 import io.gramme.node.api.http.admin.UpgradeRoutes;
 import io.gramme.node.api.http.audit.AuditEvent;
 import io.gramme.node.api.http.audit.AuditTrail;
+import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.base.background.Tasks;
+import io.gramme.node.base.config.GrammeConfig;
+import io.gramme.node.base.metrics.dropwizard.DropwizardMetrics;
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.nio.SystemRandomness;
 import io.gramme.node.cluster.access.AccessTokenTable;
 import io.gramme.node.cluster.membership.ClusterViews;
@@ -42,6 +49,31 @@ final class NodeHttpSource implements HttpAssembly.Source {
         this.snapshots = snapshots;
         this.settings = settings;
         node.onReady(this::onReady);
+    }
+
+    /** Returns the services that the HTTP servers need before the node is open. */
+    static HttpAssembly.StaticServices services(
+            GrammeConfig config,
+            int connectionsPerLoop,
+            DropwizardMetrics metrics,
+            Clock clock,
+            Randomness randomness) {
+        GrammeConfig.Replication replication = config.replication();
+        HttpSettings settings = new HttpSettings(
+                config.cluster().name(),
+                (int) config.timeouts().request().toMillis(),
+                (int) config.limits().maxValueBytes(),
+                Version.TEXT,
+                config.listen().allowedOrigins());
+        return new HttpAssembly.StaticServices(
+                config.node().name(),
+                settings,
+                new AdminServices.Quorum(replication.n(), replication.r(), replication.w()),
+                connectionsPerLoop,
+                metrics::http,
+                metrics::prometheusText,
+                clock,
+                randomness);
     }
 
     private void onReady() {
@@ -76,7 +108,7 @@ final class NodeHttpSource implements HttpAssembly.Source {
     }
 
     @Override
-    public List<String> notReady() {
+    public List<UnmetCondition> notReady() {
         return Readiness.waitingFor(node);
     }
 

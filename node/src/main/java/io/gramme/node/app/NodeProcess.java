@@ -5,13 +5,13 @@ import io.gramme.node.api.http.CertificateWatch;
 import io.gramme.node.api.http.HttpAssembly;
 import io.gramme.node.api.http.HttpServers;
 import io.gramme.node.api.http.HttpTls;
-import io.gramme.node.api.http.admin.AdminServices;
+import io.gramme.node.api.http.StartupParts;
 import io.gramme.node.api.http.admin.ClusterHealthGauges;
 import io.gramme.node.api.http.admin.OperatorRoutes;
-import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.base.config.Address;
 import io.gramme.node.base.config.ConfigResult.Loaded;
 import io.gramme.node.base.config.GrammeConfig;
+import io.gramme.node.base.config.TlsFiles;
 import io.gramme.node.base.logging.Logging;
 import io.gramme.node.base.metrics.dropwizard.DropwizardMetrics;
 import io.gramme.node.base.runtime.Files;
@@ -50,11 +50,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -106,7 +109,11 @@ final class NodeProcess {
         }
         this.metrics = new DropwizardMetrics(new MetricRegistry(), Version.TEXT, Version.COMMIT);
         this.traces = config.traces().isOn() ? new TraceExport(config, metrics.traces(), loops.get(0)) : null;
-        this.sockets = new VertxSockets(vertx, TransportConfig.DEFAULTS, metrics.transport());
+        this.sockets = new VertxSockets(
+                vertx,
+                TransportConfig.DEFAULTS,
+                metrics.transport(),
+                config.listen().peer().host());
         if (config.cluster().secret().isPresent()) {
             sockets.prepareTls();
         }
@@ -156,9 +163,14 @@ final class NodeProcess {
      * @throws IOException if the node cannot start; the message is for the operator
      */
     static Running start(Loaded loaded) throws IOException, InterruptedException {
+        return start(loaded, UnaryOperator.identity());
+    }
+
+    /** @param disk wraps the data directory, so that tests can delay its operations */
+    static Running start(Loaded loaded, UnaryOperator<Files> disk) throws IOException, InterruptedException {
         NodeProcess process = new NodeProcess(loaded);
         try {
-            return process.open();
+            return process.open(disk);
         } catch (IOException | RuntimeException fault) {
             process.release();
             throw fault;
@@ -208,11 +220,17 @@ final class NodeProcess {
         }
     }
 
-    private Running open() throws IOException, InterruptedException {
+    private Running open(UnaryOperator<Files> disk) throws IOException, InterruptedException {
         Path directory = Path.of(config.node().dataDir());
         ObsoleteFiles.clear(directory);
         shares = shares(directory);
-        Node node = Node.open(config, ports(new NioFiles(directory)));
+        HttpAssembly.StaticServices offers =
+                NodeHttpSource.services(config, perLoop(shares.clients()), metrics, clock, randomness.fork("http"));
+        StartupParts parts = new StartupParts(offers);
+        HttpTls tls = new HttpTls(config.tls().mode());
+        HttpServers servers = new HttpServers(vertx, contexts, parts, shares.operators(), tls);
+        Address early = listenWhileOpening(servers, tls);
+        Node node = Node.open(config, ports(disk.apply(new NioFiles(directory))));
         WireTransport transport = (WireTransport) node.transport();
         transport.start();
         PeerAddress peer = started(
@@ -223,24 +241,14 @@ final class NodeProcess {
                         contexts,
                         peerAddress(config.listen().peer()),
                         config.listen().peer().port() == 0));
-        HttpAssembly front = front(node);
-        HttpServers servers = new HttpServers(vertx, contexts, front, shares.operators(), tls(node));
-        Address data = bound(
-                config.listen().data(),
-                started(
-                        "data",
-                        config.listen().data(),
-                        servers.listenData(
-                                config.listen().data().host(),
-                                config.listen().data().port())));
-        Address admin = bound(
+        HttpAssembly front = new HttpAssembly(source(node), offers);
+        watchCertificate(tls, node);
+        started(
+                "admin",
                 config.listen().admin(),
-                started(
-                        "admin",
-                        config.listen().admin(),
-                        servers.listenAdmin(
-                                config.listen().admin().host(),
-                                config.listen().admin().port())));
+                CompletableFuture.runAsync(() -> parts.attach(front), loops.get(0)::execute));
+        Address data = listen("data", config.listen().data(), servers::listenData);
+        Address admin = early != null ? early : listen("admin", config.listen().admin(), servers::listenAdmin);
         node.start(
                 new Addresses(advertised(data), advertised(admin), advertised(new Address(peer.host(), peer.port()))));
         node.onReady(() -> LOG.info("{} is ready", config.node().name()));
@@ -274,9 +282,24 @@ final class NodeProcess {
         return dealt;
     }
 
-    /** Sets up TLS for the HTTP ports and starts watching the certificate files. */
-    private HttpTls tls(Node node) throws IOException {
-        HttpTls tls = new HttpTls(config.tls().mode());
+    /**
+     * Opens the admin port for health probes. Returns {@code null} if it cannot; the second attempt then reports the
+     * fault, after the more helpful message that another process has locked the data directory.
+     */
+    private @Nullable Address listenWhileOpening(HttpServers servers, HttpTls tls) throws InterruptedException {
+        try {
+            if (config.tls().isOn()) {
+                tls.show(TlsFiles.read(config.tls(), Main::text, new ArrayList<>())
+                        .orElseThrow(IOException::new));
+            }
+            return listen("admin", config.listen().admin(), servers::listenAdmin);
+        } catch (IOException | IllegalArgumentException reportedLater) {
+            return null;
+        }
+    }
+
+    /** Loads the certificate of the HTTP ports and starts watching its files. */
+    private void watchCertificate(HttpTls tls, Node node) throws IOException {
         if (config.tls().isOn()) {
             CertificateWatch watch = new CertificateWatch(
                     config.tls(),
@@ -287,7 +310,6 @@ final class NodeProcess {
             metrics.certificate(watch::secondsLeft);
             watch(watch);
         }
-        return tls;
     }
 
     private void watch(CertificateWatch watch) {
@@ -304,23 +326,7 @@ final class NodeProcess {
         return Math.max(1, connections / loops.size());
     }
 
-    private HttpAssembly front(Node node) {
-        GrammeConfig.Replication replication = config.replication();
-        HttpSettings settings = new HttpSettings(
-                config.cluster().name(),
-                (int) config.timeouts().request().toMillis(),
-                (int) config.limits().maxValueBytes(),
-                Version.TEXT,
-                config.listen().allowedOrigins());
-        HttpAssembly.StaticServices offers = new HttpAssembly.StaticServices(
-                config.node().name(),
-                settings,
-                new AdminServices.Quorum(replication.n(), replication.r(), replication.w()),
-                perLoop(shares.clients()),
-                metrics::http,
-                metrics::prometheusText,
-                clock,
-                randomness.fork("http"));
+    private NodeHttpSource source(Node node) {
         Snapshots snapshots = new Snapshots(
                 new Snapshots.Ports(node::engine, node.tasks(), node.membership(), node.control(), background, clock),
                 Path.of(config.node().dataDir()),
@@ -330,15 +336,17 @@ final class NodeProcess {
         NodeHttpSource source = new NodeHttpSource(node, snapshots, settingsInForce);
         metrics.standing(
                 () -> ClusterHealthGauges.of(source.views().current(), source.unjoinedWithKeys(), source.hints()));
-        return new HttpAssembly(source, offers);
+        return source;
     }
 
     private static PeerAddress peerAddress(Address address) {
         return new PeerAddress(address.host(), address.port());
     }
 
-    private static Address bound(Address wanted, int port) {
-        return new Address(wanted.host(), port);
+    private static Address listen(
+            String what, Address wanted, BiFunction<String, Integer, CompletionStage<Integer>> server)
+            throws IOException, InterruptedException {
+        return new Address(wanted.host(), started(what, wanted, server.apply(wanted.host(), wanted.port())));
     }
 
     private String advertised(Address bound) {

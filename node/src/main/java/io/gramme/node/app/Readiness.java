@@ -1,34 +1,120 @@
 package io.gramme.node.app;
 
+import io.gramme.node.api.http.admin.UnmetCondition;
 import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.NodeProfile;
 import io.gramme.node.cluster.membership.WriteBlock;
+import io.gramme.ring.Member;
+import io.gramme.ring.ProvisionalNames;
+import io.gramme.ring.Ring;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
-/** Determines whether a node is ready for clients. */
+/**
+ * Determines whether a node is ready for clients. Orchestrators also take "ready" as permission to stop the next node,
+ * so a node is not ready while it cannot yet serve as the replica that its name stands for.
+ */
 final class Readiness {
     private Readiness() {}
 
     /** Lists the conditions that the node is waiting for; empty if it is ready. Control loop only. */
-    static List<String> waitingFor(Node node) {
-        List<String> waiting = new ArrayList<>();
+    static List<UnmetCondition> waitingFor(Node node) {
+        List<UnmetCondition> waiting = new ArrayList<>();
         ClusterView view = node.views(0).current();
-        if (view.ring() == null) {
-            waiting.add("a ring: the node is bootstrapping or joining the cluster");
-        } else if (!node.isReady()) {
-            waiting.add("the store, or the end of draining");
-        } else if (!view.isDiskConfirmed()) {
-            // Until then its not-found responses do not count, so reads that need all owners fail.
-            waiting.add("peers to confirm that this data directory is not an old copy");
-        } else if (node.shards.drain().isDrained()) {
-            waiting.add("gramme node undrain");
-        } else if (node.isBarred(WriteBlock.UNANSWERED) || node.isBarred(WriteBlock.SETTINGS)) {
-            // Until then it forwards writes, and right after bootstrap no node would accept them.
-            waiting.add("a first response from other nodes, with the bucket settings");
+        Ring ring = view.ring();
+        if (ring == null) {
+            waiting.add(new UnmetCondition("ring", "a ring: the node is bootstrapping or joining the cluster"));
+        } else {
+            ofMembership(ring, view, node.membership().profile())
+                    .or(() -> ofStartup(node, view))
+                    .ifPresent(waiting::add);
         }
         if (node.tokens(0).get().isBehind()) {
-            waiting.add("the access tokens from other nodes");
+            waiting.add(new UnmetCondition("tokens", "the access tokens from other nodes"));
+        }
+        if (waiting.isEmpty()) {
+            List<String> peers = node.membership().reconnection().finishOrList();
+            if (!peers.isEmpty()) {
+                waiting.add(new UnmetCondition(
+                        "peers",
+                        "connections to and from " + String.join(", ", peers)
+                                + "; if this lasts, check the nodes' host names and firewalls"));
+            }
         }
         return waiting;
+    }
+
+    private static Optional<UnmetCondition> ofStartup(Node node, ClusterView view) {
+        if (!node.isReady()) {
+            return unmet("store", "the store, or the end of draining");
+        } else if (!view.isDiskConfirmed()) {
+            // Until then its not-found responses do not count, so reads that need all owners fail.
+            return unmet("disk-check", "peers to confirm that this data directory is not an old copy");
+        } else if (node.shards.drain().isDrained()) {
+            return unmet("drained", "gramme node undrain");
+        } else if (node.isBarred(WriteBlock.UNANSWERED) || node.isBarred(WriteBlock.SETTINGS)) {
+            // Until then it forwards writes, and right after bootstrap no node would accept them.
+            return unmet("settings", "a first response from other nodes, with the bucket settings");
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<UnmetCondition> ofMembership(Ring ring, ClusterView view, NodeProfile own) {
+        if (ring.members().hasDeparted(view.self())) {
+            return unmet(
+                    "removed",
+                    "an empty data directory: this node was removed from the ring; stop it, and empty its data"
+                            + " directory if it should join again");
+        }
+        int self = view.selfIndex();
+        for (Member other : ring.members().all()) {
+            if (other.index() == self || !isPredecessor(other, own)) {
+                continue;
+            }
+            if (self == ClusterView.NOT_JOINED && other.activeInRing()) {
+                return unmet("replacement", replacement(ring, view, other, own));
+            }
+            long missing = count(
+                    ring,
+                    p -> ring.isOwner(p, other.index())
+                            && (self == ClusterView.NOT_JOINED
+                                    || (ring.target(p).contains(self) && !ring.isOwner(p, self))));
+            if (missing > 0 && !other.activeInRing()) {
+                return unmet(
+                        "refill",
+                        "the transfer of " + missing + " partitions that " + other.name()
+                                + " owned; gramme cluster status shows the progress");
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Whether a member has this node's name or address. A replaced member keeps the name with a suffix. */
+    private static boolean isPredecessor(Member member, NodeProfile own) {
+        return member.name().equals(own.name())
+                || member.name().equals(ProvisionalNames.waiting(own.name(), member.id()))
+                || member.addresses().peer().equals(own.addresses().peer());
+    }
+
+    private static String replacement(Ring ring, ClusterView view, Member member, NodeProfile own) {
+        boolean nameTaken = ring.members().byName(own.name()).isPresent();
+        String shown = nameTaken ? ProvisionalNames.waiting(own.name(), view.self()) : own.name();
+        return "a plan that replaces " + member.name() + ": this node has the "
+                + (member.name().equals(own.name()) ? "name" : "address")
+                + " of that member but not its data; run gramme plan replace " + member.name() + " " + shown
+                + ", then gramme plan commit, or restart the node with its original data directory";
+    }
+
+    private static long count(Ring ring, IntPredicate partitions) {
+        return IntStream.range(0, ring.shape().partitions().count())
+                .filter(partitions)
+                .count();
+    }
+
+    private static Optional<UnmetCondition> unmet(String code, String text) {
+        return Optional.of(new UnmetCondition(code, text));
     }
 }

@@ -3,6 +3,7 @@ package io.gramme.node.app;
 import static io.gramme.node.app.RingMoves.untilServing;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.common.names.DnsCache;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
 import io.gramme.node.cluster.membership.ClusterViews;
@@ -121,10 +122,12 @@ class HostNamesSimTest {
         moved.kill();
         moved.spec.at = new PeerAddress("10.0.1.2", PORT);
         Process again = cluster.start(moved.spec);
-        SimLoad load = new SimLoad(cluster, 76, 20, 50);
-        load.start();
         ClusterViews seen = nodes.get(0).node.views(0);
         int seat = moved.node.views(0).current().selfIndex();
+        // Until then the peers use the address from which n2 connected.
+        cluster.run(Duration.ofMillis(DnsCache.SUGGESTION_MILLIS));
+        SimLoad load = new SimLoad(cluster, 76, 20, 50);
+        load.start();
         cluster.runUntil(
                 "n2 is heard and not reached",
                 () -> !seen.current().peer(seat).troubles().isEmpty());

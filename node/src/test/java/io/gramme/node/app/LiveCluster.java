@@ -1,6 +1,7 @@
 package io.gramme.node.app;
 
 import io.gramme.node.api.http.RawHttp;
+import io.gramme.node.api.http.admin.UnmetCondition;
 import io.gramme.node.base.config.ConfigLoader;
 import io.gramme.node.base.config.ConfigResult;
 import io.gramme.node.base.config.ConfigSources;
@@ -74,7 +75,7 @@ public final class LiveCluster implements AutoCloseable {
         nodes.add(NodeProcess.start(config(node)));
     }
 
-    private static int[] freePorts(int size) {
+    static int[] freePorts(int size) {
         return IntStream.generate(() -> FIRST_PORT + NEXT_PORT.getAndIncrement() % PORTS)
                 .limit(PORTS)
                 .filter(LiveCluster::isFree)
@@ -105,7 +106,7 @@ public final class LiveCluster implements AutoCloseable {
         }
     }
 
-    private static List<String> waitingFor(Node node) throws Exception {
+    private static List<UnmetCondition> waitingFor(Node node) throws Exception {
         return CompletableFuture.supplyAsync(() -> Readiness.waitingFor(node), node.control()::execute)
                 .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }

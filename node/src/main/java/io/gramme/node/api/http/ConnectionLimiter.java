@@ -5,65 +5,130 @@ import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
-import java.util.Collections;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Limits the open connections of one event loop. A connection slightly over the limit is accepted, receives a 503 for
- * its first request, and is closed within a second. Far over the limit, connections are closed immediately. Confined to
- * its event loop.
+ * Limits the open connections of one port on one event loop, without letting idle connections lock out new ones.
+ *
+ * <p>At the limit, a new connection takes the place of the one that has been idle longest. If none has been idle long
+ * enough, the new connection is excess: its first request receives a 503, unless it is a health probe, and it is closed
+ * within a second. If there are too many excess connections, the oldest is closed without a response. Confined to its
+ * event loop.
  */
 final class ConnectionLimiter {
-    private static final int ANSWERED_ABOVE = 256;
-    private static final long PATIENCE_SECONDS = 1;
+    private static final int MOST_EXCESS = 256;
+    private static final long EXCESS_MILLIS = 1_000;
 
     private final Vertx vertx;
-    private final int most;
-    private final Set<HttpConnection> above = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Limit limit;
     private final HttpMetrics metrics;
     private final Supplier<String> requestIds;
+    /** The connections within the limit, each with the source of its idle time. */
+    private final Map<HttpConnection, LongSupplier> admitted = new HashMap<>();
+    /** Oldest first. */
+    private final Set<HttpConnection> excess = new LinkedHashSet<>();
+    /** Includes the connections that are still closing. */
     private int open;
 
-    ConnectionLimiter(Vertx vertx, int most, HttpMetrics metrics, Supplier<String> requestIds) {
+    /**
+     * @param connections the maximum number of connections
+     * @param reclaimMillis how long a connection must have been idle before it is closed to admit another
+     * @param probes the paths that are served even on an excess connection
+     */
+    record Limit(int connections, long reclaimMillis, Set<String> probes) {
+        /** Operators' tools reconnect, so an idle connection soon gives way. */
+        static Limit admin(int connections) {
+            return new Limit(connections, 1_000, Set.of("/health/live", "/health/ready"));
+        }
+
+        /** Closing a pooled connection can fail a request that is just being sent, so it must be long idle. */
+        static Limit data(int connections, long idleTimeoutMillis) {
+            return new Limit(connections, idleTimeoutMillis / 4, Set.of());
+        }
+
+        /** The maximum number of excess connections, and also of those that are closing. */
+        private int excess() {
+            return Math.min(MOST_EXCESS, 1 + connections / 2);
+        }
+    }
+
+    ConnectionLimiter(Vertx vertx, Limit limit, HttpMetrics metrics, Supplier<String> requestIds) {
         this.vertx = vertx;
-        this.most = most;
+        this.limit = limit;
         this.metrics = metrics;
         this.requestIds = requestIds;
     }
 
-    void onConnection(HttpConnection connection) {
+    /** @param idleMillis supplies how long the connection has been without a request in flight */
+    void onConnection(HttpConnection connection, LongSupplier idleMillis) {
         open++;
         metrics.connectionOpened();
         connection.closeHandler(closed -> {
             open--;
             metrics.connectionClosed();
-            above.remove(connection);
+            admitted.remove(connection);
+            excess.remove(connection);
         });
-        if (open > most + Math.min(ANSWERED_ABOVE, 1 + most / 2)) {
+        if (open > limit.connections + limit.excess() + 1) {
+            // Earlier connections are still closing, and file descriptors are limited.
             connection.close();
-        } else if (open > most) {
-            above.add(connection);
-            vertx.setTimer(TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS), late -> {
-                if (above.contains(connection)) {
-                    connection.close();
-                }
-            });
+        } else if (admitted.size() < limit.connections || reclaim()) {
+            admitted.put(connection, idleMillis);
+        } else {
+            if (excess.size() >= limit.excess()) {
+                dismiss(excess.iterator().next());
+            }
+            excess.add(connection);
+            vertx.setTimer(EXCESS_MILLIS, late -> dismiss(connection));
         }
+    }
+
+    private void dismiss(HttpConnection connection) {
+        if (excess.remove(connection)) {
+            connection.close();
+        }
+    }
+
+    /** Closes the connection that has been idle longest. Returns {@code false} if none has been idle long enough. */
+    private boolean reclaim() {
+        HttpConnection idlest = null;
+        long longest = limit.reclaimMillis - 1;
+        for (Map.Entry<HttpConnection, LongSupplier> each : admitted.entrySet()) {
+            long idle = each.getValue().getAsLong();
+            if (idle > longest) {
+                longest = idle;
+                idlest = each.getKey();
+            }
+        }
+        if (idlest != null) {
+            admitted.remove(idlest);
+            idlest.close();
+        }
+        return idlest != null;
     }
 
     /** Rejects the request and closes its connection if the connection is over the limit. Returns whether it did. */
     boolean refuses(HttpServerRequest request) {
-        if (above.isEmpty() || !above.contains(request.connection())) {
+        if (excess.isEmpty() || !excess.contains(request.connection())) {
+            return false;
+        }
+        String path = request.path();
+        if (path != null && limit.probes.contains(path)) {
+            request.response().putHeader(HttpHeaders.CONNECTION, "close");
+            request.response().endHandler(sent -> request.connection().close());
             return false;
         }
         Problem problem = Problem.of(
                 503,
                 "overloaded",
-                "this node has " + most + " open connections on this event loop, which is the limit");
+                "this node has " + limit.connections + " open connections on this event loop, which is the limit");
         HttpExchange.bare(request, problem, requestIds.get());
         return true;
     }

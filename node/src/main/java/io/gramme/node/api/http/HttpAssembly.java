@@ -1,7 +1,6 @@
 package io.gramme.node.api.http;
 
 import io.gramme.node.api.audit.AuditLog;
-import io.gramme.node.api.http.HttpServers.HttpParts;
 import io.gramme.node.api.http.admin.AdminApi;
 import io.gramme.node.api.http.admin.AdminForwarder;
 import io.gramme.node.api.http.admin.AdminRoutes;
@@ -9,6 +8,7 @@ import io.gramme.node.api.http.admin.AdminServices;
 import io.gramme.node.api.http.admin.ConsoleRoutes;
 import io.gramme.node.api.http.admin.ExplainRoutes;
 import io.gramme.node.api.http.admin.TaskRoutes;
+import io.gramme.node.api.http.admin.UnmetCondition;
 import io.gramme.node.api.http.admin.WhoamiRoutes;
 import io.gramme.node.api.http.audit.AuditTrail;
 import io.gramme.node.api.http.data.BucketRoutes;
@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * Assembles the routes of both ports from the node's components. A node cannot encode contexts until it knows its
  * cluster, so until then every data request fails with {@code starting}.
  */
-public final class HttpAssembly implements HttpParts {
+public final class HttpAssembly {
     private final Source source;
     private final StaticServices offers;
     private final Timers timers;
@@ -81,7 +81,7 @@ public final class HttpAssembly implements HttpParts {
         ClusterViews views();
 
         /** Returns the reasons why the node is not ready; empty if it is ready. Control loop only. */
-        List<String> notReady();
+        List<UnmetCondition> notReady();
 
         /** Returns the pending hints by target node. Control loop only. */
         List<HintTarget> hints();
@@ -141,33 +141,8 @@ public final class HttpAssembly implements HttpParts {
         return adminPaths;
     }
 
-    @Override
-    public Supplier<String> requestIds(String listener) {
-        return new RequestIds(offers.randomness().fork("unrouted " + listener))::next;
-    }
-
-    @Override
-    public int connectionsPerLoop() {
-        return offers.connectionsPerLoop();
-    }
-
-    @Override
-    public Clock clock() {
-        return offers.clock();
-    }
-
-    @Override
-    public List<String> allowedOrigins() {
-        return offers.settings().allowedOrigins();
-    }
-
-    @Override
-    public HttpMetrics connections() {
-        return offers.recorders().get();
-    }
-
-    @Override
-    public Consumer<HttpServerRequest> data(int shard) {
+    /** Creates a shard's handler for the data port; called once, on the shard's event loop. */
+    Consumer<HttpServerRequest> data(int shard) {
         return data(shard, "http" + shard);
     }
 
@@ -246,8 +221,8 @@ public final class HttpAssembly implements HttpParts {
         return control == null ? null : control.coordinator();
     }
 
-    @Override
-    public Consumer<HttpServerRequest> admin() {
+    /** Creates the handler of the admin port; called once, on the control loop. */
+    Consumer<HttpServerRequest> admin() {
         AdminServices services = new AdminServices(
                 source.views(),
                 offers.nodeName(),

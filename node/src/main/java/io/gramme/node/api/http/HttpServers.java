@@ -1,5 +1,6 @@
 package io.gramme.node.api.http;
 
+import io.gramme.node.api.http.ConnectionLimiter.Limit;
 import io.gramme.node.api.http.ProtocolGuard.ConnectionTimeouts;
 import io.gramme.node.api.http.data.DataApi;
 import io.gramme.node.api.http.exchange.HttpExchange;
@@ -90,7 +91,7 @@ public final class HttpServers {
     public CompletionStage<Integer> listenAdmin(String host, int port) {
         Supplier<RequestPreprocessor> entrance =
                 () -> new RequestPreprocessor(parts, "admin", RequestPreprocessor.KEEP_NOTHING);
-        return listen(loops.get(0), host, port, bounded(entrance, operators, parts::admin))
+        return listen(loops.get(0), host, port, bounded(entrance, Limit.admin(operators), parts::admin))
                 .toCompletionStage();
     }
 
@@ -98,16 +99,17 @@ public final class HttpServers {
     private Consumer<HttpServer> data(int shard) {
         Supplier<RequestPreprocessor> entrance =
                 () -> new RequestPreprocessor(parts, "data" + shard, RequestPreprocessor.VALIDATE);
-        return bounded(entrance, parts.connectionsPerLoop(), () -> parts.data(shard));
+        return bounded(
+                entrance, Limit.data(parts.connectionsPerLoop(), patience.idleMillis()), () -> parts.data(shard));
     }
 
     /** Configures a port's server on one event loop, with a connection limit. */
     private Consumer<HttpServer> bounded(
-            Supplier<RequestPreprocessor> entrances, int most, Supplier<Consumer<HttpServerRequest>> answers) {
+            Supplier<RequestPreprocessor> entrances, Limit limit, Supplier<Consumer<HttpServerRequest>> answers) {
         return server -> {
             RequestPreprocessor entrance = entrances.get();
             ConnectionLimiter connections =
-                    new ConnectionLimiter(vertx, most, parts.connections(), entrance::requestId);
+                    new ConnectionLimiter(vertx, limit, parts.connections(), entrance::requestId);
             Consumer<HttpServerRequest> answer = answers.get();
             Consumer<HttpServerRequest> known = request -> {
                 if (!tls.refuses(request, entrance::requestId)) {
@@ -115,10 +117,8 @@ public final class HttpServers {
                 }
             };
             HandshakeLog log = new HandshakeLog(parts.clock());
-            server.connectionHandler(connection -> {
-                ProtocolGuard.on(connection, entrance, patience, tls, log);
-                connections.onConnection(connection);
-            });
+            server.connectionHandler(connection ->
+                    connections.onConnection(connection, ProtocolGuard.on(connection, entrance, patience, tls, log)));
             server.requestHandler(request -> {
                 entrance.stamp(request);
                 if (!connections.refuses(request)) {

@@ -32,6 +32,7 @@ import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.impl.HttpServerConnection;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Enforces HTTP/1.1 rules between the decoder and Vert.x on each connection. It validates request heads
@@ -70,6 +71,9 @@ final class ProtocolGuard extends ChannelDuplexHandler {
     /** The number of requests whose response is not complete. */
     private int awaiting;
 
+    /** When the connection was opened, or when its last response was complete. */
+    private long activeMillis;
+
     private final RequestPreprocessor entrance;
     private final ConnectionTimeouts patience;
 
@@ -90,6 +94,7 @@ final class ProtocolGuard extends ChannelDuplexHandler {
     private ProtocolGuard(RequestPreprocessor entrance, ConnectionTimeouts patience) {
         this.entrance = entrance;
         this.patience = patience;
+        this.activeMillis = entrance.monotonicMillis();
     }
 
     /**
@@ -103,7 +108,8 @@ final class ProtocolGuard extends ChannelDuplexHandler {
         static final ConnectionTimeouts USUAL = new ConnectionTimeouts(120_000, 1_000, 10_000);
     }
 
-    static void on(
+    /** Guards a new connection. Returns the source of its idle time, which is 0 while it is in use. */
+    static LongSupplier on(
             HttpConnection connection,
             RequestPreprocessor entrance,
             ConnectionTimeouts patience,
@@ -118,7 +124,14 @@ final class ProtocolGuard extends ChannelDuplexHandler {
             // Fires twice per idle timeout, because the first event ignores the progress of pending writes.
             context.pipeline()
                     .addFirst("idle", new IdleStateHandler(true, 0, 0, patience.idleMillis / 2, TimeUnit.MILLISECONDS));
+            return () -> guard.idleMillis(context);
         }
+        return () -> 0;
+    }
+
+    /** The request that opens a client stream never completes, so a stream is never idle. */
+    private long idleMillis(ChannelHandlerContext context) {
+        return awaiting > 0 || !context.channel().isWritable() ? 0 : entrance.monotonicMillis() - activeMillis;
     }
 
     /** Removes the guard and the idle timeout from a connection that has been upgraded from HTTP. */
@@ -244,6 +257,7 @@ final class ProtocolGuard extends ChannelDuplexHandler {
         }
         begun = false;
         awaiting--;
+        activeMillis = entrance.monotonicMillis();
         if (refuses && awaiting == 1) {
             refuse(context);
         } else if (broken && awaiting == 0) {

@@ -37,6 +37,10 @@ final class RequestPreprocessor {
         return requestIds.get();
     }
 
+    long monotonicMillis() {
+        return clock.monotonicMillis();
+    }
+
     String date() {
         return dates.text(clock.wallMillis());
     }

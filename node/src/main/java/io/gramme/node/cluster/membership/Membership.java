@@ -48,6 +48,7 @@ public final class Membership {
     private final GossipCounts gossipCounts;
     private final GenerationUpdater raiser;
     private final AnnouncedState announced;
+    private final ReconnectionCheck reconnection;
     private Listener listener = new Listener() {};
     private @Nullable KnownRing known;
     private boolean stopped;
@@ -114,6 +115,8 @@ public final class Membership {
         this.memory = new KnownPeerStore(self(), parts.remembered(), parts.events(), this::knownPeers);
         this.gossipCounts = new GossipCounts(ports.metrics());
         this.raiser = new GenerationUpdater(parts, this::onRaised, ports.fatal());
+        this.reconnection =
+                new ReconnectionCheck(ports, parts, parts.identity().current().bootCounter() > 1);
         parts.judge().knows(this);
         parts.board().livenessFrom(this::liveness);
         parts.board().membersFrom(this::member, driver::hearsNobody, parts.events());
@@ -163,6 +166,7 @@ public final class Membership {
                     .schedule(UNANSWERED_MILLIS, () -> parts.board().bar(WriteBlock.UNANSWERED, false));
         }
         memory.begin(now());
+        reconnection.start();
         tick();
     }
 
@@ -234,6 +238,7 @@ public final class Membership {
     public void stop() {
         stopped = true;
         health.stop();
+        reconnection.stop();
         driver.stop();
     }
 
@@ -298,6 +303,16 @@ public final class Membership {
     /** This node's display name: its configured name, unless a ring member already has that name. */
     public String shownName() {
         return announced.name(known);
+    }
+
+    /** This node's configured name and addresses. Available after {@link #start}. */
+    public NodeProfile profile() {
+        return announced.profile();
+    }
+
+    /** The check of the connections to and from the other members after a restart. */
+    public ReconnectionCheck reconnection() {
+        return reconnection;
     }
 
     /** This disk's generation, counter range end and log position. */
@@ -414,6 +429,9 @@ public final class Membership {
                 GossipConversions.transport(after.meta().peer()));
         if (before == null || !before.process().equals(after.process())) {
             memory.keepRuns();
+            if (before != null && after.state() == MemberState.ALIVE) {
+                ports.transport().restarted(idOf(after), after.process().bootCounter());
+            }
         }
         parts.board().publish();
         Epoch epoch = epochOf(after);

@@ -1,5 +1,8 @@
 package io.gramme.node.cluster.transport;
 
+import io.gramme.ring.NodeId;
+import java.util.function.Consumer;
+
 /**
  * A node's complete transport: one {@link Transport} per shard, the datagrams, and the controls used by membership.
  * Methods must be called on the control loop (shard 0) unless stated otherwise.
@@ -28,6 +31,15 @@ public interface NodeTransport {
      * @param release a release that supports encryption, for log messages about peers that do not
      */
     void encryptedOnly(String release);
+
+    /**
+     * Reports a new process of a peer. Every shard drops its connection to an earlier process and reconnects without
+     * waiting for its backoff. The transport does the same by itself when the new process connects to this node.
+     */
+    void restarted(NodeId peer, long bootCounter);
+
+    /** Sets the listener for each authenticated connection that a peer opens. Call before the node listens. */
+    void onPeerConnected(Consumer<NodeId> listener);
 
     /** Refuses new requests from peers with {@link Refusal.Reason#DRAINING}. Replies are still sent. */
     void drain();

@@ -501,7 +501,7 @@ paths:
     get:
       tags: [health]
       operationId: live
-      summary: Checks that the event loop is running. This is the only check that should make a supervisor restart the process.
+      summary: Checks that the event loop is running. This is the only check that should make a supervisor restart the process. It also responds while the store opens and when the port is at its connection limit.
       responses: {"200": {description: The node is live.}}
       x-examples: [{path: /health/live, status: 200}]
   /health/ready:
@@ -509,8 +509,8 @@ paths:
     get:
       tags: [health]
       operationId: ready
-      summary: "Checks that this node can serve requests: its store is open, it has a ring and the bucket settings, and it is not draining. Other nodes are not checked."
-      responses: {"200": {description: Ready.}, "503": {description: Not ready; `waitingFor` gives the reason.}}
+      summary: "Checks that this node can serve requests: its store is open, it has a ring and the bucket settings, and it is not draining. A restarted member also waits for connections to and from the live members, and a replacement waits for its data. Once ready, a node stays ready when other nodes fail."
+      responses: {"200": {description: Ready.}, "503": {description: "Not ready. `status` is `starting` while the store opens and `not ready` afterwards. `waitingFor` gives the reasons, and `codes` identifies each for programs."}}
       x-examples: [{path: /health/ready, status: 200}]
   /health/cluster:
     parameters: [{$ref: "#/components/parameters/node"}]

@@ -47,6 +47,34 @@ class ConnectionLimitIT {
         }
     }
 
+    @Test
+    void idleAdminConnectionsDoNotFailProbesOrLockOutAnOperator() throws Exception {
+        List<RawHttp> idle = new ArrayList<>();
+        try (LiveCluster cluster = LiveCluster.start(1, Map.of())) {
+            int port = cluster.adminPort(0);
+            for (int i = 0; i < 300; i++) {
+                idle.add(new RawHttp(port));
+            }
+            for (String probe : List.of("/health/live", "/health/ready")) {
+                Response response =
+                        ServerTimeout.race(ServerTimeout.EXCESS_CONNECTION_MILLIS, () -> RawHttp.get(port, probe));
+                assertThat(response.status()).as(probe).isEqualTo(200);
+            }
+            Awaiting.until(
+                    "an idle connection gives way",
+                    ClassCluster.WAIT,
+                    () -> ServerTimeout.race(
+                                    ServerTimeout.EXCESS_CONNECTION_MILLIS,
+                                    () -> RawHttp.get(port, "/v1/admin/cluster"))
+                            .status(),
+                    status -> status == 200);
+        } finally {
+            for (RawHttp http : idle) {
+                http.close();
+            }
+        }
+    }
+
     /** Opens a connection and keeps it if the node accepts it. Returns the number of open connections. */
     private static int connect(int port, List<RawHttp> open) throws IOException {
         RawHttp http = new RawHttp(port);

@@ -9,7 +9,6 @@ import io.gramme.node.base.config.GrammeConfig.TlsMode;
 import io.gramme.node.base.config.TlsFiles;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.base.runtime.Clock;
-import io.gramme.node.base.runtime.nio.SystemClock;
 import io.gramme.node.base.tls.Credentials;
 import io.gramme.node.base.tls.TestAuthority;
 import io.gramme.node.cluster.membership.ClusterEvents;
@@ -25,11 +24,15 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -45,6 +48,20 @@ class ConnectionTimeoutsIT {
     private static final TestAuthority CA = new TestAuthority("ca");
 
     private final Vertx vertx = Vertx.vertx();
+    private final AtomicLong skippedMillis = new AtomicLong();
+    /** Stands still unless a test advances it. The idle timeout does not use it. */
+    private final Clock clock = new Clock() {
+        @Override
+        public long monotonicNanos() {
+            return TimeUnit.MILLISECONDS.toNanos(skippedMillis.get());
+        }
+
+        @Override
+        public long wallMillis() {
+            return skippedMillis.get();
+        }
+    };
+
     private int idleMillis = IDLE_MILLIS;
 
     @AfterEach
@@ -53,6 +70,15 @@ class ConnectionTimeoutsIT {
     }
 
     private int listen(Consumer<HttpServerRequest> answer, int connections, boolean encrypted) throws Exception {
+        return port(servers(answer, connections, encrypted).listenData("127.0.0.1", 0));
+    }
+
+    private static int port(CompletionStage<Integer> listening) throws Exception {
+        return listening.toCompletableFuture().get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private HttpServers servers(Consumer<HttpServerRequest> answer, int connections, boolean encrypted)
+            throws Exception {
         HttpTls tls = new HttpTls(TlsMode.ON);
         if (encrypted) {
             TestAuthority.Issued issued = CA.server("127.0.0.1");
@@ -83,7 +109,7 @@ class ConnectionTimeoutsIT {
 
             @Override
             public Clock clock() {
-                return new SystemClock();
+                return clock;
             }
 
             @Override
@@ -96,11 +122,8 @@ class ConnectionTimeoutsIT {
                 return HttpMetrics.NONE;
             }
         };
-        return new HttpServers(vertx, List.of(loop), parts, 16, tls)
-                .with(new ConnectionTimeouts(idleMillis, NEVER_MILLIS, NEVER_MILLIS))
-                .listenData("127.0.0.1", 0)
-                .toCompletableFuture()
-                .get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
+        return new HttpServers(vertx, List.of(loop), parts, connections, tls)
+                .with(new ConnectionTimeouts(idleMillis, NEVER_MILLIS, NEVER_MILLIS));
     }
 
     private static Socket connect(int port, boolean encrypted) throws Exception {
@@ -162,7 +185,6 @@ class ConnectionTimeoutsIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void heartbeatsKeepAQuietEventStreamOpen(boolean encrypted) throws Exception {
-        Clock clock = new SystemClock();
         EventRoutes events = new EventRoutes(new ClusterEvents(clock), IDLE_MILLIS / 8);
         int port =
                 listen(request -> events.get(new HttpExchange(request, "1", HttpMetrics.NONE, clock)), 10, encrypted);
@@ -194,6 +216,50 @@ class ConnectionTimeoutsIT {
                     () -> assertThat(upload(port, encrypted))
                             .startsWith("HTTP/1.1 503")
                             .contains("overloaded"));
+        }
+    }
+
+    @Test
+    void servesProbesWhileEveryAdminConnectionIsBusy() throws Exception {
+        idleMillis = NEVER_MILLIS;
+        int port = port(servers(ConnectionTimeoutsIT::endOnlyProbes, 1, false).listenAdmin("127.0.0.1", 0));
+        try (Socket busy = connect(port, false)) {
+            ask(busy);
+            assertThat(busy.getInputStream().read()).isEqualTo('H');
+            skippedMillis.addAndGet(NEVER_MILLIS);
+            for (String path : List.of("/health/live", "/health/ready", "/metrics")) {
+                assertThat(ServerTimeout.race(ServerTimeout.EXCESS_CONNECTION_MILLIS, () -> RawHttp.get(port, path))
+                                .status())
+                        .as(path)
+                        .isEqualTo(path.startsWith("/health/") ? 200 : 503);
+            }
+        }
+    }
+
+    private static void endOnlyProbes(HttpServerRequest request) {
+        if (request.path().startsWith("/health/")) {
+            request.response().end("x");
+        } else {
+            request.response().setChunked(true).write("x");
+        }
+    }
+
+    @Test
+    void aLongIdleDataConnectionGivesWayToANewOne() throws Exception {
+        idleMillis = NEVER_MILLIS;
+        int port = listen(request -> request.response().end("x"), 2, false);
+        try (Socket older = connect(port, false);
+                RawHttp newer = new RawHttp(port)) {
+            assertThat(newer.request("GET", "/", Map.of(), new byte[0]).status())
+                    .isEqualTo(200);
+            skippedMillis.addAndGet(NEVER_MILLIS);
+            assertThat(newer.request("GET", "/", Map.of(), new byte[0]).status())
+                    .isEqualTo(200);
+
+            assertThat(RawHttp.get(port, "/").status()).isEqualTo(200);
+            assertThat(older.getInputStream().read()).isEqualTo(-1);
+            assertThat(newer.request("GET", "/", Map.of(), new byte[0]).status())
+                    .isEqualTo(200);
         }
     }
 

@@ -74,11 +74,12 @@ public final class SimHttp {
     private void launch(int node) {
         SimNodes.HttpInputs inputs = nodes.start(node);
         HttpAssembly assembly = new HttpAssembly(inputs.source(), inputs.services(), inputs.timers());
+        StartupParts parts = new StartupParts(inputs.services());
         SerialExecutor loop = node(node).control();
-        Port data = new Port(
-                loop, new RequestPreprocessor(assembly, "data0", RequestPreprocessor.VALIDATE), assembly.data(0));
+        Port data =
+                new Port(loop, new RequestPreprocessor(parts, "data0", RequestPreprocessor.VALIDATE), assembly.data(0));
         Port admin = new Port(
-                loop, new RequestPreprocessor(assembly, "admin", RequestPreprocessor.KEEP_NOTHING), assembly.admin());
+                loop, new RequestPreprocessor(parts, "admin", RequestPreprocessor.KEEP_NOTHING), assembly.admin());
         servers.put(node, new Server(inputs, assembly, data, admin));
     }
 

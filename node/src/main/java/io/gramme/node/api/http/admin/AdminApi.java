@@ -157,10 +157,14 @@ public final class AdminApi {
     }
 
     private void ready(HttpExchange exchange) {
-        List<String> missing = services.notReady().get();
+        List<UnmetCondition> missing = services.notReady().get();
         ObjectNode json = Json.object().put("status", missing.isEmpty() ? "ready" : "not ready");
         ArrayNode reasons = json.putArray("waitingFor");
-        missing.forEach(reasons::add);
+        ArrayNode codes = json.putArray("codes");
+        for (UnmetCondition condition : missing) {
+            reasons.add(condition.text());
+            codes.add(condition.code());
+        }
         exchange.json(missing.isEmpty() ? 200 : 503, json);
     }
 

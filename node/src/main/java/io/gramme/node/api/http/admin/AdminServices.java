@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 public record AdminServices(
         ClusterViews views,
         String nodeName,
-        Supplier<List<String>> notReady,
+        Supplier<List<UnmetCondition>> notReady,
         Supplier<String> metrics,
         Supplier<List<HintTarget>> hints,
         Supplier<List<JoiningNode>> unjoinedNodes,

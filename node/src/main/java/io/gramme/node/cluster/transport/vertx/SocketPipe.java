@@ -7,6 +7,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.SocketAddress;
 
 /** A {@link Pipe} over a TCP connection. */
 final class SocketPipe implements Pipe {
@@ -73,6 +74,12 @@ final class SocketPipe implements Pipe {
     @Override
     public String remote() {
         return String.valueOf(socket.remoteAddress());
+    }
+
+    @Override
+    public String remoteHost() {
+        SocketAddress remote = socket.remoteAddress();
+        return remote == null ? "" : remote.hostAddress();
     }
 
     @Override

@@ -47,13 +47,24 @@ public final class VertxSockets {
     private @Nullable PeerTls tls;
 
     public VertxSockets(Vertx vertx, TransportConfig config, TransportMetrics metrics) {
+        this(vertx, config, metrics, "");
+    }
+
+    /** @param listenHost the host that {@link #listen} will bind */
+    public VertxSockets(Vertx vertx, TransportConfig config, TransportMetrics metrics, String listenHost) {
         this.vertx = vertx;
         this.times = config.times();
         this.client = vertx.createNetClient(new NetClientOptions()
                 .setConnectTimeout(config.times().connect())
+                .setLocalAddress(isLoopbackAlias(listenHost) ? listenHost : null)
                 .setReconnectAttempts(0));
         this.datagrams = new UdpDatagrams(metrics);
         LOG.info("peer sockets use {}", vertx.isNativeTransportEnabled() ? "the native transport" : "Java NIO");
+    }
+
+    /** Peers connect back to a connection's source, and for loopback aliases the kernel would choose 127.0.0.1. */
+    private static boolean isLoopbackAlias(String host) {
+        return host.startsWith("127.") && !host.equals("127.0.0.1") && IpAddresses.isValid(host);
     }
 
     /** Starts preparing TLS in the background, in parallel with the rest of startup. */

@@ -86,6 +86,10 @@ final class Connection implements Pipe.Events {
         return pipe.remote();
     }
 
+    String remoteHost() {
+        return pipe.remoteHost();
+    }
+
     // Sending
 
     /** Whether the send buffers have space for a message of this length. */

@@ -72,6 +72,13 @@ public final class HostNames {
             public boolean doubt(PeerAddress peer) {
                 return !isAddress(peer.host()) && distrusted(peer.host());
             }
+
+            @Override
+            public void suggest(PeerAddress peer, String sourceAddress) {
+                if (!isAddress(peer.host()) && isAddress(sourceAddress)) {
+                    book.suggest(peer.host(), sourceAddress, clock.monotonicMillis());
+                }
+            }
         };
     }
 

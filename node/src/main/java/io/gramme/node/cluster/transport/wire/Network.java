@@ -24,6 +24,12 @@ public interface Network {
         return false;
     }
 
+    /**
+     * Reports the IP address from which the peer at this address connected. If the peer has a host name, that IP
+     * address is tried after the name's own, which may be outdated.
+     */
+    default void suggest(PeerAddress address, String sourceAddress) {}
+
     /** Receives the result of a dial. */
     @FunctionalInterface
     interface OnDialed {

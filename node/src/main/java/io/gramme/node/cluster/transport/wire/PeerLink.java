@@ -36,6 +36,9 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
     /** The maximum backoff for links dialed by address. They are few, and their callers are waiting for them. */
     private static final int SEED_BACKOFF_MAX_MILLIS = 400;
 
+    /** How long that maximum also applies after the peer has restarted, while DNS may return its old address. */
+    private static final long RESTART_MILLIS = 60_000;
+
     private record Waiting(Pending pending, Request message, long deadlineMillis) {}
 
     private final ShardTransport shard;
@@ -50,6 +53,10 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
     private int failures;
     private int dials;
     private long usedMillis;
+    /** The boot counter of the peer's newest known process. */
+    private long peerBoot;
+
+    private long restartedMillis = Long.MIN_VALUE / 2;
 
     /** @param node the expected node, or {@code null} to accept any */
     PeerLink(ShardTransport shard, PeerAddress address, @Nullable NodeId node) {
@@ -176,6 +183,31 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         }
     }
 
+    /**
+     * Reconnects at once if the peer has a new process. A connection to the previous process may look open for seconds
+     * if its machine disappeared, and the failure detector does not report a restart that it was too slow to notice.
+     *
+     * @param connects whether to connect even if the link is not in use
+     */
+    void onProcess(long bootCounter, boolean connects) {
+        if (bootCounter <= peerBoot) {
+            return;
+        }
+        peerBoot = bootCounter;
+        restartedMillis = shard.nowMillis();
+        if (connects) {
+            usedMillis = restartedMillis;
+        }
+        if (state == State.OPEN) {
+            giveUp(openConnection());
+        }
+        if (state == State.IDLE && connects) {
+            dial();
+        } else {
+            isBack();
+        }
+    }
+
     private void onDialed(int dial, @Nullable Pipe pipe) {
         if (state != State.DIALING || dial != dials) {
             if (pipe != null) {
@@ -200,6 +232,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         }
         state = State.OPEN;
         failures = 0;
+        peerBoot = Math.max(peerBoot, open.handshake().peer().process().bootCounter());
         kind.onOpen();
         long now = shard.nowMillis();
         while (!waiting.isEmpty()) {
@@ -295,7 +328,8 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         }
         state = State.BACKING_OFF;
         // Initial members start together, so the first one must keep retrying quickly.
-        int longest = node == null ? Math.min(SEED_BACKOFF_MAX_MILLIS, times.backoffMax()) : times.backoffMax();
+        boolean eager = node == null || shard.nowMillis() - restartedMillis < RESTART_MILLIS;
+        int longest = eager ? Math.min(SEED_BACKOFF_MAX_MILLIS, times.backoffMax()) : times.backoffMax();
         long wait = Math.min(longest, (long) times.backoffMin() << Math.min(failures - 1, 16));
         long half = wait / 2;
         redial = shard.ports().timers().schedule(half + shard.ports().jitter().nextInt((int) half + 1), this::dial);

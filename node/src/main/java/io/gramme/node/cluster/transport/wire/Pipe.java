@@ -22,6 +22,9 @@ public interface Pipe {
     /** The remote address, for logs. */
     String remote();
 
+    /** The remote IP address, without the port. */
+    String remoteHost();
+
     /**
      * The channel binding, which a man in the middle cannot reproduce: the SHA-256 of the acceptor's certificate
      * ("tls-server-end-point", RFC 5929). Empty for a plaintext stream and until the TLS handshake completes, which

@@ -294,7 +294,7 @@ final class ShardTransport implements Transport, Connection.Owner {
 
     @Override
     public void onOpen(Connection connection) {
-        // Accepted connections wait for requests.
+        node.onAccepted(connection.handshake().peer().process(), connection.remoteHost());
     }
 
     @Override
@@ -388,6 +388,27 @@ final class ShardTransport implements Transport, Connection.Owner {
             if (link != null) {
                 link.close();
             }
+        }
+    }
+
+    /**
+     * Handles evidence that a process of a peer is running. The control shard connects even if it has no request to
+     * send, because a restarted peer waits for that connection before it reports that it is ready.
+     *
+     * @param sourceAddress the IP address from which the process connected, if it did
+     */
+    void onProcess(NodeId peer, long bootCounter, @Nullable String sourceAddress) {
+        PeerAddress address = directory.address(peer);
+        if (address == null) {
+            return;
+        }
+        if (sourceAddress != null) {
+            ports.network().suggest(address, sourceAddress);
+        }
+        boolean connects = bootCounter > 1 && node.isControl(this);
+        PeerLink link = connects ? link(peer) : links.get(peer);
+        if (link != null) {
+            link.onProcess(bootCounter, connects);
         }
     }
 

@@ -8,6 +8,7 @@ import io.gramme.node.cluster.transport.NodeTransport;
 import io.gramme.node.cluster.transport.PeerDirectory;
 import io.gramme.node.cluster.transport.Shards;
 import io.gramme.node.cluster.transport.Transport;
+import io.gramme.ring.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -18,6 +19,7 @@ public final class WireTransport implements NodeTransport {
     private final EncryptedDatagrams datagrams;
     private final Shards shards;
     private final List<ShardTransport> transports = new ArrayList<>();
+    private Consumer<NodeId> onPeerConnected = peer -> {};
 
     /** @param shards the ports of each shard; the first is the control loop's */
     public WireTransport(NodePorts ports, List<ShardPorts> shards, Datagrams datagrams, Hello hello) {
@@ -81,6 +83,22 @@ public final class WireTransport implements NodeTransport {
     }
 
     @Override
+    public void restarted(NodeId peer, long bootCounter) {
+        onEach(shard -> shard.onProcess(peer, bootCounter, null));
+    }
+
+    @Override
+    public void onPeerConnected(Consumer<NodeId> listener) {
+        onPeerConnected = listener;
+    }
+
+    /** Handles an authenticated inbound connection. May be called on any shard's event loop. */
+    void onAccepted(Hello.ProcessId peer, String sourceAddress) {
+        onEach(shard -> shard.onProcess(peer.node(), peer.bootCounter(), sourceAddress));
+        control().execute(() -> onPeerConnected.accept(peer.node()));
+    }
+
+    @Override
     public void drain() {
         onEach(ShardTransport::drain);
     }
@@ -97,6 +115,10 @@ public final class WireTransport implements NodeTransport {
 
     SerialExecutor control() {
         return transports.get(Shards.CONTROL).ports().executor();
+    }
+
+    boolean isControl(ShardTransport shard) {
+        return transports.indexOf(shard) == Shards.CONTROL;
     }
 
     ShardTransport shardOf(int partition) {

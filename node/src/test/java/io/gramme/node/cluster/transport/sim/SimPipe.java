@@ -79,6 +79,11 @@ final class SimPipe implements Pipe {
         return remote.toString();
     }
 
+    @Override
+    public String remoteHost() {
+        return remote.host();
+    }
+
     boolean isEncrypted() {
         return binding.length > 0;
     }

@@ -1,0 +1,196 @@
+package io.gramme.node.app;
+
+import static io.gramme.node.app.RingMoves.commit;
+import static io.gramme.node.app.RingMoves.index;
+import static io.gramme.node.app.RingMoves.put;
+import static io.gramme.node.app.RingMoves.three;
+import static io.gramme.node.app.RingMoves.untilBalanced;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.api.http.admin.UnmetCondition;
+import io.gramme.node.app.SimCluster.Process;
+import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.cluster.membership.JoinCandidates;
+import io.gramme.node.cluster.transport.PeerAddress;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.ring.Key;
+import io.gramme.ring.plan.Edit;
+import io.gramme.ring.plan.JoiningNode;
+import io.gramme.ring.plan.PlanRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An orchestrator stops the next node as soon as the previous one is ready, so "ready" must mean "is a replica". */
+class ReadinessSimTest {
+    private static final int PORT = 7072;
+
+    static List<String> codes(Process process) {
+        return Readiness.waitingFor(process.node).stream()
+                .map(UnmetCondition::code)
+                .toList();
+    }
+
+    static String reason(Process process) {
+        return Readiness.waitingFor(process.node).get(0).text();
+    }
+
+    private static void untilReady(SimCluster cluster, Process process) {
+        cluster.runUntil(process.spec.name + " is ready", () -> codes(process).isEmpty());
+    }
+
+    private static void assertWrites(SimCluster cluster, Process at, int w) {
+        assertThat(put(cluster, at, Key.of("b", "at-" + at.spec.name), "v", w))
+                .as("a write at " + at.spec.name)
+                .isInstanceOf(WriteResult.Written.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"name and address", "name", "address"})
+    void aNodeWithAnEmptyDiskIsNotReadyUntilItHasReplacedTheMemberAndHasItsData(String shared) throws Exception {
+        SimCluster cluster = new SimCluster(1);
+        List<Process> nodes = three(cluster);
+        Process lost = nodes.get(1);
+        lost.kill();
+        Process empty = cluster.start(new Spec(
+                shared.contains("name") ? "n2" : "n9", shared.contains("address") ? 7172 : 7972, RingMoves.PORTS));
+        cluster.run(Duration.ofSeconds(70));
+
+        JoiningNode candidate =
+                new JoinCandidates(nodes.get(0).node.membership()).live().get(0);
+        assertThat(codes(empty)).containsExactly("replacement");
+        assertThat(reason(empty)).contains("gramme plan replace n2 " + candidate.name() + ",");
+
+        PlanRequest plan = new PlanRequest(List.of(new Edit.Replace(index(lost), candidate)), false);
+        commit(cluster, nodes.get(0), plan, Set.of(index(lost)));
+        cluster.runUntil("it has the new ring", () -> !codes(empty).contains("replacement"));
+        assertThat(codes(empty)).containsExactly("refill");
+
+        untilReady(cluster, empty);
+        for (int partition = 0; partition < 16; partition++) {
+            assertThat(empty.knownRing().isOwner(partition, index(empty))).isTrue();
+        }
+    }
+
+    @Test
+    void aNewNodeIsReadyBeforeAndWhileItJoinsButNotAfterItsRemoval() throws Exception {
+        SimCluster cluster = new SimCluster(2);
+        List<Process> nodes = new ArrayList<>(three(cluster));
+        Process fourth = RingMoves.joiningNode(cluster, 4);
+        untilReady(cluster, fourth);
+
+        commit(cluster, nodes.get(0), RingMoves.join(fourth));
+        cluster.runUntil(
+                "it has the new ring", () -> fourth.knownRing().ownership().pending() > 0);
+        assertThat(codes(fourth)).isEmpty();
+        nodes.add(fourth);
+        untilBalanced(cluster, nodes);
+
+        commit(cluster, nodes.get(0), new PlanRequest(List.of(new Edit.Leave(index(fourth))), false));
+        cluster.runUntil("it is out of service", () -> !codes(fourth).isEmpty());
+        assertThat(codes(fourth)).containsExactly("removed");
+    }
+
+    private static List<Process> threeWithHostNames(SimCluster cluster) throws Exception {
+        List<Process> nodes = new ArrayList<>();
+        for (int number = 1; number <= 3; number++) {
+            Spec spec = new Spec("n" + number, PORT, List.of())
+                    .with("cluster.seeds", "n1.example:7072,n2.example:7072,n3.example:7072");
+            spec.host = "n" + number + ".example";
+            spec.at = new PeerAddress("10.0.0." + number, PORT);
+            cluster.names.put(spec.host, List.of(spec.at.host()));
+            nodes.add(cluster.start(spec));
+        }
+        nodes.forEach(node -> untilReady(cluster, node));
+        cluster.run(Duration.ofSeconds(2));
+        return nodes;
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void aRollingRestartAtNewAddressesKeepsQuorumsWhileDnsIsStale(long seed) throws Exception {
+        SimCluster cluster = new SimCluster(seed);
+        List<Process> nodes = threeWithHostNames(cluster);
+        for (int i = 2; i >= 0; i--) {
+            Process old = nodes.get(i);
+            old.stop();
+            cluster.alive().forEach(node -> assertWrites(cluster, node, 2));
+            Spec spec = old.spec;
+            spec.at = new PeerAddress("10.0.1." + (i + 1), PORT);
+            cluster.loop.schedule(
+                    Duration.ofSeconds(30).toNanos(),
+                    "DNS update",
+                    () -> cluster.names.put(spec.host, List.of(spec.at.host())));
+            nodes.set(i, cluster.start(spec));
+            untilReady(cluster, nodes.get(i));
+            // The interval between two readiness probes.
+            cluster.run(Duration.ofSeconds(1));
+        }
+        nodes.forEach(node -> assertWrites(cluster, node, 3));
+    }
+
+    @Test
+    void peersUseTheAddressFromWhichANodeConnectedWhileItsNameIsStale() throws Exception {
+        SimCluster cluster = new SimCluster(4);
+        List<Process> nodes = threeWithHostNames(cluster);
+        Process moved = nodes.get(2);
+        moved.kill();
+        moved.spec.at = new PeerAddress("10.0.1.3", PORT);
+        Process again = cluster.start(moved.spec);
+        cluster.run(Duration.ofSeconds(6));
+
+        assertThat(codes(again)).isEmpty();
+        assertWrites(cluster, nodes.get(0), 3);
+        assertWrites(cluster, nodes.get(1), 3);
+    }
+
+    @Test
+    void oneUnreachablePeerDelaysReadinessByAMinuteAtMost() throws Exception {
+        SimCluster cluster = new SimCluster(5);
+        List<Process> nodes = three(cluster);
+        nodes.get(2).kill();
+        cluster.cut(List.of(nodes.get(1).spec.at), List.of(nodes.get(2).spec.at));
+        Process again = cluster.start(nodes.get(2).spec);
+
+        cluster.run(Duration.ofSeconds(55));
+        assertThat(codes(again)).containsExactly("peers");
+        assertThat(reason(again)).startsWith("connections to and from n2;");
+
+        cluster.run(Duration.ofSeconds(10));
+        assertThat(codes(again)).isEmpty();
+        assertThat(again.alarms()).anyMatch(text -> text.startsWith("connections to or from n2 are still missing"));
+    }
+
+    @Test
+    void aDeadPeerDoesNotKeepARestartedNodeUnready() throws Exception {
+        SimCluster cluster = new SimCluster(6);
+        List<Process> nodes = three(cluster);
+        nodes.get(1).kill();
+        cluster.run(Duration.ofSeconds(30));
+        nodes.get(2).kill();
+        Process again = cluster.start(nodes.get(2).spec);
+        cluster.run(Duration.ofSeconds(5));
+
+        assertThat(codes(again)).isEmpty();
+    }
+
+    /** The power cut leaves the peers' connections half open, and the failure detector has no time to notice. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void aSecondFailureRightAfterAnUnnoticedRestartKeepsTheQuorum(long seed) throws Exception {
+        SimCluster cluster = new SimCluster(seed);
+        List<Process> nodes = three(cluster);
+        assertWrites(cluster, nodes.get(0), 3);
+        nodes.get(2).kill();
+        Process again = cluster.start(nodes.get(2).spec);
+        RingMoves.untilServing(cluster, List.of(again));
+        cluster.run(Duration.ofMillis(100));
+        nodes.get(1).kill();
+
+        assertWrites(cluster, nodes.get(0), 2);
+    }
+}
