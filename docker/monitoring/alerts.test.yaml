@@ -37,6 +37,7 @@ tests:
     input_series:
       - {series: 'up{job="shop", instance="n2"}', values: "1x9 0x19 1x20"}
       - {series: 'gramme_build_info{job="shop", instance="n2"}', values: "1x9 _x20 1x20"}
+      - {series: 'gramme_build_info{job="shop", instance="n1"}', values: "1x50"}
       - {series: 'up{job="another", instance="web"}', values: "0x60"}
       - {series: 'gramme_member_trouble{job="shop", instance="n1", member="n2", reason="dead"}', values: "_x10 1x19 stale"}
       - {series: 'gramme_member_trouble{job="shop", instance="n3", member="n2", reason="dead"}', values: "_x10 1x19 stale"}
@@ -77,6 +78,70 @@ tests:
           - exp_labels: {severity: critical, job: shop}
             exp_annotations:
               summary: "256 partitions lack a majority of their owners: n2 (disk-full) n2 (stopped) n3 (stopped)"
+              runbook: docs/how-to/runbook.md#grammequorumlost
+
+  - name: all nodes are down from minute 10 to minute 30
+    interval: 1m
+    input_series:
+      - {series: 'up{job="shop", instance="n1"}', values: "1x9 0x19 1x20"}
+      - {series: 'up{job="shop", instance="n2"}', values: "1x9 0x40"}
+      - {series: 'gramme_build_info{job="shop", instance="n1"}', values: "1x9 stale _x19 1x20"}
+      - {series: 'gramme_build_info{job="shop", instance="n2"}', values: "1x9 stale"}
+      - {series: 'gramme_build_info{job="other", instance="m1"}', values: "1x50"}
+    alert_rule_test:
+      - {alertname: GrammeClusterDown, eval_time: 11m, exp_alerts: []}
+      - alertname: GrammeClusterDown
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: shop}
+            exp_annotations:
+              summary: "no node of shop can be scraped: the whole cluster is down, or Prometheus cannot reach it"
+              runbook: docs/how-to/runbook.md#grammeclusterdown
+      - {alertname: GrammeClusterDown, eval_time: 31m, exp_alerts: []}
+
+  - name: all pods of one namespace become pending, so they are no longer targets
+    interval: 1m
+    input_series:
+      - {series: 'up{job="shop", namespace="prod", instance="shop-0"}', values: "1x9 stale"}
+      - {series: 'gramme_build_info{job="shop", namespace="prod", instance="shop-0"}', values: "1x9 stale"}
+      - {series: 'up{job="shop", namespace="staging", instance="shop-0"}', values: "1x600"}
+      - {series: 'gramme_build_info{job="shop", namespace="staging", instance="shop-0"}', values: "1x600"}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10h
+        exp_samples: [{labels: 'ALERTS{alertname="GrammeClusterDown", alertstate="firing", job="shop", namespace="prod", severity="critical"}', value: 1}]
+
+  - name: clusters with the same job name in different namespaces are independent
+    interval: 1m
+    input_series:
+      - {series: 'gramme_ring_partitions{job="shop", namespace="staging", instance="n1", state="without_quorum"}', values: "256x200"}
+      - {series: 'gramme_member_trouble{job="shop", namespace="staging", instance="n1", member="n2", reason="dead"}', values: "1x200"}
+      - {series: 'gramme_objective_ratio{job="shop", namespace="staging", instance="n1", bucket="cart", objective="availability"}', values: "0.999x200"}
+      - {series: 'gramme_objective_requests_total{job="shop", namespace="staging", instance="n1", bucket="cart", objective="availability"}', values: "0+100x200"}
+      - {series: 'gramme_objective_missed_total{job="shop", namespace="staging", instance="n1", bucket="cart", objective="availability"}', values: "0+50x200"}
+      - {series: 'gramme_ring_partitions{job="shop", namespace="prod", instance="n1", state="without_quorum"}', values: "0x200"}
+      - {series: 'gramme_member_trouble{job="shop", namespace="prod", instance="n1", member="n3", reason="lossy"}', values: "1x200"}
+      - {series: 'gramme_antientropy_partitions_due{job="shop", namespace="prod", instance="n1"}', values: "5x200"}
+      - {series: 'gramme_objective_ratio{job="shop", namespace="prod", instance="n1", bucket="cart", objective="availability"}', values: "0.999x200"}
+      - {series: 'gramme_objective_requests_total{job="shop", namespace="prod", instance="n1", bucket="cart", objective="availability"}', values: "0+100000x200"}
+      - {series: 'gramme_objective_missed_total{job="shop", namespace="prod", instance="n1", bucket="cart", objective="availability"}', values: "0x200"}
+    promql_expr_test:
+      - expr: count by (namespace, alertname) (ALERTS{alertstate="firing"})
+        eval_time: 3h
+        exp_samples:
+          - {labels: '{namespace="staging", alertname="GrammeQuorumLost"}', value: 1}
+          - {labels: '{namespace="staging", alertname="GrammeNodeDead"}', value: 1}
+          - {labels: '{namespace="staging", alertname="GrammeBudgetBurnsFast"}', value: 1}
+          - {labels: '{namespace="staging", alertname="GrammeBudgetBurnsSlowly"}', value: 1}
+          - {labels: '{namespace="prod", alertname="GrammeNodeUnwell"}', value: 1}
+          - {labels: '{namespace="prod", alertname="GrammeRepairBehind"}', value: 1}
+    alert_rule_test:
+      - alertname: GrammeQuorumLost
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: shop, namespace: staging}
+            exp_annotations:
+              summary: "256 partitions lack a majority of their owners: n2 (dead)"
               runbook: docs/how-to/runbook.md#grammequorumlost
 
   - name: one node is running but unreachable, and another node's disk is full

@@ -1,6 +1,7 @@
-# Prometheus rules. Critical alerts should page the on-call engineer; warnings can wait for working hours. Each
-# Prometheus job is one cluster. Each alert refers to its section in docs/how-to/runbook.md, which ships with the
-# packages. docs/how-to/monitor.md explains how to turn these references into links.
+# Prometheus rules. Critical alerts should page the on-call engineer; warnings can wait for working hours. A cluster
+# is identified by the job label and, on Kubernetes, the namespace label. Each alert refers to its section in
+# docs/how-to/runbook.md, which ships with the packages. docs/how-to/monitor.md explains how to turn these references
+# into links.
 groups:
   # Recording rules share a group with their alerts, because evaluation is ordered only within a group.
   - name: gramme-objectives
@@ -8,11 +9,11 @@ groups:
       # Service level per bucket, across all nodes. Objectives are bucket or node settings, so no target is hard-coded
       # here. The first rule records the share of requests that may miss the objective.
       - record: gramme:objective:allowed
-        expr: 1 - max by (job, bucket, objective) (gramme_objective_ratio)
+        expr: 1 - max by (job, namespace, bucket, objective) (gramme_objective_ratio)
       - record: gramme:requests:rate5m
-        expr: sum by (job, bucket, objective) (rate(gramme_objective_requests_total[5m]))
+        expr: sum by (job, namespace, bucket, objective) (rate(gramme_objective_requests_total[5m]))
       - record: gramme:missed:rate5m
-        expr: sum by (job, bucket, objective) (rate(gramme_objective_missed_total[5m]))
+        expr: sum by (job, namespace, bucket, objective) (rate(gramme_objective_missed_total[5m]))
 
       # Fires at 14.4 times the burn rate that spends the budget in a month. Ignores up to 10 missed requests.
       - alert: GrammeBudgetBurnsFast
@@ -39,29 +40,39 @@ groups:
 
   - name: gramme
     rules:
+      # The other critical alerts need the metrics of a running node.
+      - alert: GrammeClusterDown
+        expr: |
+          max by (job, namespace) (last_over_time(gramme_build_info[1d]))
+            unless max by (job, namespace) (gramme_build_info)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "no node of {{ $labels.job }} can be scraped: the whole cluster is down, or Prometheus cannot reach it"
+          runbook: docs/how-to/runbook.md#grammeclusterdown
       - alert: GrammeQuorumLost
-        expr: max by (job) (gramme_ring_partitions{state="without_quorum"}) > 0
+        expr: max by (job, namespace) (gramme_ring_partitions{state="without_quorum"}) > 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: >-
             {{ $value }} partitions lack a majority of their owners:
-            {{- range printf "max by (member, reason) (gramme_member_trouble{job='%s'})" $labels.job | query
-            | sortByLabel "reason" | sortByLabel "member" }} {{ .Labels.member }} ({{ .Labels.reason }}){{ end }}
+            {{- range printf "max by (member, reason) (gramme_member_trouble{job='%s', namespace='%s'})"
+            $labels.job $labels.namespace | query | sortByLabel "reason" | sortByLabel "member" }} {{ .Labels.member }} ({{ .Labels.reason }}){{ end }}
           runbook: docs/how-to/runbook.md#grammequorumlost
       # The delay is longer than a node restart.
       - alert: GrammeQuorumInDanger
-        expr: max by (job) (gramme_ring_partitions{state="degraded"}) > 0
+        expr: max by (job, namespace) (gramme_ring_partitions{state="degraded"}) > 0
         for: 15m
         labels: {severity: critical}
         annotations:
           summary: >-
             {{ $value }} partitions have an unavailable owner and may lose quorum if another node fails:
-            {{- range printf "max by (member, reason) (gramme_member_trouble{job='%s'})" $labels.job | query
-            | sortByLabel "reason" | sortByLabel "member" }} {{ .Labels.member }} ({{ .Labels.reason }}){{ end }}
+            {{- range printf "max by (member, reason) (gramme_member_trouble{job='%s', namespace='%s'})"
+            $labels.job $labels.namespace | query | sortByLabel "reason" | sortByLabel "member" }} {{ .Labels.member }} ({{ .Labels.reason }}){{ end }}
           runbook: docs/how-to/runbook.md#grammequorumindanger
       - alert: GrammeNodeDead
-        expr: max by (job, member) (gramme_member_trouble{reason="dead"}) > 0
+        expr: max by (job, namespace, member) (gramme_member_trouble{reason="dead"}) > 0
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -69,14 +80,14 @@ groups:
           runbook: docs/how-to/runbook.md#grammenodedead
       # Matches Gramme nodes regardless of the job name.
       - alert: GrammeNodeNotScraped
-        expr: up == 0 and on (job, instance) last_over_time(gramme_build_info[1d])
+        expr: up == 0 and on (job, namespace, instance) last_over_time(gramme_build_info[1d])
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot be scraped: the node is down or its admin port is unreachable"
           runbook: docs/how-to/runbook.md#grammenodenotscraped
       - alert: GrammeNodeUnwell
-        expr: max by (job, member, reason) (gramme_member_trouble{reason!~"dead|disk-full|certificate-ends"}) > 0
+        expr: max by (job, namespace, member, reason) (gramme_member_trouble{reason!~"dead|disk-full|certificate-ends"}) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -103,7 +114,7 @@ groups:
           summary: "{{ $labels.instance }} could not read records from its disk"
           runbook: docs/how-to/runbook.md#grammediskdamaged
       - alert: GrammeDiskSlow
-        expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(gramme_log_fsync_seconds_bucket[5m]))) > 0.1
+        expr: histogram_quantile(0.99, sum by (job, namespace, instance, le) (rate(gramme_log_fsync_seconds_bucket[5m]))) > 0.1
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -111,7 +122,7 @@ groups:
           runbook: docs/how-to/runbook.md#grammediskslow
 
       - alert: GrammeClocksDiffer
-        expr: max by (job) (gramme_clock_skew_seconds) > 0.5
+        expr: max by (job, namespace) (gramme_clock_skew_seconds) > 0.5
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -134,7 +145,7 @@ groups:
       - alert: GrammeRepairBehind
         expr: |
           gramme_antientropy_partitions_due > 0
-            unless on (job) max by (job) (gramme_member_trouble{reason=~"dead|stopped"})
+            unless on (job, namespace) max by (job, namespace) (gramme_member_trouble{reason=~"dead|stopped"})
         for: 2h
         labels: {severity: warning}
         annotations:

@@ -2,6 +2,8 @@ image:
   repository: gramme
   # Defaults to the chart's appVersion.
   tag: ""
+  # For example sha256:3f5a..., which takes precedence over the tag.
+  digest: ""
   pullPolicy: IfNotPresent
   pullSecrets: []
 
@@ -20,24 +22,51 @@ resources:
   requests: {cpu: 500m, memory: 2Gi}
   limits: {memory: 2Gi}
 extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+
+# Fields that override those of the chart's probes, for example {failureThreshold: 900}.
+startupProbe: {}
+livenessProbe: {}
+readinessProbe: {}
+
+# If set, replaces the pods' security context, which runs them as user and group 10001. Where the platform assigns
+# users, as OpenShift does, use {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}.
+podSecurityContext: {}
+
+# RollingUpdate, or OnDelete to replace the pods yourself.
+updateStrategy: RollingUpdate
+# The pause after each pod of a rolling update, in which clients find the pod's new address in DNS.
+minReadySeconds: 30
+# The chart refuses an upgrade that would stop a pod while another one is not ready. To upgrade anyway, set this to the
+# revision in the error message. It has no effect on later revisions.
+forceRevision: 0
 
 storage:
+  # Changing the size of existing volumes takes extra steps; see docs/how-to/run-on-kubernetes.md.
   size: 20Gi
   # Defaults to the Kubernetes cluster's default storage class.
   className: ""
 
 # An existing Secret with the keys secret, tokens.yaml, admin.token, ca.crt, tls.crt and tls.key, plus metrics.token for
-# the ServiceMonitor. If empty, the chart generates a Secret and preserves it across upgrades. `helm template` cannot
-# look up that Secret and generates a new one each time, so set this value if you install that way (as Argo CD does).
+# the ServiceMonitor and secret.previous during a rotation. If empty, the chart generates a Secret and preserves it
+# across upgrades. `helm template` cannot look up that Secret and generates a new one each time, so set this value if
+# you install that way (as Argo CD does).
 secretName: ""
+
+# The DNS domain of the Kubernetes cluster, for the full names in the certificate.
+clusterDomain: cluster.local
 
 tls:
   # If false, nodes serve plain HTTP to clients. Use this behind a service mesh that encrypts traffic.
   enabled: true
+  # Additional DNS names and IP addresses for the certificate, such as those of a load balancer.
+  extraHosts: []
   # Use certificates from cert-manager instead of those in the Secret.
   certManager:
     enabled: false
-    issuer: {kind: Issuer, name: ""}
+    # The issuer must provide ca.crt. Set the group for an external issuer.
+    issuer: {group: cert-manager.io, kind: Issuer, name: ""}
 
 service:
   type: ClusterIP
@@ -55,6 +84,9 @@ serviceMonitor:
 # The rules in alerts.yaml, as a PrometheusRule for the Prometheus Operator.
 prometheusRule:
   enabled: false
+  # PromQL label matchers that select this cluster's series, for example job="shop". Defaults to the series of the
+  # ServiceMonitor, or to all series if that is disabled.
+  matchers: ""
   labels: {}
 
 topologySpreadConstraints:

@@ -1,21 +1,36 @@
+{{- /*
+`helm upgrade --reuse-values` ignores the defaults in values.yaml that the installed chart did not have, so all templates
+must also work without them.
+*/ -}}
+
+{{- /* At most 52 characters, because Kubernetes appends 11 to a StatefulSet's name for a label of at most 63. */ -}}
 {{- define "gramme.name" -}}
-{{- if contains "gramme" .Release.Name }}{{ .Release.Name }}{{ else }}{{ .Release.Name }}-gramme{{ end -}}
+{{- $name := contains "gramme" .Release.Name | ternary .Release.Name (printf "%s-gramme" .Release.Name) -}}
+{{- $name | trunc 52 | trimAll "-" -}}
 {{- end }}
 
 {{- define "gramme.selector" -}}
 app.kubernetes.io/name: gramme
-app.kubernetes.io/instance: {{ .Release.Name }}
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
 {{- define "gramme.labels" -}}
 {{ include "gramme.selector" . }}
-app.kubernetes.io/version: {{ .Values.image.tag | default .Chart.AppVersion | quote }}
+app.kubernetes.io/version: {{ include "gramme.tag" . | splitList "@" | first | trunc 63 | trimAll "-_." | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
-helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
+helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
+{{- end }}
+
+{{- define "gramme.tag" -}}
+{{ .Values.image.tag | default .Chart.AppVersion }}
 {{- end }}
 
 {{- define "gramme.image" -}}
-{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
+{{- if .Values.image.digest -}}
+{{ .Values.image.repository }}@{{ .Values.image.digest }}
+{{- else -}}
+{{ .Values.image.repository }}:{{ include "gramme.tag" . }}
+{{- end -}}
 {{- end }}
 
 {{- /* The DNS suffix of all node names. */ -}}
@@ -35,10 +50,25 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- if .Values.tls.enabled }}https{{ else }}http{{ end -}}
 {{- end }}
 
-{{- /* The host names that clients use to reach a node. */ -}}
+{{- /* The DNS names and IP addresses that clients use to reach a node, as JSON: {"names": [], "addresses": []}. */ -}}
 {{- define "gramme.hosts" -}}
 {{- $name := include "gramme.name" . -}}
-{{- list "localhost" $name (printf "%s.%s" $name .Release.Namespace) (printf "%s.%s.svc" $name .Release.Namespace) (printf "*.%s" (include "gramme.domain" .)) | toJson -}}
+{{- $service := printf "%s.%s.svc" $name .Release.Namespace -}}
+{{- $pods := printf "*.%s" (include "gramme.domain" .) -}}
+{{- $domain := .Values.clusterDomain | default "cluster.local" | trimAll "." -}}
+{{- $names := list "localhost" $name (trimSuffix ".svc" $service) $service (printf "%s.%s" $service $domain) $pods (printf "%s.%s" $pods $domain) -}}
+{{- $addresses := list "127.0.0.1" -}}
+{{- $extra := .Values.tls.extraHosts | default list -}}
+{{- range kindIs "string" $extra | ternary (list $extra) $extra -}}
+{{- if regexMatch `^([0-9]+(\.[0-9]+){3}|[0-9a-fA-F]*:[0-9a-fA-F]*:[0-9a-fA-F:.]*)$` . -}}
+{{- $addresses = append $addresses . -}}
+{{- else if regexMatch `^(\*\.)?[\w-]+(\.[\w-]+)*$` . -}}
+{{- $names = append $names . -}}
+{{- else -}}
+{{- fail (printf "tls.extraHosts contains %q, which is neither a DNS name nor an IP address; omit the scheme and the port" .) -}}
+{{- end -}}
+{{- end -}}
+{{- dict "names" (uniq $names) "addresses" (uniq $addresses) | toJson -}}
 {{- end }}
 
 {{- /* The settings shared by all nodes. */ -}}

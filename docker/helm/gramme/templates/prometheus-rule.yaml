@@ -1,4 +1,23 @@
 {{- if .Values.prometheusRule.enabled }}
+{{- /* Restricts the rules to this release, so that several releases can share a Prometheus. */}}
+{{- $monitored := "" }}
+{{- if .Values.serviceMonitor.enabled }}
+{{- $monitored = printf `job="%s-nodes", namespace="%s"` (include "gramme.name" .) .Release.Namespace }}
+{{- end }}
+{{- $matchers := .Values.prometheusRule.matchers | default $monitored }}
+{{- $rules := .Files.Get "alerts.yaml" | fromYaml }}
+{{- if $matchers }}
+{{- range $rules.groups }}
+{{- range .rules }}
+{{- /* This cluster is known to exist, so the alert need not depend on a node having been scraped recently. */}}
+{{- if and (eq $matchers $monitored) (eq (get . "alert") "GrammeClusterDown") }}
+{{- $_ := set . "expr" "absent(gramme_build_info)" }}
+{{- end }}
+{{- $marked := regexReplaceAll `\b(gramme[_:][\w:]+|up)\b` .expr "${1}{MATCHERS}" | replace "}{" ", " }}
+{{- $_ := set . "expr" (replace "MATCHERS" $matchers $marked) }}
+{{- end }}
+{{- end }}
+{{- end }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -9,5 +28,5 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  {{- .Files.Get "alerts.yaml" | nindent 2 }}
+  {{- toYaml $rules | nindent 2 }}
 {{- end }}

@@ -18,6 +18,9 @@ spec:
       path: /metrics
       scheme: {{ include "gramme.scheme" . }}
       interval: {{ .Values.serviceMonitor.interval }}
+      relabelings:
+        # A pod keeps its name across restarts, but not its address.
+        - {action: replace, sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance}
       authorization:
         credentials: {name: {{ include "gramme.secret" . }}, key: metrics.token}
       {{- if .Values.tls.enabled }}

@@ -3,7 +3,7 @@ kind: Pod
 metadata:
   name: {{ include "gramme.name" . }}-test
   labels:
-    app.kubernetes.io/instance: {{ .Release.Name }}
+    app.kubernetes.io/instance: {{ .Release.Name | quote }}
     app.kubernetes.io/managed-by: {{ .Release.Service }}
   annotations:
     helm.sh/hook: test
@@ -12,12 +12,7 @@ spec:
   restartPolicy: Never
   enableServiceLinks: false
   automountServiceAccountToken: false
-  securityContext:
-    runAsNonRoot: true
-    runAsUser: 10001
-    runAsGroup: 10001
-    fsGroup: 10001
-    seccompProfile: {type: RuntimeDefault}
+  {{- include "gramme.placement" . | nindent 2 }}
   containers:
     - name: put-and-get
       image: {{ include "gramme.image" . }}

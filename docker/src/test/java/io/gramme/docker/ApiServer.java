@@ -2,6 +2,7 @@ package io.gramme.docker;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -9,30 +10,41 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /**
- * As much of a Kubernetes API as Helm asks while it renders: whether there is a Secret already. Helm finds it by {@code
- * KUBECONFIG}, which the build sets, so that it never asks a cluster that whoever runs the tests works with.
+ * The part of the Kubernetes API that Helm queries while it renders the chart. Helm finds it through {@code KUBECONFIG},
+ * which the build sets, so that the tests never query the developer's own cluster.
  */
 final class ApiServer implements AutoCloseable {
-    private static final String SECRETS = """
+    private static final String CORE = """
             {"kind": "APIResourceList", "groupVersion": "v1", "resources":
-              [{"name": "secrets", "singularName": "secret", "namespaced": true, "kind": "Secret", "verbs": ["get"]}]}""";
+              [{"name": "secrets", "singularName": "secret", "namespaced": true, "kind": "Secret", "verbs": ["get"]},
+               {"name": "pods", "singularName": "pod", "namespaced": true, "kind": "Pod", "verbs": ["get"]}]}""";
+    private static final String APPS = """
+            {"kind": "APIResourceList", "groupVersion": "apps/v1", "resources": [{"name": "statefulsets",
+              "singularName": "statefulset", "namespaced": true, "kind": "StatefulSet", "verbs": ["get"]}]}""";
     private static final String NONE = """
             {"kind": "Status", "apiVersion": "v1", "status": "Failure", "reason": "NotFound", "code": 404}""";
 
     private final HttpServer server;
 
-    /** @param secret the one that there is, as JSON */
-    ApiServer(@Nullable String secret) {
+    /** @param objects the objects that exist in the namespace {@code stores} */
+    ApiServer(List<HasMetadata> objects) {
+        Map<String, String> documents = new HashMap<>(Map.of("/api/v1", CORE, "/apis/apps/v1", APPS));
+        for (HasMetadata object : objects) {
+            String api = object.getApiVersion().equals("v1") ? "/api/" : "/apis/";
+            String name = object.getPlural() + "/" + object.getMetadata().getName();
+            documents.put(api + object.getApiVersion() + "/namespaces/stores/" + name, Chart.json(object));
+        }
         try {
             server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-            server.createContext("/", exchange -> answer(exchange, 404, NONE));
-            server.createContext("/api/v1", exchange -> answer(exchange, 200, SECRETS));
-            server.createContext(
-                    "/api/v1/namespaces/stores/secrets/",
-                    exchange -> answer(exchange, secret == null ? 404 : 200, secret == null ? NONE : secret));
+            server.createContext("/", exchange -> {
+                String document = documents.get(exchange.getRequestURI().getPath());
+                answer(exchange, document == null ? 404 : 200, document == null ? NONE : document);
+            });
         } catch (IOException broken) {
             throw new UncheckedIOException(broken);
         }

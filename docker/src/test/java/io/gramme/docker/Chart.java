@@ -3,15 +3,16 @@ package io.gramme.docker;
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.TemplateCommand;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /** The chart as Helm's own library renders it for a Kubernetes that a test stands in for, object by object. */
 record Chart(List<HasMetadata> objects) {
@@ -19,26 +20,22 @@ record Chart(List<HasMetadata> objects) {
 
     private static final KubernetesSerialization READER = new KubernetesSerialization();
 
-    /**
-     * Renders it.
-     *
-     * @param secret what the cluster holds already of the chart's own Secret; {@code null} when it is installed first
-     */
-    static Chart with(Map<String, Object> values, @Nullable Secret secret) {
-        try (ApiServer server = new ApiServer(secret == null ? null : READER.asJson(secret))) {
+    /** Renders the release {@code shop} for a cluster that contains the given objects. */
+    static Chart with(Map<String, Object> values, HasMetadata... existing) {
+        return render(FOLDER, "shop", values, List.of(existing));
+    }
+
+    static Chart render(Path folder, String release, Map<String, Object> values, List<HasMetadata> existing) {
+        try (ApiServer server = new ApiServer(existing)) {
             server.start();
-            return rendered(values);
+            return rendered(folder, release, values);
         }
     }
 
-    static Chart with(Map<String, Object> values) {
-        return with(values, null);
-    }
-
-    private static Chart rendered(Map<String, Object> values) {
-        TemplateCommand helm = new Helm(FOLDER)
+    private static Chart rendered(Path folder, String release, Map<String, Object> values) {
+        TemplateCommand helm = new Helm(folder)
                 .template()
-                .withName("shop")
+                .withName(release)
                 .withNamespace("stores")
                 .withKubeVersion("1.35.0");
         values.forEach(helm::set);
@@ -52,6 +49,17 @@ record Chart(List<HasMetadata> objects) {
         return new Chart(objects);
     }
 
+    /** Copies the chart into a directory, and returns the copy's directory. */
+    static Path copyTo(Path parent) throws IOException {
+        Path copy = parent.resolve("gramme");
+        try (Stream<Path> files = Files.walk(FOLDER)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, copy.resolve(FOLDER.relativize(file)));
+            }
+        }
+        return copy;
+    }
+
     /** The one object of that type and name. */
     <T extends HasMetadata> T the(Class<T> type, String name) {
         return objects.stream()
@@ -60,6 +68,10 @@ record Chart(List<HasMetadata> objects) {
                 .filter(each -> each.getMetadata().getName().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("no " + type.getSimpleName() + " " + name));
+    }
+
+    static String json(Object object) {
+        return READER.asJson(object);
     }
 
     static String text(Object object) {

@@ -8,24 +8,33 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.openshift.api.model.monitoring.v1.PrometheusRule;
 import io.fabric8.openshift.api.model.monitoring.v1.Rule;
+import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
 import io.gramme.node.base.config.ConfigLoader;
 import io.gramme.node.base.config.ConfigResult.Loaded;
 import io.gramme.node.base.config.ConfigSources;
 import io.gramme.node.base.config.ConfigSources.TextFile;
 import io.gramme.node.base.config.GrammeConfig;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code helm install} gives to Kubernetes. */
 class ChartIT {
@@ -49,13 +58,12 @@ class ChartIT {
         });
     }
 
+    private static PodSpec pod(Chart chart) {
+        return chart.the(StatefulSet.class, NAME).getSpec().getTemplate().getSpec();
+    }
+
     private static Container node(Chart chart) {
-        return chart.the(StatefulSet.class, NAME)
-                .getSpec()
-                .getTemplate()
-                .getSpec()
-                .getContainers()
-                .get(0);
+        return pod(chart).getContainers().get(0);
     }
 
     /** As a pod finds it: what names the node comes from its environment, the rest from files. */
@@ -167,6 +175,99 @@ class ChartIT {
         assertThat(rules.getSpec().getGroups().get(1).getRules())
                 .extracting(Rule::getAlert)
                 .contains("GrammeNodeDead");
+    }
+
+    @Test
+    void restrictsEverySelectorOfTheRulesToTheRelease() {
+        Chart chart = Chart.with(Map.of("prometheusRule.enabled", true, "serviceMonitor.enabled", true));
+        String matchers = "{job=\"shop-gramme-nodes\", namespace=\"stores\"";
+
+        assertThat(expressions(chart))
+                .contains("absent(gramme_build_info" + matchers + "})")
+                .contains("gramme_storage_full" + matchers + "} == 1")
+                .anyMatch(expression -> expression.contains(matchers + ", state=\"degraded\"}"))
+                .allSatisfy(expression -> assertThat(expression.replaceAll("[\\w:]+" + Pattern.quote(matchers), ""))
+                        .doesNotContainPattern("gramme|\\bup\\b"));
+        assertThat(Chart.text(chart.the(ServiceMonitor.class, NAME)))
+                .contains("__meta_kubernetes_pod_name", "targetLabel: \"instance\"");
+    }
+
+    @Test
+    void doesNotGuessTheJobWithoutTheServiceMonitor() {
+        assertThat(expressions(Chart.with(Map.of("prometheusRule.enabled", true))))
+                .contains("gramme_storage_full == 1");
+        assertThat(expressions(
+                        Chart.with(Map.of("prometheusRule.enabled", true, "prometheusRule.matchers", "job='a'"))))
+                .contains("gramme_storage_full{job='a'} == 1");
+    }
+
+    private static List<String> expressions(Chart chart) {
+        return chart.the(PrometheusRule.class, NAME).getSpec().getGroups().stream()
+                .flatMap(group -> group.getRules().stream())
+                .map(rule -> rule.getExpr().getStrVal())
+                .toList();
+    }
+
+    @Test
+    void acceptsAnImageDigest() {
+        String digest = "sha256:" + "ab".repeat(32);
+        Chart inTag = Chart.with(Map.of("image.tag", "0.4.1@" + digest));
+
+        assertThat(node(Chart.with(Map.of("image.digest", digest))).getImage()).isEqualTo("gramme@" + digest);
+        assertThat(node(inTag).getImage()).isEqualTo("gramme:0.4.1@" + digest);
+        assertThat(inTag.the(StatefulSet.class, NAME).getMetadata().getLabels())
+                .containsEntry("app.kubernetes.io/version", "0.4.1");
+    }
+
+    @Test
+    void shortensNamesToTheLimitsOfKubernetes() {
+        Chart chart = Chart.render(Chart.FOLDER, "a".repeat(53), Map.of("image.tag", "b".repeat(128)), List.of());
+
+        assertThat(chart.objects()).allSatisfy(object -> {
+            assertThat(object.getMetadata().getName())
+                    .hasSizeLessThanOrEqualTo(object instanceof StatefulSet ? 52 : 63);
+            assertThat(object.getMetadata().getLabels().values()).allMatch(label -> label.length() <= 63);
+        });
+    }
+
+    @Test
+    void overridesProbeFieldsAndAddsVolumes() {
+        Chart chart = Chart.with(Map.of(
+                "startupProbe.failureThreshold", 900,
+                "extraVolumes[0].name", "backups",
+                "extraVolumes[0].persistentVolumeClaim.claimName", "backups",
+                "extraVolumeMounts[0].name", "backups",
+                "extraVolumeMounts[0].mountPath", "/backups"));
+        isKnown(chart);
+
+        assertThat(node(chart).getStartupProbe().getFailureThreshold()).isEqualTo(900);
+        assertThat(node(chart).getStartupProbe().getHttpGet().getPath()).isEqualTo("/health/live");
+        assertThat(node(chart).getVolumeMounts()).extracting("mountPath").contains("/backups", "/var/lib/gramme");
+        assertThat(pod(chart).getVolumes()).extracting("name").contains("backups", "keys");
+    }
+
+    @Test
+    void admitsAndSchedulesTheTestPodLikeTheNodes(@TempDir Path folder) throws IOException {
+        // Helm's library does not render hooks, so turn the pod into an ordinary one.
+        Path copy = Chart.copyTo(folder);
+        Path test = copy.resolve("templates/tests/put-and-get.yaml");
+        Files.writeString(test, Files.readString(test).replace("helm.sh/hook", "example.org/hook"));
+        Map<String, Object> values = Map.of(
+                "podSecurityContext.runAsNonRoot", true,
+                "image.pullSecrets[0].name", "registry",
+                "nodeSelector.pool", "stores",
+                "tolerations[0].operator", "Exists");
+        Chart chart = Chart.render(copy, "shop", values, List.of());
+        isKnown(chart);
+
+        assertThat(List.of(pod(chart), chart.the(Pod.class, NAME + "-test").getSpec()))
+                .allSatisfy(pod -> {
+                    assertThat(pod.getSecurityContext().getRunAsNonRoot()).isTrue();
+                    assertThat(pod.getSecurityContext().getRunAsUser()).isNull();
+                    assertThat(pod.getImagePullSecrets()).hasSize(1);
+                    assertThat(pod.getNodeSelector()).containsEntry("pool", "stores");
+                    assertThat(pod.getTolerations()).hasSize(1);
+                });
     }
 
     @Test

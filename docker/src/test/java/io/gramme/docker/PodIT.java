@@ -79,6 +79,7 @@ class PodIT {
                 volume.setConfigMap(new ConfigMapVolumeSourceBuilder()
                         .withName("keys")
                         .withItems(volume.getSecret().getItems())
+                        .withOptional(volume.getSecret().getOptional())
                         .build());
                 volume.setSecret(null);
             }

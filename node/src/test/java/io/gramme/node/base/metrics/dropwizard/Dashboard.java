@@ -19,7 +19,8 @@ final class Dashboard {
     private static final int HEIGHT = 8;
     private static final int PANELS_IN_ROW = 3;
 
-    private static final String WHERE = "job=~\"$job\", instance=~\"$instance\"";
+    private static final String CLUSTER = "job=~\"$job\", namespace=~\"$namespace\"";
+    private static final String WHERE = CLUSTER + ", instance=~\"$instance\"";
 
     private final ArrayNode panels = JSON.createArrayNode();
     private int y;
@@ -49,7 +50,12 @@ final class Dashboard {
                 .put("type", "datasource")
                 .put("query", "prometheus");
         variable(variables, "job", "Cluster", "label_values(" + Families.BUILD.name() + ", job)");
-        variable(variables, "instance", "Node", "label_values(" + Families.BUILD.name() + "{job=~\"$job\"}, instance)");
+        variable(variables, "namespace", "Namespace", "label_values(" + Families.BUILD.name() + ", namespace)");
+        variable(
+                variables,
+                "instance",
+                "Node",
+                "label_values(" + Families.BUILD.name() + "{" + CLUSTER + "}, instance)");
         all.set("panels", board.panels);
         DefaultPrettyPrinter lines = new DefaultPrettyPrinter();
         lines.indentArraysWith(new DefaultIndenter("  ", "\n"));
@@ -117,8 +123,8 @@ final class Dashboard {
                 "Partitions with unavailable owners",
                 "short",
                 new Curve(
-                        "{{job}} {{state}}",
-                        "max by (job, state) (" + of(Families.PARTITIONS, "state!=\"whole\"") + ")"));
+                        "{{namespace}} {{job}} {{state}}",
+                        "max by (job, namespace, state) (" + of(Families.PARTITIONS, "state!=\"whole\"") + ")"));
         panel(
                 Families.TROUBLES,
                 "Health problems by node",
@@ -216,7 +222,7 @@ final class Dashboard {
 
     /** Each bucket's burn rate over a time window. A rate of 1 spends the error budget in 30 days. */
     private static String burnt(String time) {
-        String rates = "{job=~\"$job\"}[" + time + "]";
+        String rates = "{" + CLUSTER + "}[" + time + "]";
         return "avg_over_time(gramme:missed:rate5m" + rates + ") / avg_over_time(gramme:requests:rate5m" + rates
                 + ") / gramme:objective:allowed";
     }

@@ -16,7 +16,7 @@ final class PromQl {
     private static final Pattern GROUPING = Pattern.compile("\\b(?:by|on) *\\(([^)]*)\\)");
 
     /** What Prometheus adds, and the rules for objectives. */
-    private static final Set<String> ADDED = Set.of("job", "instance", "objective");
+    private static final Set<String> ADDED = Set.of("job", "namespace", "instance", "objective");
 
     private static final Map<String, Family> FAMILIES =
             Families.ALL.stream().collect(Collectors.toMap(Family::name, family -> family));
