@@ -26,6 +26,8 @@ public final class GrammeSession implements Session {
     private static final Duration REMEMBERED = Duration.ofDays(1);
     /** The last access time is written once it has advanced by more than the timeout divided by this. */
     private static final int PARTS = 30;
+    /** How long a read serves as evidence that the session has not ended. */
+    private static final long FRESH_MILLIS = Duration.ofMinutes(1).toMillis();
 
     /** The dependencies that the repository provides to its sessions. */
     record SessionDependencies(Codec<Object> codec, Clock clock, RandomGenerator random) {}
@@ -44,6 +46,10 @@ public final class GrammeSession implements Session {
     private Entry timeout;
     private long accessed;
     private long stamp;
+    /** The time at which the latest read that found the session valid was started. */
+    private long validAt;
+    /** The longest timeout that a read, or the first write, has shown to be stored. */
+    private long announcedSeconds;
 
     private GrammeSession(
             SessionDependencies surroundings, SessionId id, StoredSession stored, Context context, boolean isNew) {
@@ -56,6 +62,7 @@ public final class GrammeSession implements Session {
         this.timeout = stored.timeout();
         this.accessed = stored.accessed();
         this.stamp = stored.stamp();
+        this.announcedSeconds = stored.longestSeconds();
     }
 
     /** Creates a session that is not stored yet. */
@@ -67,14 +74,18 @@ public final class GrammeSession implements Session {
                 now,
                 false,
                 new Entry(now, id.hash()),
-                new Entry(now, StoredSession.seconds(timeout.toSeconds())),
-                Map.of());
+                new Entry(now, StoredSession.seconds(timeout)),
+                Map.of(),
+                0);
         return new GrammeSession(surroundings, id, empty, Context.none(), true);
     }
 
-    /** Wraps a stored session. */
-    static GrammeSession of(SessionDependencies surroundings, SessionId id, StoredSession stored, Context context) {
-        return new GrammeSession(surroundings, id, stored, context, false);
+    /** Wraps a valid stored session, from a read that was started at {@code readAt}. */
+    static GrammeSession of(
+            SessionDependencies surroundings, SessionId id, StoredSession stored, Context context, long readAt) {
+        GrammeSession session = new GrammeSession(surroundings, id, stored, context, false);
+        session.validAt = readAt;
+        return session;
     }
 
     String key() {
@@ -88,12 +99,37 @@ public final class GrammeSession implements Session {
     /** Whether the session needs to be written. A new access time alone triggers a write only occasionally. */
     boolean isChanged() {
         long seconds = stored.timeoutSeconds();
-        long overdue = (seconds < 0 ? Duration.ofHours(1).toSeconds() : seconds) * 1000 / PARTS;
-        return isNew
-                || !changes.isEmpty()
+        long overdue =
+                (seconds < 0 ? Duration.ofHours(1).toSeconds() : Math.min(seconds, Integer.MAX_VALUE)) * 1000 / PARTS;
+        return isNew || isModified() || accessed - stored.accessed() > overdue;
+    }
+
+    /** Whether this request has changed more than the access time. */
+    boolean isModified() {
+        return !changes.isEmpty()
                 || secret.stamp() > stored.secret().stamp()
-                || timeout.stamp() > stored.timeout().stamp()
-                || accessed - stored.accessed() > overdue;
+                || timeout.stamp() > stored.timeout().stamp();
+    }
+
+    boolean isNew() {
+        return isNew;
+    }
+
+    /** Whether the session must be read again before it is written, because the last read is too old. */
+    boolean isStale() {
+        return !isNew && surroundings.clock.millis() - validAt > FRESH_MILLIS;
+    }
+
+    /** Whether a logout since the last valid read would still be stored, and thus visible to a read. */
+    boolean wouldSeeLogout(long now) {
+        return Math.floorDiv(now - validAt, 1000) < announcedSeconds;
+    }
+
+    /** Returns the write that must precede a timeout longer than any before, or {@code null} if none is needed. */
+    @Nullable
+    StoredSession announcement() {
+        long wanted = StoredSession.limit(timeout);
+        return isNew || wanted <= announcedSeconds ? null : stored.announcing(wanted);
     }
 
     /** Returns the stored state with this request's changes applied. */
@@ -105,14 +141,26 @@ public final class GrammeSession implements Session {
             byte[] value = change.value == null ? null : surroundings.codec.encode(change.value);
             attributes.merge(name, new Entry(change.stamp, value), Entry::later);
         });
+        // An access counts only if the session was known to be valid at about that time.
+        long access = isNew ? accessed : Math.min(accessed, validAt + FRESH_MILLIS);
         return new StoredSession(
-                stored.created(), Math.max(accessed, stored.accessed()), false, secret, timeout, attributes);
+                stored.created(),
+                Math.max(access, stored.accessed()),
+                false,
+                secret,
+                timeout,
+                attributes,
+                stored.longestSeconds());
     }
 
     /** Records a successful write. Attribute objects that the request holds keep their identity. */
     void onWritten(StoredSession now, Context covering) {
         see(now, covering);
-        isNew = false;
+        if (isNew) {
+            validAt = now.accessed();
+            announcedSeconds = now.longestSeconds();
+            isNew = false;
+        }
         changes.forEach((name, change) -> {
             if (change.value == null) {
                 decoded.remove(name);
@@ -123,10 +171,20 @@ public final class GrammeSession implements Session {
         changes.clear();
     }
 
-    /** Rebases this request's changes on the state that concurrent requests have written. */
-    void onRead(StoredSession now, Context covering) {
+    /**
+     * Rebases this request's changes on the state that concurrent requests have written.
+     *
+     * @param now a session that has not ended, from a read that was started at {@code readAt}
+     */
+    void onRead(StoredSession now, Context covering, long readAt) {
+        decoded.keySet()
+                .removeIf(name -> !Entry.same(
+                        stored.attributes().get(name), now.attributes().get(name)));
+        if (!now.isOver(surroundings.clock.millis())) {
+            validAt = readAt;
+        }
+        announcedSeconds = Math.max(announcedSeconds, now.longestSeconds());
         see(now, covering);
-        decoded.clear();
     }
 
     private void see(StoredSession now, Context covering) {
@@ -155,9 +213,10 @@ public final class GrammeSession implements Session {
         return getId();
     }
 
+    /** Sets the idle timeout. As in the Servlet API, zero or a negative value means no timeout. */
     @Override
     public void setMaxInactiveInterval(Duration interval) {
-        timeout = new Entry(next(), StoredSession.seconds(interval.toSeconds()));
+        timeout = new Entry(next(), StoredSession.seconds(interval));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.gramme.spring.session;
 import io.gramme.client.Codec;
 import io.gramme.client.Context;
 import io.gramme.client.GrammeClient;
+import io.gramme.client.GrammeException;
 import io.gramme.client.Sibling;
 import io.gramme.client.Siblings;
 import java.time.Clock;
@@ -10,6 +11,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.session.SessionRepository;
 
 /**
@@ -18,16 +21,29 @@ import org.springframework.session.SessionRepository;
  * <p>The semantics resemble a servlet container's in-memory sessions: concurrent requests of a session eventually see
  * each other's attributes, the latest change to each attribute wins, and a logout ends the session for all of them.
  *
- * <p>A request reads the session once and writes it only if it has changed. The write carries the context of the read,
- * so concurrent writes become siblings, which the next reader merges. Expired sessions are removed by their TTL.
+ * <p>A request writes the session only if it has changed. The write carries the context of the read, so concurrent
+ * writes become siblings, which the next reader merges. Expired sessions are removed by their TTL.
  */
 public final class GrammeSessionRepository implements SessionRepository<GrammeSession> {
-    /** Added to the TTL, so that no sibling expires while a later sibling is still valid. */
+    /*
+     * A logout, a new id or a removed attribute takes effect by winning the merge, so its sibling must not expire while
+     * a concurrent sibling is valid. Three rules ensure that, wherever a request pauses or fails:
+     *
+     * 1. A request can keep a session valid only until one timeout after a read that found it valid. Every version's TTL
+     *    covers that for the longest timeout that the session has ever had.
+     * 2. A request that wants a longer timeout first stores an announcement, which extends only the TTL, and then reads.
+     * 3. A request that stores a change reads afterwards, and writes again if it finds a longer announcement.
+     *
+     * Under rules 2 and 3 both requests write before they read, so at least one of them sees the other.
+     */
+
+    /** Added to the TTL to allow for clock skew and for the duration of requests to the cluster. */
     private static final Duration GRACE = Duration.ofMinutes(10);
     /** The longest TTL to use, given the store's limit. A session with a longer timeout has no TTL. */
     private static final long LONGEST_SECONDS = Duration.ofDays(19 * 365).toSeconds();
 
-    private static final int TRIES = 5;
+    private static final int TRIES = 8;
+    private static final Logger LOG = LoggerFactory.getLogger(GrammeSessionRepository.class);
 
     private final SessionStore store;
     private final GrammeSession.SessionDependencies surroundings;
@@ -43,7 +59,7 @@ public final class GrammeSessionRepository implements SessionRepository<GrammeSe
     public GrammeSessionRepository(
             GrammeClient client, String bucket, Codec<Object> attributes, Clock clock, RandomGenerator random) {
         this(
-                SessionStore.of(client.bucket(bucket, Codec.utf8(), new SessionFormat())),
+                SessionStore.of(bucket, client.bucket(bucket, Codec.utf8(), new SessionFormat())),
                 new GrammeSession.SessionDependencies(attributes, clock, random));
     }
 
@@ -52,7 +68,7 @@ public final class GrammeSessionRepository implements SessionRepository<GrammeSe
         this.surroundings = surroundings;
     }
 
-    /** Sets the idle timeout of new sessions. The default is 30 minutes; a negative value means no timeout. */
+    /** Sets the idle timeout of new sessions. The default is 30 minutes; zero or less means no timeout. */
     public void setDefaultMaxInactiveInterval(Duration interval) {
         timeout = interval;
     }
@@ -68,12 +84,16 @@ public final class GrammeSessionRepository implements SessionRepository<GrammeSe
         if (id == null) {
             return null;
         }
+        long readAt = surroundings.clock().millis();
         Siblings<StoredSession> found = store.read(id.key());
         StoredSession session = merged(found).orElse(null);
+        if (session != null) {
+            discardLateWrites(id.key(), found, session);
+        }
         if (session == null || session.isOver(surroundings.clock().millis()) || !id.opens(session)) {
             return null;
         }
-        return GrammeSession.of(surroundings, id, session, found.context());
+        return GrammeSession.of(surroundings, id, session, found.context(), readAt);
     }
 
     private static Optional<StoredSession> merged(Siblings<StoredSession> found) {
@@ -83,37 +103,92 @@ public final class GrammeSessionRepository implements SessionRepository<GrammeSe
                         found.all().stream().map(Sibling::value).toList()));
     }
 
+    /** Stores the changes to a session. They are dropped if the session has ended in the meantime. */
     @Override
     public void save(GrammeSession session) {
-        if (!session.isChanged()) {
+        if (!session.isChanged() || (session.isStale() && !readAgain(session))) {
             return;
         }
+        boolean modified = session.isModified() && !session.isNew();
         for (int tries = 0; tries < TRIES; tries++) {
-            if (tries > 0 && !lookAgain(session)) {
+            StoredSession announcement = session.announcement();
+            StoredSession next = announcement != null ? announcement : session.changed();
+            Optional<Context> written = store.write(session.key(), next, session.context(), life(next));
+            if (written.isPresent() && announcement == null) {
+                session.onWritten(next, written.get());
+                if (modified) {
+                    outliveSiblings(session.key(), next);
+                }
                 return;
             }
-            StoredSession changed = session.changed();
-            Optional<Context> written = store.write(session.key(), changed, session.context(), life(changed));
-            if (written.isPresent()) {
-                session.onWritten(changed, written.get());
+            if (!readAgain(session)) {
                 return;
             }
         }
-        throw new IllegalStateException("cannot save the session: too many requests are writing to it concurrently");
+        throw contended("save");
     }
 
-    /** Reads the session again. Returns false if it has ended, in which case the write is dropped. */
-    private boolean lookAgain(GrammeSession session) {
+    /** Reads the key after a write, and merges the write with any concurrent sibling that has a longer TTL. */
+    private void outliveSiblings(String key, StoredSession written) {
+        long covered = written.longestSeconds();
+        for (int tries = 0; tries < TRIES; tries++) {
+            Siblings<StoredSession> found = store.read(key);
+            StoredSession merged = merged(found).orElse(written);
+            if (merged.longestSeconds() <= covered) {
+                discardLateWrites(key, found, merged);
+                return;
+            }
+            StoredSession next = merged.over() ? merged.ended() : merged;
+            if (store.write(key, next, found.context(), life(next)).isPresent()) {
+                covered = next.longestSeconds();
+            }
+        }
+        throw contended(written.over() ? "delete" : "save");
+    }
+
+    private static IllegalStateException contended(String action) {
+        return new IllegalStateException(
+                "cannot " + action + " the session: too many requests are writing to it concurrently");
+    }
+
+    /** Reads the session again. Returns false if it has ended, or may have. */
+    private boolean readAgain(GrammeSession session) {
+        long readAt = surroundings.clock().millis();
         Siblings<StoredSession> found = store.read(session.key());
-        StoredSession now = merged(found).orElse(null);
-        if (now == null || now.isOver(surroundings.clock().millis())) {
+        StoredSession stored = merged(found).orElse(null);
+        if (stored == null) {
             return false;
         }
-        session.onRead(now, found.context());
+        if (stored.over()) {
+            discardLateWrites(session.key(), found, stored);
+            return false;
+        }
+        // The stored session may have expired only because this request's access is not stored yet.
+        long now = surroundings.clock().millis();
+        if (stored.isOver(now) && !session.wouldSeeLogout(now)) {
+            return false;
+        }
+        session.onRead(stored, found.context(), readAt);
         return true;
     }
 
-    /** Ends the session, even for requests in flight: their writes become siblings, and the end wins the merge. */
+    /** If the session has ended, replaces its live siblings, which hold attributes and may come from an older release. */
+    private void discardLateWrites(String key, Siblings<StoredSession> found, StoredSession merged) {
+        if (!merged.over()
+                || found.all().stream().allMatch(sibling -> sibling.value().over())) {
+            return;
+        }
+        try {
+            store.write(key, merged.ended(), found.context(), life(merged));
+        } catch (GrammeException failure) {
+            LOG.debug("cannot discard the late writes to an ended session; the next read retries", failure);
+        }
+    }
+
+    /**
+     * Ends the session, even for requests in flight. An id that {@link GrammeSession#changeSessionId()} has replaced is
+     * accepted too, so that a logout which overlaps a change of the id takes effect.
+     */
     @Override
     public void deleteById(String text) {
         SessionId id = SessionId.parse(text).orElse(null);
@@ -126,14 +201,16 @@ public final class GrammeSessionRepository implements SessionRepository<GrammeSe
             StoredSession ended =
                     merged(found).orElseGet(() -> createSession().changed()).ended();
             if (store.write(id.key(), ended, found.context(), life(ended)).isPresent()) {
+                outliveSiblings(id.key(), ended);
                 return;
             }
         }
-        throw new IllegalStateException("cannot delete the session: too many requests are writing to it concurrently");
+        throw contended("delete");
     }
 
+    /** Covers two timeouts: a request may read the session at the end of the first, and then extend it. */
     private static @Nullable Duration life(StoredSession session) {
-        long seconds = session.timeoutSeconds();
-        return seconds < 0 || seconds > LONGEST_SECONDS ? null : GRACE.plusSeconds(seconds);
+        long seconds = session.longestSeconds();
+        return seconds > LONGEST_SECONDS / 2 ? null : GRACE.plusSeconds(2 * seconds);
     }
 }

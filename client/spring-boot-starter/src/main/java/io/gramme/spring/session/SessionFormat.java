@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The binary format of a session: a version byte, then the fields in order. Numbers are written by
  * {@link DataOutputStream}; strings and values are length-prefixed. A format version must never change, because two
- * releases of an application serve the same session during a deployment.
+ * releases of an application serve the same session during a deployment. The last field,
+ * the longest timeout, is present only if it exceeds the current one; readers that do not know it ignore it.
  */
 final class SessionFormat implements Codec<StoredSession> {
     private static final int VERSION = 1;
@@ -36,6 +37,9 @@ final class SessionFormat implements Codec<StoredSession> {
             for (Map.Entry<String, Entry> attribute : session.attributes().entrySet()) {
                 write(out, attribute.getKey().getBytes(StandardCharsets.UTF_8));
                 write(out, attribute.getValue());
+            }
+            if (session.longestSeconds() > StoredSession.limit(session.timeout())) {
+                out.writeLong(session.longestSeconds());
             }
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
@@ -74,7 +78,8 @@ final class SessionFormat implements Codec<StoredSession> {
                 byte[] name = value(in);
                 attributes.put(new String(name == null ? new byte[0] : name, StandardCharsets.UTF_8), entry(in));
             }
-            return new StoredSession(created, accessed, over, secret, timeout, attributes);
+            long longest = in.available() > 0 ? in.readLong() : 0;
+            return new StoredSession(created, accessed, over, secret, timeout, attributes, longest);
         } catch (IOException unreadable) {
             throw new UncheckedIOException("the stored value is not a valid session: " + unreadable, unreadable);
         }

@@ -3,9 +3,11 @@ package io.gramme.spring.session;
 import io.gramme.client.Bucket;
 import io.gramme.client.ConflictException;
 import io.gramme.client.Context;
+import io.gramme.client.InvalidRequestException;
 import io.gramme.client.Siblings;
 import io.gramme.client.WriteOptions;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +23,8 @@ interface SessionStore {
      */
     Optional<Context> write(String key, StoredSession session, Context context, @Nullable Duration life);
 
-    /** Returns a store backed by a bucket. */
-    static SessionStore of(Bucket<String, StoredSession> bucket) {
+    /** Returns a store backed by the bucket of the given name. */
+    static SessionStore of(String name, Bucket<String, StoredSession> bucket) {
         return new SessionStore() {
             @Override
             public Siblings<StoredSession> read(String key) {
@@ -38,8 +40,24 @@ interface SessionStore {
                             .context());
                 } catch (ConflictException tooMany) {
                     return Optional.empty();
+                } catch (InvalidRequestException invalid) {
+                    throw invalid.failure().status() == 413 ? tooLarge(name, session, invalid) : invalid;
                 }
             }
         };
+    }
+
+    private static RuntimeException tooLarge(String bucket, StoredSession session, InvalidRequestException cause) {
+        String largest = session.attributes().entrySet().stream()
+                .max(Comparator.comparingInt(attribute -> attribute.getValue().size()))
+                .map(attribute -> ", of which the attribute " + attribute.getKey() + " takes "
+                        + attribute.getValue().size())
+                .orElse("");
+        return new IllegalArgumentException(
+                "cannot store a session of " + new SessionFormat().encode(session).length + " bytes" + largest
+                        + ": it exceeds the value limit of the bucket " + bucket + " (1 MiB by default); store less in"
+                        + " the session, or raise the limit to at most 8 MiB with: gramme bucket set " + bucket
+                        + " maxValueBytes=8MiB",
+                cause);
     }
 }

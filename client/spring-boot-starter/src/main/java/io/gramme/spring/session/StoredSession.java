@@ -1,6 +1,7 @@
 package io.gramme.spring.session;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -15,9 +16,35 @@ import java.util.TreeMap;
  * @param secret the hash of the second half of the session id, which changes with the id
  * @param timeout the idle timeout in seconds, as eight bytes; negative for none
  * @param attributes the attributes by name, including tombstones of recently removed ones
+ * @param longestSeconds the longest timeout that the session has had or that a request has announced; determines the TTL
  */
 record StoredSession(
-        long created, long accessed, boolean over, Entry secret, Entry timeout, Map<String, Entry> attributes) {
+        long created,
+        long accessed,
+        boolean over,
+        Entry secret,
+        Entry timeout,
+        Map<String, Entry> attributes,
+        long longestSeconds) {
+
+    StoredSession {
+        longestSeconds = Math.max(longestSeconds, limit(timeout));
+    }
+
+    /** Returns a timeout in seconds, or {@link Long#MAX_VALUE} for none. */
+    static long limit(Entry timeout) {
+        long seconds = seconds(timeout);
+        return seconds < 0 ? Long.MAX_VALUE : seconds;
+    }
+
+    /** Encodes a timeout, rounded up to seconds. As in the Servlet API, zero or less means none. */
+    static byte[] seconds(Duration timeout) {
+        if (timeout.isZero() || timeout.isNegative()) {
+            return seconds(-1);
+        }
+        long whole = timeout.toSeconds();
+        return seconds(timeout.toNanosPart() > 0 && whole < Long.MAX_VALUE ? whole + 1 : whole);
+    }
 
     static byte[] seconds(long seconds) {
         return ByteBuffer.allocate(Long.BYTES).putLong(seconds).array();
@@ -42,12 +69,19 @@ record StoredSession(
                 over || other.over,
                 Entry.later(secret, other.secret),
                 Entry.later(timeout, other.timeout),
-                merged);
+                merged,
+                Math.max(longestSeconds, other.longestSeconds));
     }
 
     /** Returns an ended copy without attributes. */
     StoredSession ended() {
-        return new StoredSession(created, accessed, true, secret, timeout, Map.of());
+        return new StoredSession(created, accessed, true, secret, timeout, Map.of(), longestSeconds);
+    }
+
+    /** Returns a copy that announces a longer timeout without putting it into effect. */
+    StoredSession announcing(long seconds) {
+        return new StoredSession(
+                created, accessed, over, secret, timeout, attributes, Math.max(longestSeconds, seconds));
     }
 
     long timeoutSeconds() {
@@ -60,8 +94,7 @@ record StoredSession(
     }
 
     static boolean isExpired(Entry timeout, long accessed, long now) {
-        long seconds = seconds(timeout);
-        return seconds >= 0 && now - accessed >= seconds * 1000;
+        return Math.floorDiv(now - accessed, 1000) >= limit(timeout);
     }
 
     /** Returns the latest timestamp of any entry. */

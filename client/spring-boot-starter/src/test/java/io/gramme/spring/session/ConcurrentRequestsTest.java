@@ -122,6 +122,102 @@ class ConcurrentRequestsTest {
     }
 
     @Test
+    void aLogoutOutlastsARequestThatLengthensTheTimeout() {
+        String id = begun(Map.of("user", "alice"));
+        GrammeSession late = request(id);
+        sessions.deleteById(id);
+        late.setMaxInactiveInterval(Duration.ofDays(30));
+        sessions.save(late);
+        pass(Duration.ofDays(1));
+        assertThat(sessions.findById(id)).isNull();
+    }
+
+    @Test
+    void aReadReplacesALateWriteOfAnOlderRelease() {
+        String id = begun(Map.of("user", "alice"));
+        GrammeSession late = request(id);
+        sessions.deleteById(id);
+        late.setMaxInactiveInterval(Duration.ofDays(30));
+        store.write(late.key(), late.changed(), late.context(), Duration.ofDays(30));
+        assertThat(sessions.findById(id)).isNull();
+        pass(Duration.ofDays(1));
+        assertThat(sessions.findById(id)).isNull();
+    }
+
+    @Test
+    void aLongerTimeoutKeepsTheSessionAndConcurrentChanges() {
+        String id = begun(Map.of("user", "alice"));
+        GrammeSession remember = request(id);
+        GrammeSession beside = request(id);
+        remember.setMaxInactiveInterval(Duration.ofDays(30));
+        sessions.save(remember);
+        beside.setAttribute("cart", "apples");
+        sessions.save(beside);
+        pass(Duration.ofDays(29));
+        assertThat(request(id).getAttributeNames()).containsExactlyInAnyOrder("user", "cart");
+        pass(Duration.ofDays(1));
+        assertThat(sessions.findById(id)).isNull();
+    }
+
+    @Test
+    void savesASlowRequestThatBeganJustBeforeTheTimeout() {
+        String id = begun(Map.of("user", "alice"));
+        pass(Duration.ofMinutes(29));
+        GrammeSession slow = request(id);
+        pass(Duration.ofMinutes(5));
+        slow.setAttribute("cart", "apples");
+        slow.setMaxInactiveInterval(Duration.ofHours(2));
+        sessions.save(slow);
+        pass(Duration.ofHours(1));
+        assertThat(request(id).getAttributeNames()).containsExactlyInAnyOrder("user", "cart");
+    }
+
+    @Test
+    void aSessionObjectThatIsSavedRepeatedlyStaysValid() {
+        String id = begun(Map.of("user", "alice"));
+        GrammeSession held = request(id);
+        Object user = held.getAttribute("user");
+        for (int save = 0; save < 20; save++) {
+            pass(Duration.ofMinutes(20));
+            held.setLastAccessedTime(clock.instant());
+            sessions.save(held);
+        }
+        assertThat(sessions.findById(id)).isNotNull();
+        assertThat(held.<Object>getAttribute("user")).isSameAs(user);
+    }
+
+    @Test
+    void zeroNegativeAndHugeTimeoutsNeverExpire() {
+        for (long seconds : new long[] {0, -1, Long.MAX_VALUE}) {
+            sessions.setDefaultMaxInactiveInterval(Duration.ofSeconds(seconds));
+            String byDefault = begun(Map.of());
+            sessions.setDefaultMaxInactiveInterval(Duration.ofMinutes(30));
+            GrammeSession changed = request(begun(Map.of()));
+            changed.setMaxInactiveInterval(Duration.ofSeconds(seconds));
+            sessions.save(changed);
+            pass(Duration.ofDays(1_000));
+            assertThat(request(byDefault).isExpired()).isFalse();
+            assertThat(request(changed.getId()).isExpired()).isFalse();
+        }
+    }
+
+    @Test
+    void roundsATimeoutBelowOneSecondUp() {
+        sessions.setDefaultMaxInactiveInterval(Duration.ofMillis(500));
+        String id = begun(Map.of());
+        assertThat(sessions.findById(id)).isNotNull();
+        pass(Duration.ofSeconds(1));
+        assertThat(sessions.findById(id)).isNull();
+    }
+
+    /** Release 0.3.0 stores a timeout of zero, with which an application could end a session. */
+    @Test
+    void aStoredTimeoutOfZeroStaysExpired() {
+        assertThat(StoredSession.isExpired(new Entry(now, StoredSession.seconds(0)), now, now))
+                .isTrue();
+    }
+
+    @Test
     void anOldIdIsGoodForRequestsUnderWayAlone() {
         String before = begun(Map.of());
         GrammeSession login = request(before);

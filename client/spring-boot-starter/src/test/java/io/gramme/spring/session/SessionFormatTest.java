@@ -14,7 +14,8 @@ class SessionFormatTest {
             false,
             new Entry(3, new byte[] {7, 7}),
             new Entry(4, StoredSession.seconds(1800)),
-            Map.of("user", new Entry(5, new byte[] {9})));
+            Map.of("user", new Entry(5, new byte[] {9})),
+            0);
     private static final byte[] GOLDEN = HexFormat.of()
             .parseHex("01" + "0000000000000001" + "0000000000000002" + "00"
                     + "0000000000000003" + "00000002" + "0707"
@@ -27,6 +28,14 @@ class SessionFormatTest {
         assertThat(format.encode(SESSION)).isEqualTo(GOLDEN);
         assertThat(format.encode(format.decode(GOLDEN, ""))).isEqualTo(GOLDEN);
         assertThat(format.decode(GOLDEN, "").timeoutSeconds()).isEqualTo(1800);
+    }
+
+    @Test
+    void appendsALongerTimeoutWhereOlderReleasesIgnoreIt() {
+        byte[] bytes = new SessionFormat().encode(SESSION.announcing(3600));
+        assertThat(HexFormat.of().formatHex(bytes)).isEqualTo(HexFormat.of().formatHex(GOLDEN) + "0000000000000e10");
+        assertThat(new SessionFormat().decode(bytes, "").longestSeconds()).isEqualTo(3600);
+        assertThat(new SessionFormat().decode(GOLDEN, "").longestSeconds()).isEqualTo(1800);
     }
 
     @Test
