@@ -1,37 +1,71 @@
 package io.gramme.spring.cache;
 
 import io.gramme.ring.Key;
-import java.io.IOException;
-import java.io.ObjectOutputStream;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.Arrays;
 import java.util.Base64;
-import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.StringJoiner;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.interceptor.SimpleKey;
 
 /**
- * Converts Spring cache keys, which may be any objects, to strings that are unique per key and identical in every
- * process. A backslash escapes the ambiguous cases: a comma within an argument, the empty string, and the hash of a
- * string that is too long for a key.
+ * Converts Spring cache keys, which may be any objects, to stored keys. Equal keys get the same stored key in every
+ * process, and unequal keys get different ones. Thread-safe.
+ *
+ * <p>Strings, {@code Long}s and argument lists of these have a plain form, such as {@code SimpleKey [pears, 7]}, which
+ * they share with earlier releases. Every other key, and a string that could be mistaken for one of those forms, is
+ * stored as {@code \=} followed by its {@linkplain KeyEncoder typed form}. No earlier release writes that prefix. A
+ * stored key that would be too long is replaced by its hash.
  */
 final class CacheKeys {
-    private static final String MARK = "\\";
+    private static final String ESCAPE = "\\";
+    private static final String ARGUMENTS = "SimpleKey [";
+    private static final Pattern WHOLE_NUMBER = Pattern.compile("0|-?[1-9][0-9]{0,18}");
 
     private CacheKeys() {}
 
-    /** @throws IllegalArgumentException if the key's string form would differ between processes */
+    /** @throws IllegalArgumentException if the key, or a part of it, cannot be compared across processes */
     static String text(Object key) {
         String plain = plain(key);
-        String text = plain.isEmpty() || plain.startsWith(MARK) ? MARK + plain : plain;
+        String text = plain != null ? plain : ESCAPE + "=" + KeyEncoder.encode(key);
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        return bytes.length <= Key.MAX_KEY_BYTES ? text : MARK + "sha256 " + hash(bytes);
+        return bytes.length <= Key.MAX_KEY_BYTES ? text : ESCAPE + "sha256 " + hash(bytes);
+    }
+
+    private static @Nullable String plain(Object key) {
+        if (key instanceof String text && isPlain(text) && !text.startsWith(ARGUMENTS)) {
+            return text.isEmpty() || text.startsWith(ESCAPE) ? ESCAPE + text : text;
+        }
+        if (key instanceof Long) {
+            return key.toString();
+        }
+        return key.getClass() == SimpleKey.class ? plainArguments(KeyEncoder.arguments((SimpleKey) key)) : null;
+    }
+
+    private static @Nullable String plainArguments(@Nullable Object[] arguments) {
+        if (arguments.length == 1 && "".equals(arguments[0])) {
+            // The plain form would be that of no arguments.
+            return null;
+        }
+        StringJoiner all = new StringJoiner(", ", ARGUMENTS, "]");
+        for (Object argument : arguments) {
+            if (argument == null || argument instanceof Long) {
+                all.add(String.valueOf(argument));
+            } else if (argument instanceof String text && isPlain(text)) {
+                String escaped = text.replace(ESCAPE, ESCAPE + ESCAPE).replace(",", ESCAPE + ",");
+                all.add(text.equals("null") ? ESCAPE + text : escaped);
+            } else {
+                return null;
+            }
+        }
+        return all.toString();
+    }
+
+    /** Whether a string differs from every {@code Long} and survives the conversion to UTF-8. */
+    private static boolean isPlain(String text) {
+        return !WHOLE_NUMBER.matcher(text).matches() && text.codePoints().noneMatch(KeyEncoder::isLoneSurrogate);
     }
 
     private static String hash(byte[] bytes) {
@@ -41,75 +75,6 @@ final class CacheKeys {
                     .encodeToString(MessageDigest.getInstance("SHA-256").digest(bytes));
         } catch (NoSuchAlgorithmException impossible) {
             throw new IllegalStateException(impossible);
-        }
-    }
-
-    private static String plain(Object key) {
-        if (key instanceof CharSequence text) {
-            return text.toString();
-        }
-        if (key instanceof SimpleKey several) {
-            return "SimpleKey " + all(Stream.of(Arguments.of(several)));
-        }
-        if (key instanceof List<?> list) {
-            return all(list.stream());
-        }
-        if (key instanceof Object[] array) {
-            return all(Stream.of(array));
-        }
-        if (key.getClass().isArray()) {
-            String inner = Arrays.deepToString(new Object[] {key});
-            return inner.substring(1, inner.length() - 1);
-        }
-        String text = key.toString();
-        if (text.equals(key.getClass().getName() + "@" + Integer.toHexString(key.hashCode()))) {
-            throw new IllegalArgumentException(
-                    "a cache key of type " + key.getClass().getName()
-                            + " needs a toString() based on its value; add one, or specify a string key with"
-                            + " @Cacheable(key = ...)");
-        }
-        return text;
-    }
-
-    private static String all(Stream<?> parts) {
-        return parts.map(CacheKeys::part).collect(Collectors.joining(", ", "[", "]"));
-    }
-
-    private static String part(@Nullable Object part) {
-        if (part == null) {
-            return "null";
-        }
-        String text = plain(part);
-        return text.equals("null")
-                ? MARK + text
-                : text.replace(MARK, MARK + MARK).replace(",", MARK + ",");
-    }
-
-    /** Extracts the method arguments from a {@link SimpleKey}, which exposes them only through serialization. */
-    private static final class Arguments extends ObjectOutputStream {
-        private Object[] found = {};
-
-        private Arguments() throws IOException {
-            super(OutputStream.nullOutputStream());
-            enableReplaceObject(true);
-        }
-
-        static Object[] of(SimpleKey key) {
-            try (Arguments arguments = new Arguments()) {
-                arguments.writeObject(key);
-                return arguments.found;
-            } catch (IOException impossible) {
-                throw new UncheckedIOException(impossible);
-            }
-        }
-
-        @Override
-        protected @Nullable Object replaceObject(Object field) {
-            if (field instanceof Object[] all) {
-                found = all;
-                return null;
-            }
-            return field;
         }
     }
 }

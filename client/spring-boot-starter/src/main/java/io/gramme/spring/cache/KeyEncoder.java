@@ -1,0 +1,175 @@
+package io.gramme.spring.cache;
+
+import java.io.IOException;
+import java.io.ObjectOutputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Array;
+import java.util.Arrays;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cache.interceptor.SimpleKey;
+
+/**
+ * Writes a cache key as text that includes its types, such as {@code List("a",Integer("1"))}. Every part is quoted or
+ * enclosed in parentheses, so the text can be read in only one way. Sets and maps are sorted.
+ *
+ * <p>The text follows {@code equals}, with one extension: an array or string builder that is the key itself, an
+ * argument or a list element is compared by content, as Spring compares array arguments.
+ *
+ * <p>The format must not change, because instances with different formats would miss each other's evictions.
+ */
+final class KeyEncoder {
+    private static final int MAX_DEPTH = 64;
+
+    private final Object key;
+
+    private KeyEncoder(Object key) {
+        this.key = key;
+    }
+
+    /** @throws IllegalArgumentException if the key, or a part of it, cannot be compared across processes */
+    static String encode(Object key) {
+        return new KeyEncoder(key).encode(key, true, 0);
+    }
+
+    private String encode(@Nullable Object part, boolean byContent, int depth) {
+        if (part == null) {
+            return "null";
+        }
+        if (part instanceof String text) {
+            return quoted(text);
+        }
+        if (depth > MAX_DEPTH) {
+            throw refused(part, "it contains itself or is nested more than " + MAX_DEPTH + " levels deep");
+        }
+        JdkValues.Value value = JdkValues.of(part);
+        if (value != null) {
+            return group(value.type(), value.parts().stream().map(text -> encode(text, false, depth)));
+        }
+        if (KeyFields.equalsOwner(part.getClass()) == Object.class || part instanceof IdentityHashMap) {
+            return content(part, byContent, depth + 1);
+        }
+        return composite(part, byContent, depth + 1);
+    }
+
+    /** Encodes an object whose {@code equals} compares identities. */
+    private String content(Object part, boolean byContent, int depth) {
+        Class<?> type = part.getClass();
+        if (type.isArray() && byContent) {
+            // Arrays.deepEquals distinguishes the primitive element types, but not the others.
+            String name = part instanceof Object[] ? "Object[]" : type.getSimpleName();
+            IntStream indexes = IntStream.range(0, Array.getLength(part));
+            return group(name, indexes.mapToObj(index -> encode(Array.get(part, index), true, depth)));
+        }
+        if (byContent && (part instanceof StringBuilder || part instanceof StringBuffer)) {
+            return group(type.getSimpleName(), Stream.of(quoted(part.toString())));
+        }
+        throw refused(
+                part,
+                type.isArray()
+                        ? "this array is compared by identity, unlike a List"
+                        : "it has no equals() that compares values");
+    }
+
+    private String composite(Object part, boolean byContent, int depth) {
+        if (part.getClass() == SimpleKey.class) {
+            return group("SimpleKey", each(Arrays.stream(arguments((SimpleKey) part)), true, depth));
+        }
+        if (part instanceof List<?> list) {
+            return group("List", each(list.stream(), byContent, depth));
+        }
+        if (part instanceof Set<?> set) {
+            return group("Set", each(set.stream(), false, depth).sorted());
+        }
+        if (part instanceof Map<?, ?> map) {
+            return group(
+                    "Map",
+                    map.entrySet().stream().map(entry -> pair(entry, depth)).sorted());
+        }
+        if (part instanceof Map.Entry<?, ?> entry && !(part instanceof Record)) {
+            return group("Entry", Stream.of(pair(entry, depth)));
+        }
+        if (part instanceof Optional<?> optional) {
+            return group("Optional", each(optional.stream(), false, depth));
+        }
+        KeyFields.Compared compared = KeyFields.of(part, reason -> refused(part, reason));
+        return group(
+                quoted(compared.type().getName()),
+                compared.fields().stream()
+                        .map(field -> field.name() + "=" + encode(field.value(), field.byContent(), depth)));
+    }
+
+    private Stream<String> each(Stream<?> parts, boolean byContent, int depth) {
+        return parts.map(part -> encode(part, byContent, depth));
+    }
+
+    private String pair(Map.Entry<?, ?> entry, int depth) {
+        return encode(entry.getKey(), false, depth) + "=" + encode(entry.getValue(), false, depth);
+    }
+
+    private static String group(String type, Stream<String> parts) {
+        return parts.collect(Collectors.joining(",", type + "(", ")"));
+    }
+
+    private static String quoted(String text) {
+        StringBuilder out = new StringBuilder("\"");
+        text.codePoints().forEach(point -> {
+            if (isLoneSurrogate(point)) {
+                out.append("\\u").append(Integer.toHexString(point));
+            } else {
+                out.append(point == '"' || point == '\\' ? "\\" : "").appendCodePoint(point);
+            }
+        });
+        return out.append('"').toString();
+    }
+
+    /** Whether a code point is half of a surrogate pair, which UTF-8 cannot represent. */
+    static boolean isLoneSurrogate(int point) {
+        return point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE;
+    }
+
+    private IllegalArgumentException refused(Object part, String reason) {
+        String type = part.getClass().getTypeName();
+        String outer = key.getClass().getTypeName();
+        return new IllegalArgumentException("cannot use " + type
+                + (type.equals(outer) ? " as a cache key" : " in a cache key of type " + outer) + ": " + reason
+                + "; use a record or a class with equals(), or select the identifying values, as in"
+                + " @Cacheable(key = \"#order.id\")");
+    }
+
+    /** Returns the method arguments in a {@link SimpleKey}, which exposes them only through serialization. */
+    static @Nullable Object[] arguments(SimpleKey key) {
+        try (Arguments arguments = new Arguments()) {
+            arguments.writeObject(key);
+            return arguments.found;
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+    }
+
+    private static final class Arguments extends ObjectOutputStream {
+        private Object[] found = {};
+
+        private Arguments() throws IOException {
+            super(OutputStream.nullOutputStream());
+            enableReplaceObject(true);
+        }
+
+        @Override
+        protected @Nullable Object replaceObject(Object field) {
+            if (field instanceof Object[] all) {
+                found = all;
+                return null;
+            }
+            return field;
+        }
+    }
+}
