@@ -1,20 +1,14 @@
 package io.gramme.spring.cache;
 
-import io.gramme.client.AsyncBucket;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.gramme.client.Bucket;
 import io.gramme.client.Codec;
-import io.gramme.client.KeyQuery;
-import io.gramme.client.PreconditionFailedException;
 import io.gramme.client.Sibling;
 import io.gramme.client.Siblings;
-import io.gramme.client.WriteOptions;
-import io.gramme.client.WriteResult;
-import java.util.ArrayList;
+import io.gramme.spring.cache.CacheStore.Encoded;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.Iterator;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -30,57 +24,48 @@ import org.springframework.cache.support.NullValue;
 /**
  * A Spring cache stored in its own bucket. Thread-safe.
  *
- * <p>If values are put concurrently, the newest wins. A value that can no longer be decoded, for example because its
- * class has changed, is logged and treated as a miss, so it is recomputed. With {@code sync = true}, only one thread
- * per process computes a given value at a time. Failures of the store are passed to Spring's {@code CacheErrorHandler}.
+ * <p>Puts, evictions and clears return once the cluster has applied them, and pass failures to Spring's
+ * {@code CacheErrorHandler}. For methods that return a future or a publisher, and on Reactor's non-blocking threads,
+ * they run in the background instead, and failures are logged. In both cases, this process applies them in order and
+ * its reads see them at once.
+ *
+ * <p>Of concurrent puts, one wins. A value that can no longer be decoded, for example because its class has changed, is
+ * logged and treated as a miss. With {@code sync = true}, a process computes a given value only once at a time, and
+ * returns it even if it cannot be stored.
  */
 public final class GrammeCache extends AbstractValueAdaptingCache {
     private static final Logger LOG = LoggerFactory.getLogger(GrammeCache.class);
-    private static final byte[] NOTHING = new byte[0];
-    private static final int TOGETHER = 100;
+    private static final Encoded NULL = new Encoded(new byte[0], "application/x-gramme-null");
 
     private static final Comparator<Sibling<byte[]>> NEWEST = Comparator.comparing(
                     (Sibling<byte[]> sibling) -> sibling.lastModified())
             .thenComparing(Sibling::value, Arrays::compare);
 
     private final String name;
+    private final CacheStore store;
     private final Codec<Object> codec;
-    private final WriteOptions options;
-    private final Bucket<String, byte[]> values;
-    private final Bucket<String, byte[]> nulls;
-    private final ConcurrentMap<String, LoadInProgress> making = new ConcurrentHashMap<>();
     private final CacheCounts counts = new CacheCounts();
+    private final CacheWriter writer;
+    private final PendingWrites pending;
+    private final ConcurrentMap<LoadKey, Load> loads = new ConcurrentHashMap<>();
 
-    /** A value that one thread is loading while others wait for it. */
-    private record LoadInProgress(Thread maker, CompletableFuture<@Nullable Object> value) {}
+    /** Blocking and asynchronous loads are separate, because one may call the other for the same key. */
+    private record LoadKey(String key, boolean blocking) {}
 
-    /** A pass-through codec with a content type; the cache decodes the bytes itself. */
-    private record Typed(String contentType) implements Codec<byte[]> {
-        static final Typed NULL = new Typed("application/x-gramme-null");
-
-        @Override
-        public byte[] encode(byte[] value) {
-            return value;
-        }
-
-        @Override
-        public byte[] decode(byte[] bytes, String type) {
-            return bytes;
+    /** A value that one caller is loading while others wait for it. */
+    private record Load(LoadKey id, Thread thread, CompletableFuture<@Nullable Object> value) {
+        Load(String key, boolean blocking) {
+            this(new LoadKey(key, blocking), Thread.currentThread(), new CompletableFuture<>());
         }
     }
 
-    GrammeCache(String name, BucketOpener buckets, Codec<Object> codec, WriteOptions options) {
+    GrammeCache(String name, String bucket, CacheStore store, Codec<Object> codec) {
         super(true);
         this.name = name;
+        this.store = store;
         this.codec = codec;
-        this.options = options;
-        this.values = buckets.open(new Typed(codec.contentType()));
-        this.nulls = buckets.open(Typed.NULL);
-    }
-
-    /** Opens the cache's bucket with a codec. */
-    interface BucketOpener {
-        Bucket<String, byte[]> open(Codec<byte[]> codec);
+        this.writer = new CacheWriter(name, bucket, store, counts);
+        this.pending = new PendingWrites(name, writer);
     }
 
     @Override
@@ -91,30 +76,51 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
     /** Returns the underlying bucket, with values in their encoded form. */
     @Override
     public Bucket<String, byte[]> getNativeCache() {
-        return values;
+        return store.bucket();
     }
 
     CacheCounts counts() {
         return counts;
     }
 
-    @Override
-    protected @Nullable Object lookup(Object key) {
-        String text = CacheKeys.text(key);
-        return counts.lookedUp(value(text, values.getAll(text)));
+    PendingWrites pending() {
+        return pending;
     }
 
-    private @Nullable Object value(String key, Siblings<byte[]> found) {
-        Optional<Sibling<byte[]>> newest = found.all().stream().max(NEWEST);
-        if (newest.isEmpty()) {
+    @Override
+    protected @Nullable Object lookup(Object key) {
+        return counts.lookedUp(read(CacheKeys.text(key)));
+    }
+
+    private @Nullable Object read(String key) {
+        PendingWrites.Latest latest = pending.latest(key);
+        return decode(key, latest != null ? latest.value() : newest(key, store.read(key)));
+    }
+
+    private CompletableFuture<@Nullable ValueWrapper> readAsync(String key) {
+        PendingWrites.Latest latest = pending.latest(key);
+        return latest != null
+                ? completedFuture(toValueWrapper(decode(key, latest.value())))
+                : store.readAsync(key).thenApply(found -> toValueWrapper(decode(key, newest(key, found))));
+    }
+
+    private @Nullable Encoded newest(String key, Siblings<byte[]> found) {
+        writer.discardExcessSiblings(key, found);
+        return found.all().stream()
+                .max(NEWEST)
+                .map(sibling -> new Encoded(sibling.value(), sibling.contentType()))
+                .orElse(null);
+    }
+
+    private @Nullable Object decode(String key, @Nullable Encoded stored) {
+        if (stored == null) {
             return null;
         }
-        Sibling<byte[]> stored = newest.get();
-        if (stored.contentType().equals(Typed.NULL.contentType())) {
+        if (stored.contentType().equals(NULL.contentType())) {
             return NullValue.INSTANCE;
         }
         try {
-            return codec.decode(stored.value(), stored.contentType());
+            return codec.decode(stored.bytes(), stored.contentType());
         } catch (RuntimeException unreadable) {
             LOG.warn(
                     "cannot decode the value of {} in cache {}; treating it as a cache miss: {}",
@@ -125,46 +131,51 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
         }
     }
 
+    private Encoded encode(@Nullable Object value) {
+        return value == null ? NULL : new Encoded(codec.encode(value), codec.contentType());
+    }
+
     @Override
     @SuppressWarnings("unchecked")
     public <T> @Nullable T get(Object key, Callable<T> loader) {
-        ValueWrapper found = get(key);
-        if (found != null) {
-            return (T) found.get();
-        }
         String text = CacheKeys.text(key);
-        LoadInProgress mine = new LoadInProgress(Thread.currentThread(), new CompletableFuture<>());
-        LoadInProgress other = making.putIfAbsent(text, mine);
+        Object found = counts.lookedUp(read(text));
+        if (found != null) {
+            return (T) fromStoreValue(found);
+        }
+        Load mine = new Load(text, true);
+        Load other = loads.putIfAbsent(mine.id, mine);
         if (other != null) {
             return (T) waitFor(key, loader, other);
         }
         try {
             // Another thread may have loaded it in the meantime.
-            Object stored = value(text, values.getAll(text));
-            T value = stored == null ? make(key, loader) : (T) fromStoreValue(stored);
+            Object stored = read(text);
+            T value = stored == null ? load(key, loader, mine) : (T) fromStoreValue(stored);
             mine.value.complete(value);
             return value;
         } catch (RuntimeException | Error failure) {
             mine.value.completeExceptionally(failure);
             throw failure;
         } finally {
-            making.remove(text, mine);
+            loads.remove(mine.id, mine);
         }
     }
 
-    private <T> @Nullable T make(Object key, Callable<T> loader) {
+    private <T> @Nullable T load(Object key, Callable<T> loader, Load load) {
         T value;
         try {
             value = loader.call();
         } catch (Exception failure) {
             throw new ValueRetrievalException(key, loader, failure);
         }
-        put(key, value);
+        CompletableFuture<?> stored = storeLoaded(load, value);
+        await(stored);
         return value;
     }
 
-    private static @Nullable Object waitFor(Object key, Callable<?> loader, LoadInProgress other) {
-        if (other.maker == Thread.currentThread()) {
+    private static @Nullable Object waitFor(Object key, Callable<?> loader, Load other) {
+        if (other.thread == Thread.currentThread()) {
             throw new IllegalStateException("recursive load: the cached value of " + key + " depends on itself");
         }
         try {
@@ -172,6 +183,42 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
         } catch (ValueRetrievalException failed) {
             throw new ValueRetrievalException(key, loader, failed.getCause());
         }
+    }
+
+    /**
+     * Stores a loaded value, unless a put or an eviction has outdated it. A failure is only logged, because Spring's
+     * error handling would call the method again.
+     */
+    private CompletableFuture<?> storeLoaded(Load load, @Nullable Object value) {
+        String key = load.id.key;
+        return completedFuture(key)
+                .thenCompose(same -> {
+                    Encoded encoded = encode(value);
+                    if (!isCurrent(load)) {
+                        return completedFuture(false);
+                    }
+                    counts.onPut();
+                    CompletableFuture<Boolean> written = pending.write(key, encoded);
+                    // An eviction between the check and the write would be ordered before the write.
+                    return isCurrent(load) ? written : pending.write(key, null);
+                })
+                .exceptionally(failure -> {
+                    LOG.warn(
+                            "cannot put a value into the cache {}: {}",
+                            name,
+                            CacheStore.cause(failure).getMessage());
+                    return false;
+                });
+    }
+
+    private boolean isCurrent(Load load) {
+        return load.equals(loads.get(load.id));
+    }
+
+    /** Prevents the loads in progress from storing their values, and later callers from waiting for them. */
+    private void outdateLoads(String key) {
+        loads.remove(new LoadKey(key, true));
+        loads.remove(new LoadKey(key, false));
     }
 
     private static <T> T await(CompletableFuture<T> future) {
@@ -184,56 +231,86 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
 
     @Override
     public CompletableFuture<?> retrieve(Object key) {
-        String text = CacheKeys.text(key);
-        return values.async().getAll(text).thenApply(found -> toValueWrapper(counts.lookedUp(value(text, found))));
+        return lookupAsync(CacheKeys.text(key));
+    }
+
+    private CompletableFuture<@Nullable ValueWrapper> lookupAsync(String key) {
+        return readAsync(key).thenApply(found -> {
+            counts.lookedUp(found);
+            return found;
+        });
     }
 
     @Override
     @SuppressWarnings("unchecked")
     public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
-        return retrieve(key)
-                .thenCompose(found -> found instanceof ValueWrapper wrapper
-                        ? CompletableFuture.completedFuture((T) wrapper.get())
-                        : loader.get().thenCompose(value -> store(key, value).thenApply(done -> value)));
+        String text = CacheKeys.text(key);
+        // Each caller gets its own future, so cancelling one does not affect the others.
+        return (CompletableFuture<T>) lookupAsync(text)
+                .thenCompose(found -> found != null ? completedFuture(found.get()) : loadOnce(text, loader));
+    }
+
+    private <T> CompletableFuture<@Nullable Object> loadOnce(String key, Supplier<CompletableFuture<T>> loader) {
+        Load mine = new Load(key, false);
+        Load other = loads.putIfAbsent(mine.id, mine);
+        if (other != null) {
+            return other.value;
+        }
+        // Another caller may have loaded it in the meantime.
+        completedFuture(key)
+                .thenCompose(this::readAsync)
+                .thenCompose(found -> found != null ? completedFuture(found.get()) : loadAsync(loader, mine))
+                .whenComplete((value, failure) -> {
+                    loads.remove(mine.id, mine);
+                    if (failure == null) {
+                        mine.value.complete(value);
+                    } else {
+                        mine.value.completeExceptionally(failure);
+                    }
+                });
+        return mine.value;
+    }
+
+    private <T> CompletableFuture<@Nullable Object> loadAsync(Supplier<CompletableFuture<T>> loader, Load load) {
+        return loader.get().thenCompose(value -> storeLoaded(load, value).thenApply(done -> value));
     }
 
     @Override
     public void put(Object key, @Nullable Object value) {
-        await(store(key, value));
-    }
-
-    /** Stores a value, replacing all existing siblings. */
-    private CompletableFuture<WriteResult> store(Object key, @Nullable Object value) {
-        String text = CacheKeys.text(key);
-        AsyncBucket<String, byte[]> bucket = bucket(value).async();
-        byte[] bytes = bytes(value);
+        write(CacheKeys.text(key), encode(value));
         counts.onPut();
-        return bucket.getAll(text).thenCompose(found -> bucket.put(text, bytes, found.context(), options));
     }
 
-    private Bucket<String, byte[]> bucket(@Nullable Object value) {
-        return value == null ? nulls : values;
+    /** Returns whether the key is known to have had a value. */
+    private boolean write(String key, @Nullable Encoded value) {
+        outdateLoads(key);
+        if (Callers.mustNotBlock()) {
+            pending.writeInBackground(key, value);
+            return false;
+        }
+        return await(pending.write(key, value));
     }
 
-    private byte[] bytes(@Nullable Object value) {
-        return value == null ? NOTHING : codec.encode(value);
-    }
-
-    /** Not atomic: two processes may both find the key absent, in which case the newer value wins. */
+    /** Always blocks. While nodes are failing, two processes may both find the key absent; one value then wins. */
     @Override
     public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
-        try {
-            bucket(value).create(CacheKeys.text(key), bytes(value), options);
-            counts.onPut();
-            return null;
-        } catch (PreconditionFailedException there) {
-            ValueWrapper found = get(key);
-            if (found == null) {
-                // The value has since been removed or can no longer be decoded.
-                put(key, value);
-            }
-            return found;
+        String text = CacheKeys.text(key);
+        Encoded encoded = encode(value);
+        await(pending.finished(text));
+        CacheStore.Result result = await(store.create(text, encoded));
+        if (result instanceof CacheStore.TooLarge refused) {
+            throw writer.tooLarge(encoded, refused);
         }
+        ValueWrapper found = result instanceof CacheStore.Contended ? get(key) : null;
+        if (found == null) {
+            outdateLoads(text);
+            if (result instanceof CacheStore.Contended) {
+                // The value has since been removed or can no longer be decoded.
+                await(pending.write(text, encoded));
+            }
+            counts.onPut();
+        }
+        return found;
     }
 
     @Override
@@ -243,31 +320,17 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
 
     @Override
     public boolean evictIfPresent(Object key) {
-        return await(delete(CacheKeys.text(key)));
+        return write(CacheKeys.text(key), null);
     }
 
-    private CompletableFuture<Boolean> delete(String key) {
-        return values.async().getAll(key).thenCompose(found -> {
-            if (found.isEmpty()) {
-                return CompletableFuture.completedFuture(false);
-            }
-            counts.onEviction();
-            return values.async().delete(key, found.context()).thenApply(done -> true);
-        });
-    }
-
-    /** Lists the keys and deletes them in groups. Values that are put concurrently may survive. */
+    /** Lists the keys and deletes them in groups. Values that other processes put concurrently may survive. */
     @Override
     public void clear() {
-        Iterator<String> keys =
-                values.allKeys(KeyQuery.all().withLimit(TOGETHER)).iterator();
-        List<CompletableFuture<Boolean>> deletes = new ArrayList<>();
-        while (keys.hasNext()) {
-            deletes.add(delete(keys.next()));
-            if (deletes.size() == TOGETHER || !keys.hasNext()) {
-                deletes.forEach(GrammeCache::await);
-                deletes.clear();
-            }
+        loads.clear();
+        boolean background = Callers.mustNotBlock();
+        CompletableFuture<?> cleared = pending.clear(background);
+        if (!background) {
+            await(cleared);
         }
     }
 }

@@ -8,7 +8,14 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.cache.Cache;
 import org.springframework.cache.support.AbstractCacheManager;
 
@@ -16,7 +23,10 @@ import org.springframework.cache.support.AbstractCacheManager;
  * Manages caches in Gramme, each in a bucket named after it. Caches are created on first use. Settings apply only to
  * caches created afterwards, so configure the manager before using it.
  */
-public final class GrammeCacheManager extends AbstractCacheManager {
+public final class GrammeCacheManager extends AbstractCacheManager implements DisposableBean {
+    private static final Logger LOG = LoggerFactory.getLogger(GrammeCacheManager.class);
+    private static final int SHUTDOWN_SECONDS = 10;
+
     private final GrammeClient client;
     private final String prefix;
     private final Codec<Object> usual;
@@ -77,11 +87,28 @@ public final class GrammeCacheManager extends AbstractCacheManager {
     @SuppressWarnings("unchecked")
     private GrammeCache cache(String name) {
         Duration time = lives.getOrDefault(name, life);
-        WriteOptions options = WriteOptions.defaults();
-        return new GrammeCache(
-                name,
-                codec -> client.bucket(prefix + name, Codec.utf8(), codec),
-                (Codec<Object>) codecs.getOrDefault(name, usual),
-                time.isZero() ? options : options.withTtl(time));
+        WriteOptions options = time.isZero()
+                ? WriteOptions.defaults()
+                : WriteOptions.defaults().withTtl(time);
+        Codec<Object> values = (Codec<Object>) codecs.getOrDefault(name, usual);
+        String bucket = prefix + name;
+        CacheStore store = new CacheStore.InBucket(
+                codec -> client.bucket(bucket, Codec.utf8(), codec), values.contentType(), options);
+        return new GrammeCache(name, bucket, store, values);
+    }
+
+    /** Waits up to ten seconds for background writes, so that a shutdown does not lose evictions. */
+    @Override
+    public void destroy() throws InterruptedException {
+        CompletableFuture<?>[] writes = getCacheNames().stream()
+                .map(name -> lookupCache(name) instanceof GrammeCache cache
+                        ? cache.pending().finished()
+                        : CompletableFuture.completedFuture(null))
+                .toArray(CompletableFuture<?>[]::new);
+        try {
+            CompletableFuture.allOf(writes).get(SHUTDOWN_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException unfinished) {
+            LOG.warn("some cache writes did not finish within {} s of the shutdown and may be lost", SHUTDOWN_SECONDS);
+        }
     }
 }

@@ -1,0 +1,148 @@
+package io.gramme.spring.cache;
+
+import io.gramme.client.Bucket;
+import io.gramme.client.Codec;
+import io.gramme.client.ConflictException;
+import io.gramme.client.Context;
+import io.gramme.client.InvalidRequestException;
+import io.gramme.client.KeyPage;
+import io.gramme.client.KeyQuery;
+import io.gramme.client.PreconditionFailedException;
+import io.gramme.client.Siblings;
+import io.gramme.client.WriteOptions;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The storage operations that a cache needs. Only {@link #read} blocks. Implementations are thread-safe. */
+interface CacheStore {
+    /** A value in its stored form. */
+    record Encoded(byte[] bytes, String contentType) {}
+
+    /** The result of a write that the cluster processed. */
+    sealed interface Result {}
+
+    /** The value was stored. */
+    record Stored() implements Result {}
+
+    /** The key has a version that the write did not expect; {@code current} covers it. */
+    record Contended(Context current) implements Result {}
+
+    /** The value exceeds the bucket's limit. */
+    record TooLarge(Throwable cause) implements Result {}
+
+    Siblings<byte[]> read(String key);
+
+    CompletableFuture<Siblings<byte[]>> readAsync(String key);
+
+    /** Replaces the versions that the context covers, unless the key has others. */
+    CompletableFuture<Result> replace(String key, Encoded value, Context context);
+
+    /** Stores a value unless the key has one. */
+    CompletableFuture<Result> create(String key, Encoded value);
+
+    /** Deletes the versions that the context covers. */
+    CompletableFuture<?> delete(String key, Context context);
+
+    CompletableFuture<KeyPage<String>> keys(KeyQuery query);
+
+    /** Returns the underlying bucket. */
+    Bucket<String, byte[]> bucket();
+
+    /** Removes the wrapper that a dependent stage of a future adds to a failure. */
+    static Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+
+    /** A store backed by a bucket. */
+    final class InBucket implements CacheStore {
+        private final Function<Codec<byte[]>, Bucket<String, byte[]>> buckets;
+        private final Bucket<String, byte[]> bucket;
+        private final WriteOptions options;
+
+        /** A pass-through codec with a content type; the cache decodes the bytes itself. */
+        private record Typed(String contentType) implements Codec<byte[]> {
+            @Override
+            public byte[] encode(byte[] value) {
+                return value;
+            }
+
+            @Override
+            public byte[] decode(byte[] bytes, String type) {
+                return bytes;
+            }
+        }
+
+        /** @param buckets opens the cache's bucket with a codec */
+        InBucket(Function<Codec<byte[]>, Bucket<String, byte[]>> buckets, String contentType, WriteOptions options) {
+            this.buckets = buckets;
+            this.bucket = buckets.apply(new Typed(contentType));
+            this.options = options;
+        }
+
+        @Override
+        public Siblings<byte[]> read(String key) {
+            return bucket.getAll(key);
+        }
+
+        @Override
+        public CompletableFuture<Siblings<byte[]>> readAsync(String key) {
+            return bucket.async().getAll(key);
+        }
+
+        @Override
+        public CompletableFuture<Result> replace(String key, Encoded value, Context context) {
+            return bucketFor(value)
+                    .async()
+                    .put(key, value.bytes(), context, options.rejectingSiblings())
+                    .handle((written, failure) -> result(failure));
+        }
+
+        @Override
+        public CompletableFuture<Result> create(String key, Encoded value) {
+            return bucketFor(value)
+                    .async()
+                    .create(key, value.bytes(), options)
+                    .handle((written, failure) -> result(failure));
+        }
+
+        private Bucket<String, byte[]> bucketFor(Encoded value) {
+            return buckets.apply(new Typed(value.contentType()));
+        }
+
+        private static Result result(@Nullable Throwable failure) {
+            if (failure == null) {
+                return new Stored();
+            }
+            Throwable cause = cause(failure);
+            if (cause instanceof ConflictException conflict) {
+                Context current = conflict.failure().context();
+                return new Contended(current == null ? Context.none() : current);
+            }
+            if (cause instanceof PreconditionFailedException) {
+                return new Contended(Context.none());
+            }
+            if (cause instanceof InvalidRequestException invalid
+                    && invalid.failure().status() == 413) {
+                return new TooLarge(cause);
+            }
+            throw new CompletionException(cause);
+        }
+
+        @Override
+        public CompletableFuture<?> delete(String key, Context context) {
+            return bucket.async().delete(key, context);
+        }
+
+        @Override
+        public CompletableFuture<KeyPage<String>> keys(KeyQuery query) {
+            return bucket.async().keys(query);
+        }
+
+        @Override
+        public Bucket<String, byte[]> bucket() {
+            return bucket;
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package io.gramme.spring.cache;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.gramme.client.Context;
+import io.gramme.client.KeyQuery;
+import io.gramme.client.Siblings;
+import io.gramme.spring.cache.CacheStore.Encoded;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Performs the requests of a put, an eviction or a clear. Never blocks. Thread-safe. */
+final class CacheWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(CacheWriter.class);
+    private static final int TRIES = 3;
+    private static final int KEYS_PER_PAGE = 100;
+    private static final int TOLERATED_SIBLINGS = 2;
+
+    private final String cache;
+    private final String bucket;
+    private final CacheStore store;
+    private final CacheCounts counts;
+    private final Set<String> discarding = ConcurrentHashMap.newKeySet();
+
+    /** Reports a value that exceeds the bucket's limit. */
+    static final class ValueTooLargeException extends IllegalArgumentException {
+        private static final long serialVersionUID = 1L;
+
+        ValueTooLargeException(String message, Throwable cause) {
+            super(message, cause);
+        }
+    }
+
+    CacheWriter(String cache, String bucket, CacheStore store, CacheCounts counts) {
+        this.cache = cache;
+        this.bucket = bucket;
+        this.store = store;
+        this.counts = counts;
+    }
+
+    /**
+     * Replaces the value of a key, or removes it if {@code value} is {@code null}.
+     *
+     * @return whether the key had a value
+     */
+    CompletableFuture<Boolean> write(String key, @Nullable Encoded value) {
+        return store.readAsync(key)
+                .thenCompose(found -> (value == null ? remove(key, found) : replace(key, value, found.context(), TRIES))
+                        .thenApply(done -> !found.isEmpty()));
+    }
+
+    private CompletableFuture<?> replace(String key, Encoded value, Context context, int tries) {
+        return store.replace(key, value, context).thenCompose(result -> {
+            if (result instanceof CacheStore.Contended contended && tries > 1) {
+                return replace(key, value, contended.current(), tries - 1).thenAccept(done -> {});
+            }
+            if (result instanceof CacheStore.TooLarge refused) {
+                // The previous value is outdated, so it must not stay in the cache.
+                return write(key, null).thenAccept(done -> {
+                    throw tooLarge(value, refused);
+                });
+            }
+            // A put that is still contended has been overwritten by the concurrent puts, which is not an error.
+            return completedFuture(null);
+        });
+    }
+
+    ValueTooLargeException tooLarge(Encoded value, CacheStore.TooLarge refused) {
+        return new ValueTooLargeException(
+                "cannot store a value of " + value.bytes().length + " bytes in the cache " + cache
+                        + ": it exceeds the value limit of the bucket " + bucket + " (1 MiB by default); cache a"
+                        + " smaller value, or raise the limit to at most 8 MiB with: gramme bucket set " + bucket
+                        + " maxValueBytes=8MiB",
+                refused.cause());
+    }
+
+    private CompletableFuture<?> remove(String key, Siblings<byte[]> found) {
+        if (found.isEmpty()) {
+            return completedFuture(null);
+        }
+        counts.onEviction();
+        return store.delete(key, found.context());
+    }
+
+    /**
+     * Deletes accumulated siblings in the background, so that later reads do not fetch them all. Writing the newest one
+     * back instead could undo a concurrent eviction.
+     */
+    void discardExcessSiblings(String key, Siblings<byte[]> found) {
+        if (found.all().size() > TOLERATED_SIBLINGS && discarding.add(key)) {
+            store.delete(key, found.context()).whenComplete((done, failure) -> {
+                discarding.remove(key);
+                if (failure != null) {
+                    LOG.debug("cannot delete siblings in the cache {}; the next read retries", cache, failure);
+                }
+            });
+        }
+    }
+
+    /**
+     * Lists the keys and deletes them, one page at a time.
+     *
+     * @param keep called after a key has been read; returns whether the value that was read must stay
+     */
+    CompletableFuture<Void> clear(Function<String, CompletableFuture<Boolean>> keep) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        clearPage(KeyQuery.all().withLimit(KEYS_PER_PAGE), keep, done);
+        return done;
+    }
+
+    private void clearPage(
+            KeyQuery query, Function<String, CompletableFuture<Boolean>> keep, CompletableFuture<Void> done) {
+        completedFuture(query)
+                .thenCompose(store::keys)
+                .thenCompose(page -> CompletableFuture.allOf(page.keys().stream()
+                                .map(key -> clearKey(key, keep))
+                                .toArray(CompletableFuture<?>[]::new))
+                        .thenApply(deleted -> page))
+                .whenComplete((page, failure) -> {
+                    if (failure != null) {
+                        done.completeExceptionally(failure);
+                    } else if (!page.isComplete()) {
+                        done.completeExceptionally(new IllegalStateException("cannot clear the cache " + cache
+                                + ": too few owners of some partition responded; retry when the nodes are up"));
+                    } else if (page.next().isPresent()) {
+                        clearPage(query.from(page.next().get()), keep, done);
+                    } else {
+                        done.complete(null);
+                    }
+                });
+    }
+
+    private CompletableFuture<?> clearKey(String key, Function<String, CompletableFuture<Boolean>> keep) {
+        return store.readAsync(key)
+                .thenCompose(found -> keep.apply(key)
+                        .thenCompose(kept -> kept
+                                ? completedFuture(null)
+                                : remove(key, found).thenAccept(done -> {})));
+    }
+}

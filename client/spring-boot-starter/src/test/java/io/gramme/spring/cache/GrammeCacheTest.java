@@ -1,0 +1,334 @@
+package io.gramme.spring.cache;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gramme.spring.JavaCodec;
+import io.gramme.spring.cache.CacheStore.Encoded;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.cache.Cache;
+import org.springframework.cache.annotation.AnnotationCacheOperationSource;
+import org.springframework.cache.annotation.CacheEvict;
+import org.springframework.cache.annotation.CachePut;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.interceptor.CacheInterceptor;
+import org.springframework.cache.interceptor.SimpleCacheResolver;
+import org.springframework.cache.support.SimpleCacheManager;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.NonBlocking;
+
+/** Calls the cache through Spring's interceptor. A call that blocks on the paused store never returns. */
+@Timeout(value = 5, unit = java.util.concurrent.TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class GrammeCacheTest {
+    private static final JavaCodec CODEC = new JavaCodec(GrammeCacheTest.class.getClassLoader());
+
+    private final ManualStore store = new ManualStore();
+    private final GrammeCache cache = newCache();
+    private final AtomicInteger calls = new AtomicInteger();
+    private final Prices prices = proxy(cache);
+
+    static class Prices {
+        private final AtomicInteger calls;
+
+        Prices(AtomicInteger calls) {
+            this.calls = calls;
+        }
+
+        private <T> T counted(T result) {
+            calls.incrementAndGet();
+            return result;
+        }
+
+        @Cacheable(cacheNames = "prices", key = "#p0")
+        public Object blocking(String key, Object value) {
+            return counted(value);
+        }
+
+        @Cacheable(cacheNames = "prices", key = "#p0", sync = true)
+        public Object blockingOnce(String key, Object value) {
+            return counted(value);
+        }
+
+        @Cacheable(cacheNames = "prices", key = "#p0")
+        public CompletableFuture<Object> future(String key, CompletableFuture<Object> value) {
+            return counted(value);
+        }
+
+        @Cacheable(cacheNames = "prices", key = "#p0", sync = true)
+        public CompletableFuture<Object> futureOnce(String key, CompletableFuture<Object> value) {
+            return counted(value);
+        }
+
+        @Cacheable(cacheNames = "prices", key = "#p0", sync = true)
+        public Mono<Object> monoOnce(String key, Mono<Object> value) {
+            return counted(value);
+        }
+
+        @CachePut(cacheNames = "prices", key = "#p0")
+        public CompletableFuture<Object> put(String key, Object value) {
+            return completedFuture(value);
+        }
+
+        @CachePut(cacheNames = "prices", key = "#p0")
+        public Mono<Object> putMono(String key, Object value) {
+            return Mono.just(value);
+        }
+
+        @CachePut(cacheNames = "prices", key = "#p0")
+        public Flux<Object> putFlux(String key, Object value) {
+            return Flux.just(value);
+        }
+
+        @CacheEvict("prices")
+        public CompletableFuture<Void> evict(String key) {
+            return completedFuture(null);
+        }
+
+        @CacheEvict(cacheNames = "prices", allEntries = true)
+        public Mono<Void> clear() {
+            return Mono.empty();
+        }
+    }
+
+    /** Returns the cache of another process. */
+    private GrammeCache newCache() {
+        return new GrammeCache("prices", "cache.prices", store, CODEC);
+    }
+
+    private Prices proxy(Cache target) {
+        SimpleCacheManager manager = new SimpleCacheManager();
+        manager.setCaches(List.of(target));
+        manager.afterPropertiesSet();
+        CacheInterceptor interceptor = new CacheInterceptor();
+        interceptor.setCacheOperationSources(new AnnotationCacheOperationSource());
+        interceptor.setCacheResolver(new SimpleCacheResolver(manager));
+        interceptor.afterSingletonsInstantiated();
+        ProxyFactory factory = new ProxyFactory(new Prices(calls));
+        factory.addAdvice(interceptor);
+        return (Prices) factory.getProxy();
+    }
+
+    private static Encoded encoded(Object value) {
+        return new Encoded(CODEC.encode(value), CODEC.contentType());
+    }
+
+    private Object stored(String key) {
+        return newCache().get(key, Object.class);
+    }
+
+    @Test
+    void asynchronousMethodsDoNotWaitForWrites() {
+        cache.put("old", 0);
+        store.paused = true;
+        assertThat(prices.clear().toFuture()).isCompleted();
+        assertThat(prices.put("a", 1)).isCompletedWithValue(1);
+        assertThat(prices.putMono("b", 2).toFuture()).isCompletedWithValue(2);
+        assertThat(prices.putFlux("c", 3).collectList().toFuture()).isCompletedWithValue(List.of(3));
+        assertThat(prices.future("d", completedFuture(4))).isCompletedWithValue(4);
+        assertThat(prices.evict("a")).isCompleted();
+        CompletableFuture<?> finished = cache.pending().finished();
+        assertThat(finished).isNotDone();
+        store.drain();
+        assertThat(finished).isDone();
+        assertThat(Stream.of("old", "a", "b", "c", "d").map(this::stored))
+                .containsExactly(null, null, 2, List.of(3), 4);
+    }
+
+    @Test
+    void directCallsOnAReactorThreadDoNotWaitForWrites() throws InterruptedException {
+        final class EventLoop extends Thread implements NonBlocking {
+            @Override
+            public void run() {
+                cache.invalidate();
+                cache.evictIfPresent("a");
+                cache.put("a", 1);
+            }
+        }
+        store.paused = true;
+        Thread loop = new EventLoop();
+        loop.setDaemon(true);
+        loop.start();
+        loop.join();
+        store.drain();
+        assertThat(stored("a")).isEqualTo(1);
+    }
+
+    @Test
+    void blockingMethodsWaitForWritesEvenInsideAFutureOrAPublisher() {
+        store.failWrites = true;
+        assertThatThrownBy(() -> prices.blocking("a", 1)).hasMessageContaining("unavailable");
+        assertThat(completedFuture("a").thenApply(key -> prices.blocking(key, 1)))
+                .isCompletedExceptionally();
+        assertThat(Mono.fromCallable(() -> prices.blocking("a", 1)).toFuture()).isCompletedExceptionally();
+    }
+
+    @Test
+    void backgroundWritesBehaveLikeAMap() {
+        store.paused = true;
+        Map<String, Object> model = new HashMap<>();
+        Random random = new Random(1);
+        for (int step = 0; step < 5_000; step++) {
+            String key = "k" + random.nextInt(4);
+            int action = random.nextInt(20);
+            if (action < 9) {
+                prices.put(key, step);
+                model.put(key, step);
+            } else if (action < 13) {
+                prices.evict(key);
+                model.remove(key);
+            } else if (action == 13) {
+                prices.clear().subscribe();
+                model.clear();
+            } else if (action == 14) {
+                while (store.inFlight() > 0) {
+                    store.step(random);
+                }
+                assertThat(stored(key)).as("stored at step %d", step).isEqualTo(model.get(key));
+            }
+            for (int events = random.nextInt(8); events > 0; events--) {
+                store.step(random);
+            }
+            for (String read : List.of("k0", "k1", "k2", "k3")) {
+                assertThat(cache.get(read, Object.class))
+                        .as("read at step %d", step)
+                        .isEqualTo(model.get(read));
+            }
+        }
+    }
+
+    @Test
+    void boundsTheBytesOfBackgroundPutsByEvictingInstead() {
+        cache.put("last", "outdated");
+        store.paused = true;
+        Encoded large = new Encoded(new byte[ManualStore.MAX_VALUE_BYTES], "");
+        for (int key = 0; key < PendingWrites.MAX_BYTES / large.bytes().length; key++) {
+            cache.pending().writeInBackground("k" + key, large);
+        }
+        assertThat(prices.put("last", "new")).isCompletedWithValue("new");
+        store.drain();
+        assertThat(stored("last")).isNull();
+        assertThat(store.read("k63").isEmpty()).isFalse();
+        prices.put("last", "new");
+        store.drain();
+        assertThat(stored("last")).isEqualTo("new");
+    }
+
+    @Test
+    void boundsTheKeysAndRequestsOfBackgroundWrites() {
+        store.paused = true;
+        Encoded value = encoded(1);
+        for (int key = 1; key <= PendingWrites.MAX_KEYS; key++) {
+            cache.pending().writeInBackground("k" + key, value);
+        }
+        assertThat(store.inFlight()).isEqualTo(PendingWrites.MAX_IN_FLIGHT);
+        assertThatThrownBy(() -> prices.evict("another").join())
+                .hasMessageContaining("cache prices: 100000 keys are already waiting");
+        // The remaining requests complete at once, which must not overflow the stack.
+        store.paused = false;
+        store.drain();
+        assertThat(cache.pending().finished()).isDone();
+        assertThat(stored("k" + PendingWrites.MAX_PUTS)).isEqualTo(1);
+        assertThat(stored("k" + (PendingWrites.MAX_PUTS + 1))).isNull();
+    }
+
+    @Test
+    void syncCallsAnAsynchronousMethodOnce() {
+        CompletableFuture<Object> slow = new CompletableFuture<>();
+        CompletableFuture<Object> cancelled =
+                prices.monoOnce("b", Mono.fromFuture(slow)).toFuture();
+        List<CompletableFuture<Object>> results = new ArrayList<>();
+        for (int caller = 0; caller < 20; caller++) {
+            results.add(prices.futureOnce("a", slow));
+            results.add(prices.monoOnce("b", Mono.fromFuture(slow)).toFuture());
+        }
+        cancelled.cancel(true);
+        slow.complete(7);
+        assertThat(results).allSatisfy(result -> assertThat(result).isCompletedWithValue(7));
+        assertThat(calls).hasValue(2);
+        assertThat(stored("b")).isEqualTo(7);
+    }
+
+    @Test
+    void aFailedLoadFailsItsWaitersAndIsNotCached() {
+        CompletableFuture<Object> slow = new CompletableFuture<>();
+        List<CompletableFuture<Object>> results = List.of(prices.futureOnce("a", slow), prices.futureOnce("a", slow));
+        slow.completeExceptionally(new IllegalStateException("no price"));
+        assertThat(results)
+                .allSatisfy(result -> assertThatThrownBy(result::join).hasRootCauseMessage("no price"));
+        assertThat(prices.futureOnce("a", completedFuture(null))).isCompletedWithValue(null);
+        assertThat(prices.futureOnce("a", completedFuture(1))).isCompletedWithValue(null);
+    }
+
+    @Test
+    void anEvictionOutdatesALoadInProgress() {
+        CompletableFuture<Object> slow = new CompletableFuture<>();
+        CompletableFuture<Object> before = prices.futureOnce("a", slow);
+        cache.evict("a");
+        assertThat(prices.futureOnce("a", completedFuture("new"))).isCompletedWithValue("new");
+        slow.complete("old");
+        assertThat(before).isCompletedWithValue("old");
+        assertThat(stored("a")).isEqualTo("new");
+    }
+
+    @Test
+    void returnsTheLoadedValueIfOnlyThePutFails() {
+        store.failWrites = true;
+        Object notSerializable = new Object();
+        assertThat(prices.blockingOnce("a", 1)).isEqualTo(1);
+        assertThat(prices.blockingOnce("a", notSerializable)).isSameAs(notSerializable);
+        assertThat(prices.futureOnce("a", completedFuture(2))).isCompletedWithValue(2);
+        assertThat(prices.monoOnce("a", Mono.just(3)).toFuture()).isCompletedWithValue(3);
+        assertThat(prices.future("a", completedFuture(4))).isCompletedWithValue(4);
+        assertThat(calls).hasValue(5);
+    }
+
+    @Test
+    void aValueOverTheLimitEvictsTheOldOneAndNamesTheSetting() {
+        cache.put("a", "outdated");
+        byte[] large = new byte[1_100_000];
+        String message = CODEC.encode(large).length + " bytes in the cache prices";
+        assertThatThrownBy(() -> cache.put("a", large))
+                .hasMessageContainingAll(message, "gramme bucket set cache.prices maxValueBytes=");
+        assertThat(stored("a")).isNull();
+        assertThatThrownBy(() -> cache.putIfAbsent("a", large)).hasMessageContaining(message);
+    }
+
+    @Test
+    void concurrentPutsOfManyProcessesAllSucceed() {
+        store.paused = true;
+        List<CompletableFuture<Boolean>> puts = new ArrayList<>();
+        for (int process = 0; process < 200; process++) {
+            puts.add(newCache().pending().write("a", encoded(process)));
+        }
+        store.drain();
+        assertThat(puts).allSatisfy(put -> assertThat(put).isCompleted());
+        assertThat(store.read("a").all()).hasSize(1);
+    }
+
+    @Test
+    void aHitDiscardsAccumulatedSiblingsButNotAConcurrentPut() {
+        for (int sibling = 1; sibling <= 15; sibling++) {
+            store.addSibling("a", encoded(sibling));
+        }
+        store.paused = true;
+        assertThat(cache.get("a", Integer.class)).isEqualTo(15);
+        assertThat(cache.get("a", Integer.class)).isEqualTo(15);
+        assertThat(store.inFlight()).isEqualTo(1);
+        store.addSibling("a", encoded(16));
+        store.drain();
+        assertThat(store.read("a").all()).hasSize(1);
+        assertThat(stored("a")).isEqualTo(16);
+    }
+}

@@ -1,0 +1,163 @@
+package io.gramme.examples.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gramme.client.Bucket;
+import io.gramme.client.Codec;
+import io.gramme.client.Context;
+import io.gramme.client.GrammeClient;
+import io.gramme.spring.JavaCodec;
+import io.gramme.spring.cache.GrammeCacheManager;
+import io.gramme.spring.session.GrammeSession;
+import io.gramme.spring.session.GrammeSessionRepository;
+import io.gramme.testkit.RealCluster;
+import io.gramme.testkit.WithGramme;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.cache.Cache;
+import org.springframework.cache.annotation.AnnotationCacheOperationSource;
+import org.springframework.cache.annotation.CacheEvict;
+import org.springframework.cache.interceptor.CacheInterceptor;
+
+/** The starter's caches and sessions against the limits and conflict rules of a real cluster. */
+@WithGramme
+class CachesAndSessionsIT {
+    private static final JavaCodec CODEC = new JavaCodec(CachesAndSessionsIT.class.getClassLoader());
+    private static GrammeClient client;
+
+    static class Evictions {
+        @CacheEvict(cacheNames = "shutdown", allEntries = true)
+        public CompletableFuture<Void> clear() {
+            return CompletableFuture.completedFuture(null);
+        }
+    }
+
+    @BeforeAll
+    static void connect(RealCluster cluster) {
+        GrammeClient.Builder builder =
+                GrammeClient.builder().requestTimeout(Duration.ofSeconds(60)).attemptTimeout(Duration.ofSeconds(20));
+        cluster.nodes().forEach(node -> builder.endpoint(node.data().toString()));
+        client = builder.build();
+    }
+
+    @AfterAll
+    static void close() {
+        client.close();
+    }
+
+    /** Each manager stands for one process. */
+    private static GrammeCacheManager manager() {
+        return new GrammeCacheManager(client, "limits.", CODEC);
+    }
+
+    private static GrammeSessionRepository sessions() {
+        return new GrammeSessionRepository(client, "limits-sessions", CODEC, Clock.systemUTC(), new SecureRandom());
+    }
+
+    @Test
+    void morePutsThanTheSiblingLimitAllSucceed() throws Exception {
+        int processes = 130;
+        CyclicBarrier start = new CyclicBarrier(processes);
+        List<Callable<Object>> puts = new ArrayList<>();
+        for (int process = 0; process < processes; process++) {
+            Cache cache = manager().getCache("contended");
+            puts.add(() -> {
+                start.await();
+                cache.put("key", "value");
+                return null;
+            });
+        }
+        ExecutorService threads = Executors.newFixedThreadPool(processes);
+        try {
+            for (Future<Object> put : threads.invokeAll(puts)) {
+                put.get();
+            }
+        } finally {
+            threads.shutdownNow();
+        }
+        // Each of the three owners accepts at most one of the puts.
+        assertThat(client.bucket("limits.contended", Codec.utf8(), CODEC)
+                        .getAll("key")
+                        .all())
+                .hasSizeBetween(1, 3);
+    }
+
+    @Test
+    void aHitRemovesAccumulatedSiblings() throws InterruptedException {
+        Bucket<String, Object> bucket = client.bucket("limits.siblings", Codec.utf8(), CODEC);
+        for (int sibling = 0; sibling < 5; sibling++) {
+            bucket.put("key", "value", Context.none());
+        }
+        assertThat(manager().getCache("siblings").get("key", String.class)).isEqualTo("value");
+        for (int tries = 0; tries < 600 && !bucket.getAll("key").isEmpty(); tries++) {
+            Thread.sleep(100);
+        }
+        assertThat(bucket.getAll("key").all()).isEmpty();
+    }
+
+    @Test
+    void aShutdownWaitsForBackgroundWrites() throws InterruptedException {
+        GrammeCacheManager manager = manager();
+        manager.getCache("shutdown").put("key", "value");
+        CacheInterceptor interceptor = new CacheInterceptor();
+        interceptor.setCacheOperationSources(new AnnotationCacheOperationSource());
+        interceptor.setCacheManager(manager);
+        interceptor.afterSingletonsInstantiated();
+        ProxyFactory proxy = new ProxyFactory(new Evictions());
+        proxy.addAdvice(interceptor);
+
+        ((Evictions) proxy.getProxy()).clear();
+        manager.destroy();
+        assertThat(manager().getCache("shutdown").get("key")).isNull();
+    }
+
+    @Test
+    void valuesOverTheLimitNameTheBucketTheSizeAndTheSetting() {
+        byte[] large = new byte[1_100_000];
+        Cache cache = manager().getCache("large");
+        assertThatThrownBy(() -> cache.put("key", large))
+                .hasMessageContainingAll("1100027 bytes in the cache large", "bucket set limits.large maxValueBytes");
+
+        GrammeSession session = sessions().createSession();
+        session.setAttribute("user", "alice");
+        session.setAttribute("upload", large);
+        assertThatThrownBy(() -> sessions().save(session))
+                .hasMessageContainingAll(
+                        "a session of 1100",
+                        "attribute upload takes 1100027",
+                        "bucket set limits-sessions maxValueBytes");
+    }
+
+    @Test
+    void aLogoutReplacesTheWriteOfARequestThatExtendsTheTimeout() {
+        GrammeSessionRepository sessions = sessions();
+        GrammeSession created = sessions.createSession();
+        created.setAttribute("user", "alice");
+        sessions.save(created);
+        GrammeSession late = sessions.findById(created.getId());
+
+        sessions.deleteById(created.getId());
+        late.setMaxInactiveInterval(Duration.ofDays(30));
+        sessions.save(late);
+
+        Bucket<String, String> bucket = client.bucket("limits-sessions", Codec.utf8(), Codec.utf8());
+        assertThat(bucket.getAll(created.getId().substring(0, 22)).all())
+                .singleElement()
+                .satisfies(end -> assertThat(end.value()).doesNotContain("alice"));
+        assertThat(sessions.findById(created.getId())).isNull();
+    }
+}
