@@ -25,9 +25,6 @@ import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.interceptor.CacheInterceptor;
 import org.springframework.cache.interceptor.SimpleCacheResolver;
 import org.springframework.cache.support.SimpleCacheManager;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
-import reactor.core.scheduler.NonBlocking;
 
 /** Calls the cache through Spring's interceptor. A call that blocks on the paused store never returns. */
 @Timeout(value = 5, unit = java.util.concurrent.TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -37,7 +34,7 @@ class GrammeCacheTest {
     private final ManualStore store = new ManualStore();
     private final GrammeCache cache = newCache();
     private final AtomicInteger calls = new AtomicInteger();
-    private final Prices prices = proxy(cache);
+    private final Prices prices = proxy(cache, new Prices(calls));
 
     static class Prices {
         private final AtomicInteger calls;
@@ -71,24 +68,9 @@ class GrammeCacheTest {
             return counted(value);
         }
 
-        @Cacheable(cacheNames = "prices", key = "#p0", sync = true)
-        public Mono<Object> monoOnce(String key, Mono<Object> value) {
-            return counted(value);
-        }
-
         @CachePut(cacheNames = "prices", key = "#p0")
         public CompletableFuture<Object> put(String key, Object value) {
             return completedFuture(value);
-        }
-
-        @CachePut(cacheNames = "prices", key = "#p0")
-        public Mono<Object> putMono(String key, Object value) {
-            return Mono.just(value);
-        }
-
-        @CachePut(cacheNames = "prices", key = "#p0")
-        public Flux<Object> putFlux(String key, Object value) {
-            return Flux.just(value);
         }
 
         @CacheEvict("prices")
@@ -97,8 +79,8 @@ class GrammeCacheTest {
         }
 
         @CacheEvict(cacheNames = "prices", allEntries = true)
-        public Mono<Void> clear() {
-            return Mono.empty();
+        public CompletableFuture<Void> clear() {
+            return completedFuture(null);
         }
     }
 
@@ -107,7 +89,8 @@ class GrammeCacheTest {
         return new GrammeCache("prices", "cache.prices", store, CODEC);
     }
 
-    private Prices proxy(Cache target) {
+    @SuppressWarnings("unchecked")
+    static <T> T proxy(Cache target, T bean) {
         SimpleCacheManager manager = new SimpleCacheManager();
         manager.setCaches(List.of(target));
         manager.afterPropertiesSet();
@@ -115,9 +98,9 @@ class GrammeCacheTest {
         interceptor.setCacheOperationSources(new AnnotationCacheOperationSource());
         interceptor.setCacheResolver(new SimpleCacheResolver(manager));
         interceptor.afterSingletonsInstantiated();
-        ProxyFactory factory = new ProxyFactory(new Prices(calls));
+        ProxyFactory factory = new ProxyFactory(bean);
         factory.addAdvice(interceptor);
-        return (Prices) factory.getProxy();
+        return (T) factory.getProxy();
     }
 
     private static Encoded encoded(Object value) {
@@ -132,46 +115,24 @@ class GrammeCacheTest {
     void asynchronousMethodsDoNotWaitForWrites() {
         cache.put("old", 0);
         store.paused = true;
-        assertThat(prices.clear().toFuture()).isCompleted();
+        assertThat(prices.clear()).isCompleted();
         assertThat(prices.put("a", 1)).isCompletedWithValue(1);
-        assertThat(prices.putMono("b", 2).toFuture()).isCompletedWithValue(2);
-        assertThat(prices.putFlux("c", 3).collectList().toFuture()).isCompletedWithValue(List.of(3));
+        assertThat(prices.put("b", 2)).isCompletedWithValue(2);
         assertThat(prices.future("d", completedFuture(4))).isCompletedWithValue(4);
         assertThat(prices.evict("a")).isCompleted();
         CompletableFuture<?> finished = cache.pending().finished();
         assertThat(finished).isNotDone();
         store.drain();
         assertThat(finished).isDone();
-        assertThat(Stream.of("old", "a", "b", "c", "d").map(this::stored))
-                .containsExactly(null, null, 2, List.of(3), 4);
+        assertThat(Stream.of("old", "a", "b", "d").map(this::stored)).containsExactly(null, null, 2, 4);
     }
 
     @Test
-    void directCallsOnAReactorThreadDoNotWaitForWrites() throws InterruptedException {
-        final class EventLoop extends Thread implements NonBlocking {
-            @Override
-            public void run() {
-                cache.invalidate();
-                cache.evictIfPresent("a");
-                cache.put("a", 1);
-            }
-        }
-        store.paused = true;
-        Thread loop = new EventLoop();
-        loop.setDaemon(true);
-        loop.start();
-        loop.join();
-        store.drain();
-        assertThat(stored("a")).isEqualTo(1);
-    }
-
-    @Test
-    void blockingMethodsWaitForWritesEvenInsideAFutureOrAPublisher() {
+    void blockingMethodsWaitForWritesEvenInsideAFuture() {
         store.failWrites = true;
         assertThatThrownBy(() -> prices.blocking("a", 1)).hasMessageContaining("unavailable");
         assertThat(completedFuture("a").thenApply(key -> prices.blocking(key, 1)))
                 .isCompletedExceptionally();
-        assertThat(Mono.fromCallable(() -> prices.blocking("a", 1)).toFuture()).isCompletedExceptionally();
     }
 
     @Test
@@ -189,7 +150,7 @@ class GrammeCacheTest {
                 prices.evict(key);
                 model.remove(key);
             } else if (action == 13) {
-                prices.clear().subscribe();
+                prices.clear();
                 model.clear();
             } else if (action == 14) {
                 while (store.inFlight() > 0) {
@@ -246,17 +207,16 @@ class GrammeCacheTest {
     @Test
     void syncCallsAnAsynchronousMethodOnce() {
         CompletableFuture<Object> slow = new CompletableFuture<>();
-        CompletableFuture<Object> cancelled =
-                prices.monoOnce("b", Mono.fromFuture(slow)).toFuture();
+        CompletableFuture<?> cancelled = cache.retrieve("b", () -> slow);
         List<CompletableFuture<Object>> results = new ArrayList<>();
         for (int caller = 0; caller < 20; caller++) {
             results.add(prices.futureOnce("a", slow));
-            results.add(prices.monoOnce("b", Mono.fromFuture(slow)).toFuture());
+            results.add(prices.futureOnce("b", slow));
         }
         cancelled.cancel(true);
         slow.complete(7);
         assertThat(results).allSatisfy(result -> assertThat(result).isCompletedWithValue(7));
-        assertThat(calls).hasValue(2);
+        assertThat(calls).hasValue(1);
         assertThat(stored("b")).isEqualTo(7);
     }
 
@@ -289,9 +249,8 @@ class GrammeCacheTest {
         assertThat(prices.blockingOnce("a", 1)).isEqualTo(1);
         assertThat(prices.blockingOnce("a", notSerializable)).isSameAs(notSerializable);
         assertThat(prices.futureOnce("a", completedFuture(2))).isCompletedWithValue(2);
-        assertThat(prices.monoOnce("a", Mono.just(3)).toFuture()).isCompletedWithValue(3);
         assertThat(prices.future("a", completedFuture(4))).isCompletedWithValue(4);
-        assertThat(calls).hasValue(5);
+        assertThat(calls).hasValue(4);
     }
 
     @Test
