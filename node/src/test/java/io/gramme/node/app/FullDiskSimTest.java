@@ -142,6 +142,32 @@ class FullDiskSimTest {
     }
 
     @Test
+    void treatsExhaustedInodesAsAFullDiskAndResumesAfterwards() throws Exception {
+        start(1);
+        Process node = nodes.get(0);
+        Key key = Key.of("b", "k");
+        assertThat(write(node, key, false)).isInstanceOf(WriteResult.Written.class);
+        node.spec.files.outOfInodes(true);
+        node.node.engine().flush();
+        node.node.engine().compact((segments, bytes) -> {});
+        cluster.run(Duration.ofSeconds(3));
+
+        assertThat(node.fatal).isEmpty();
+        assertThat(isSaidToBeFull(node)).isTrue();
+        assertThat(node.alarms()).last().asString().contains("no free inodes");
+        assertThat(write(node, Key.of("b", "new"), false)).isInstanceOfSatisfying(RequestFailure.class, failure -> {
+            assertThat(failure.reason()).isEqualTo(Reason.DISK_FULL);
+            assertThat(failure.detail()).contains("no free inodes");
+        });
+        assertThat(read(node, key)).isInstanceOf(ReadResult.Found.class);
+
+        node.spec.files.outOfInodes(false);
+        cluster.runUntil("the disk accepts writes", () -> !isSaidToBeFull(node));
+        assertThat(write(node, Key.of("b", "new"), false)).isInstanceOf(WriteResult.Written.class);
+        assertThat(node.fatal).isEmpty();
+    }
+
+    @Test
     void aStartOnADiskWithoutAnyRoomSaysWhatToDo() throws Exception {
         start(1);
         nodes.get(0).stop();

@@ -117,7 +117,7 @@ public final class CellWriter {
     private boolean lacksRoom() {
         Files of = files;
         try {
-            return of != null && of.space().freeBytes() < LEAST_FREE_BYTES;
+            return of != null && of.space().bytesForNewFiles() < LEAST_FREE_BYTES;
         } catch (IOException unknown) {
             return false;
         }

@@ -66,6 +66,11 @@ public interface Files {
         return space().freeBytes();
     }
 
+    /** Whether the volume has an inode for another file. Checks by trial, so it is too slow to call for each write. */
+    default boolean canCreate() throws IOException {
+        return true;
+    }
+
     /**
      * Validates a path: names separated by {@code /}, none of which is empty, {@code .} or {@code ..}. The empty path
      * is the data directory.
@@ -95,8 +100,22 @@ public interface Files {
         return path.substring(path.lastIndexOf('/') + 1);
     }
 
-    /** Usable bytes left, and the size of the volume in bytes. */
-    record Space(long freeBytes, long totalBytes) {}
+    /**
+     * The bytes left for this node, and the size of the volume in bytes.
+     *
+     * @param outOfInodes whether files cannot be created although bytes are free. This may become known only when
+     *     creating a file fails, or through {@link #canCreate}
+     */
+    record Space(long freeBytes, long totalBytes, boolean outOfInodes) {
+        public Space(long freeBytes, long totalBytes) {
+            this(freeBytes, totalBytes, false);
+        }
+
+        /** The bytes that new files can use. */
+        public long bytesForNewFiles() {
+            return outOfInodes ? 0 : freeBytes;
+        }
+    }
 
     /** An append-only file. Not thread-safe. */
     interface AppendFile extends AutoCloseable {

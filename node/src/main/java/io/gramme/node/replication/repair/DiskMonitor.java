@@ -33,7 +33,8 @@ public final class DiskMonitor {
                     + (room.level() == DiskSpaceState.Level.NONE
                             ? "it serves reads only"
                             : "it still accepts deletes, and other nodes take over its writes if they can")
-                    + "; free up space or give the node a larger disk");
+                    + (room.space().outOfInodes() ? "; delete files" : "; free up space")
+                    + " or give the node a larger disk");
         } else if (full) {
             events.tell("this node's disk has free space again: " + room.text());
         }

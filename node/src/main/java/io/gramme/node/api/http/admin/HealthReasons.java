@@ -87,7 +87,8 @@ final class HealthReasons {
         return switch (condition) {
             // A node that has not joined the ring is reported separately, after the members.
             case READ_ONLY, DRAINING, SEATLESS_DATA -> "";
-            case DISK_FULL -> "rejects new values because its disk is full: free some space or use a larger disk";
+            case DISK_FULL ->
+                "rejects new values because its disk is full: free some space or inodes (see df -h and df -i), or use a larger disk";
             case SHARD_STUCK -> "is stalled: an event loop or its disk is not making progress";
             case RESTORED -> "is running on a restored disk and is waiting for its new generation";
             case CERTIFICATE_FILES ->

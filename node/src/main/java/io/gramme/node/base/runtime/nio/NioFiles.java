@@ -28,6 +28,7 @@ public final class NioFiles implements Files {
     private final FileStore store;
 
     private final ReservedDescriptors spares;
+    private final Inodes inodes;
 
     /** @param root the data directory, which is created with its parents if it is missing */
     public NioFiles(Path root) throws IOException {
@@ -35,14 +36,19 @@ public final class NioFiles implements Files {
         this.root = root.toRealPath();
         this.store = java.nio.file.Files.getFileStore(this.root);
         this.spares = new ReservedDescriptors(this.root);
+        this.inodes = new Inodes(this.root, store, new SystemClock()::monotonicNanos);
     }
 
     @Override
     public AppendFile create(String path) throws IOException {
-        return new NioAppendFile(
-                path,
-                spares.opened(
-                        () -> FileChannel.open(at(path), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)));
+        try {
+            return new NioAppendFile(
+                    path,
+                    spares.opened(
+                            () -> FileChannel.open(at(path), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)));
+        } catch (IOException fault) {
+            throw inodes.onFailure(fault);
+        }
     }
 
     @Override
@@ -60,7 +66,11 @@ public final class NioFiles implements Files {
 
     @Override
     public void link(String existing, String link) throws IOException {
-        java.nio.file.Files.createLink(at(link), at(existing));
+        try {
+            java.nio.file.Files.createLink(at(link), at(existing));
+        } catch (IOException fault) {
+            throw inodes.onFailure(fault);
+        }
     }
 
     @Override
@@ -127,7 +137,11 @@ public final class NioFiles implements Files {
 
     @Override
     public void createDirectories(String directory) throws IOException {
-        Directories.make(at(directory));
+        try {
+            Directories.make(at(directory));
+        } catch (IOException fault) {
+            throw inodes.onFailure(fault);
+        }
     }
 
     @Override
@@ -165,7 +179,12 @@ public final class NioFiles implements Files {
 
     @Override
     public Space space() throws IOException {
-        return new Space(store.getUsableSpace(), store.getTotalSpace());
+        return new Space(store.getUsableSpace(), store.getTotalSpace(), inodes.areExhausted());
+    }
+
+    @Override
+    public boolean canCreate() throws IOException {
+        return inodes.areAvailable();
     }
 
     @Override

@@ -60,7 +60,7 @@ public final class Failures {
                 .map(node -> node.node() + ": " + node.reason())
                 .collect(Collectors.joining("; "));
         String detail = "no node that can coordinate this write has enough disk space (" + each + "); "
-                + (delete ? "reads still work" : "reads and deletes still work");
+                + (delete ? "reads still work" : "reads still work, and deletes may");
         return of(new QuorumResult(Reason.DISK_FULL, 0, 0, Outcome.NONE), detail, failed, route);
     }
 

@@ -115,7 +115,7 @@ final class EngineContext {
     boolean lackedRoom(long freeBytes) {
         try {
             Files.Space space = ports.files().space();
-            return Math.min(freeBytes, space.freeBytes()) < Math.max(LEAST_FREE_BYTES, space.totalBytes() / 200);
+            return Math.min(freeBytes, space.bytesForNewFiles()) < Math.max(LEAST_FREE_BYTES, space.totalBytes() / 200);
         } catch (IOException unknown) {
             return false;
         }

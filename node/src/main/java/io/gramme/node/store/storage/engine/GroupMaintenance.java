@@ -167,7 +167,8 @@ final class GroupMaintenance {
     /** A merge temporarily needs as much free space as the runs that it replaces. */
     private boolean hasRoomToMerge() {
         DiskSpaceState room = log.room();
-        return !room.isFull() || room.space().freeBytes() / 2 > group.index().runBytes();
+        return !room.isFull()
+                || room.space().bytesForNewFiles() / 2 > group.index().runBytes();
     }
 
     private void onBuilt(RunBuild build, @Nullable GroupState flushed) {

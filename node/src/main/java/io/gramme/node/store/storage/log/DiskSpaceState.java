@@ -33,7 +33,7 @@ public record DiskSpaceState(Level level, Files.Space space, long wantedBytes) {
     static DiskSpaceState of(LogSettings.DiskLimits limits, Files.Space space, DiskSpaceState before) {
         long ordinary = limits.ordinaryFreeBytes(space.totalBytes());
         long toReturn = before.level == Level.AMPLE ? ordinary : ordinary + ordinary / RETURN_SHARE;
-        if (space.freeBytes() < limits.reserveBytes(space.totalBytes())) {
+        if (space.outOfInodes() || space.freeBytes() < limits.reserveBytes(space.totalBytes())) {
             return new DiskSpaceState(Level.NONE, space, toReturn);
         }
         return new DiskSpaceState(space.freeBytes() < toReturn ? Level.RELIEF_ONLY : Level.AMPLE, space, toReturn);
@@ -51,6 +51,9 @@ public record DiskSpaceState(Level level, Files.Space space, long wantedBytes) {
 
     /** Describes the free and the required space, for messages. */
     public String text() {
+        if (space.outOfInodes()) {
+            return "it has no free inodes (see df -i), although " + size(space.freeBytes()) + " are free";
+        }
         return size(space.freeBytes()) + " of " + size(space.totalBytes()) + " are free, but new values require "
                 + size(wantedBytes) + " (storage.highWatermark)";
     }

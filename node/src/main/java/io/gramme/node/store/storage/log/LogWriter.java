@@ -148,11 +148,10 @@ public final class LogWriter {
         try {
             List<Committed> appended = new ArrayList<>();
             for (Submission submission : now) {
-                if (!active.fits(submission.batch().bytes())) {
+                if (!active.fits(submission.batch().bytes()) && canRoll()) {
                     force();
                     deliver(appended, Durability.DURABLE);
                     active.roll(submission.batch().bytes());
-                    bytesSinceRoomCheck = roomCheckBytes;
                 }
                 bytesSinceRoomCheck += submission.batch().bytes();
                 unsyncedRecords += submission.batch().count();
@@ -163,6 +162,15 @@ public final class LogWriter {
         } catch (IOException | RuntimeException fault) {
             fail(fault);
         }
+    }
+
+    /**
+     * Without an inode for the next segment, the active one grows beyond its size. It takes only the writes that were
+     * already admitted, because the check that follows marks the disk as full.
+     */
+    private boolean canRoll() throws IOException {
+        bytesSinceRoomCheck = roomCheckBytes;
+        return files.canCreate();
     }
 
     private void finishCommit(List<Committed> appended) throws IOException {
@@ -226,14 +234,20 @@ public final class LogWriter {
         }));
     }
 
-    /** Seals the active segment and begins another, then runs the task on the writer's executor. */
+    /** Seals the active segment and begins another once that is possible, then runs the task on the writer's executor. */
     public void seal(Runnable then) {
         executor.execute(() -> onceThereIsRoom(() -> {
             commit();
-            if (guarded(() -> {
+            int before = LogPosition.segment(active.position());
+            boolean succeeded = guarded(() -> {
                 force();
-                active.roll(0);
-            })) {
+                if (files.canCreate()) {
+                    active.roll(0);
+                }
+            });
+            if (succeeded && LogPosition.segment(active.position()) == before) {
+                timers.schedule(ROOM_CHECK_MILLIS, () -> seal(then));
+            } else if (succeeded) {
                 then.run();
             }
         }));

@@ -79,7 +79,7 @@ public final class MapDbRuns implements RunStore {
 
     @Override
     public long freeBytes() throws IOException {
-        return files.space().freeBytes();
+        return files.space().bytesForNewFiles();
     }
 
     private String path(String name, String suffix) {

@@ -34,6 +34,7 @@ public final class SimFiles implements Files {
     private DiskLatency latency = DiskLatency.NONE;
     private long capacityBytes = Long.MAX_VALUE;
     private long othersBytes;
+    private boolean outOfInodes;
     private boolean ended;
     /** Forces that are under way, in the order in which they began: their time is not over yet. */
     private final List<Forcing> forcing = new ArrayList<>();
@@ -87,6 +88,7 @@ public final class SimFiles implements Files {
         SimFiles next = new SimFiles(CrashImage.of(disk.root, crash, this::hasHappened), base != null);
         next.capacityBytes = capacityBytes;
         next.othersBytes = othersBytes;
+        next.outOfInodes = outOfInodes;
         return next;
     }
 
@@ -163,9 +165,26 @@ public final class SimFiles implements Files {
         othersBytes = bytes;
     }
 
+    /** Sets whether creating a file or directory fails for lack of inodes. */
+    public void outOfInodes(boolean out) {
+        outOfInodes = out;
+    }
+
+    @Override
+    public boolean canCreate() {
+        return !outOfInodes;
+    }
+
+    private void requireInode(String path) throws IOException {
+        if (outOfInodes) {
+            throw new IOException(path + ": the disk has no free inodes");
+        }
+    }
+
     @Override
     public AppendFile create(String path) throws IOException {
         changeName(path);
+        requireInode(path);
         long id = disk.nextInode();
         Inode inode = disk.create(path, id);
         record(new Operation.Create(path, id));
@@ -239,6 +258,7 @@ public final class SimFiles implements Files {
         for (String name : Files.requireRelative(directory).split("/", -1)) {
             made = made.isEmpty() ? name : made + "/" + name;
             if (!(disk.find(made) instanceof Directory)) {
+                requireInode(made);
                 disk.makeDirectory(made);
                 record(new Operation.MakeDirectory(made));
                 forceDirectory(Files.parentOf(made));
@@ -273,7 +293,7 @@ public final class SimFiles implements Files {
         if (faults.failsSpace()) {
             fail(new IOException("injected fault on free space"));
         }
-        return new Space(unusedBytes(), capacityBytes);
+        return new Space(unusedBytes(), capacityBytes, outOfInodes);
     }
 
     private long unusedBytes() {

@@ -49,6 +49,24 @@ class EngineLimitsTest {
     }
 
     @Test
+    void completesAnAdmittedWriteIfThereIsNoInodeForTheNextSegment() {
+        EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), 1);
+        disk.put("small", "y");
+        disk.files.outOfInodes(true);
+        String large = "x".repeat(20_000);
+        List<String> durable = new ArrayList<>();
+        disk.put("large", large, () -> durable.add("large"));
+        disk.loops.pass(100);
+        assertThat(disk.fatal).isEmpty();
+        assertThat(durable).containsExactly("large");
+        assertThat(reserve(disk, WriteKind.RELIEF, 1)).isEqualTo(new Refused(RefusalReason.DISK_FULL));
+
+        SimFiles crashed = disk.files.crash(Crash.syncedOnly());
+        crashed.outOfInodes(false);
+        assertThat(new EngineOnDisk(crashed, 2).get("large")).isEqualTo(large);
+    }
+
+    @Test
     void refusesMoreThanMayBeOutstandingAndTakesMoreOnceItIsCommittedOrReleased() {
         EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), 1);
         Storage storage = disk.storage(EngineOnDisk.key("k"));

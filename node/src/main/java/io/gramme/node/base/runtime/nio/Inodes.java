@@ -1,0 +1,103 @@
+package io.gramme.node.base.runtime.nio;
+
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.function.LongSupplier;
+
+/**
+ * Tracks whether a volume has run out of inodes. Java cannot read their number, so exhaustion is inferred when creating
+ * a file fails for lack of space although bytes are free. It ends when a batch of empty files can be created again.
+ * Thread-safe.
+ */
+final class Inodes {
+    /** Enough for a new log segment, even if other threads create files at the same time. */
+    private static final int NEEDED = 4;
+    /** Enough for all index groups to flush, so that writes do not stop again at once. */
+    private static final int NEEDED_TO_RESUME = 64;
+    /** Exhaustion lasts at least this long, so that the caller whose operation failed still sees the cause. */
+    private static final long RECHECK_NANOS = 2_000_000_000L;
+    /** With less free space than this, a failure is attributed to the bytes. */
+    private static final long LEAST_FREE_BYTES = 1 << 20;
+
+    private final Path directory;
+    private final FileStore store;
+    private final LongSupplier nanos;
+    private boolean exhausted;
+    private long failedNanos;
+
+    /** @param directory where the trial files are created */
+    Inodes(Path directory, FileStore store, LongSupplier nanos) {
+        this.directory = directory;
+        this.store = store;
+        this.nanos = nanos;
+    }
+
+    /** Records a failure to create a file, link or directory. Returns the exception to throw. */
+    synchronized IOException onFailure(IOException fault) throws IOException {
+        if (!lacksInodes(fault)) {
+            return fault;
+        }
+        exhausted = true;
+        failedNanos = nanos.getAsLong();
+        return new IOException(
+                "the disk has no free inodes (see df -i), so no file can be created in " + directory, fault);
+    }
+
+    /** Whether inodes are known to be exhausted. Touches the disk only while they are. */
+    synchronized boolean areExhausted() throws IOException {
+        if (exhausted && nanos.getAsLong() - failedNanos >= RECHECK_NANOS) {
+            tryToCreate(NEEDED_TO_RESUME);
+        }
+        return exhausted;
+    }
+
+    /** Checks by trial whether a file can be created now. */
+    synchronized boolean areAvailable() throws IOException {
+        if (!areExhausted()) {
+            tryToCreate(NEEDED);
+        }
+        return !exhausted;
+    }
+
+    private void tryToCreate(int count) throws IOException {
+        try {
+            for (int i = 0; i < count; i++) {
+                Files.write(trial(i), new byte[0]);
+            }
+            exhausted = false;
+        } catch (IOException fault) {
+            // Any other fault is reported by the next operation that needs a file.
+            exhausted = lacksInodes(fault);
+            failedNanos = nanos.getAsLong();
+        }
+        for (int i = 0; i < count; i++) {
+            Files.deleteIfExists(trial(i));
+        }
+    }
+
+    private Path trial(int number) {
+        return directory.resolve("inode-" + number + ".tmp");
+    }
+
+    private boolean lacksInodes(IOException fault) throws IOException {
+        return fault instanceof FileSystemException failure
+                && noSpaceText().equals(failure.getReason())
+                && store.getUsableSpace() >= LEAST_FREE_BYTES;
+    }
+
+    /** Java reports ENOSPC only as text in the system's language. Writing to /dev/full yields that text. */
+    private static String noSpaceText() {
+        try {
+            Files.write(Path.of("/dev/full"), new byte[1], StandardOpenOption.WRITE);
+        } catch (FileSystemException noDevice) {
+            // macOS has no such device, and does not translate the text.
+        } catch (IOException noSpace) {
+            return String.valueOf(noSpace.getMessage());
+        }
+        return "No space left on device";
+    }
+}
