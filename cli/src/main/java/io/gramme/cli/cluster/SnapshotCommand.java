@@ -21,11 +21,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Creates and lists cluster snapshots, which consist of hard links to immutable files on each node's disk. */
+/** Creates, lists and deletes cluster snapshots, which consist of hard links to immutable files on each node's disk. */
 @Command(
         name = "snapshot",
         description = {
-            "Creates and lists cluster snapshots, which have one part on each node's disk.",
+            "Creates, lists and deletes cluster snapshots, which have one part on each node's disk.",
             "gramme snapshot restore PART DIR turns a part into a data directory for starting a node.",
             "gramme snapshot export PART... > FILE exports the data of all parts for gramme import."
         })
@@ -92,6 +92,15 @@ public final class SnapshotCommand {
         tool.console().document(document, table::text);
         tool.console().next("copy the directory off the node; gramme snapshot list");
         return ExitCodes.OK;
+    }
+
+    @Command(
+            name = "delete",
+            description = "Deletes a snapshot from all members. Exits with 1 if a part may remain, and with 3 if none exists.")
+    int delete(
+            @Parameters(paramLabel = "NAME", description = "The snapshot's name.") String name,
+            @Option(names = "--node", paramLabel = "NODE", description = "Only this node's part.") @Nullable String node) {
+        return new ClusterSnapshotDeletion(tool, name).run(node);
     }
 
     @Command(name = "list", description = "Lists the snapshots on the nodes' disks.")

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Creates and lists this node's snapshot parts. Calls and callbacks run on the control loop. */
+/** Creates, lists and deletes this node's snapshot parts. Calls and callbacks run on the control loop. */
 public final class Snapshots {
     private static final DateTimeFormatter NAME =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
@@ -93,6 +93,19 @@ public final class Snapshots {
                     ports.control().execute(() -> task.failed(FileErrors.words(fault)));
                 }
             });
+        }
+        return task;
+    }
+
+    /** Starts deleting this node's part. Returns {@code null} if too many tasks are running. */
+    public @Nullable Task delete(String name) {
+        Engine engine = ports.engine().get();
+        Task task = ports.tasks().begin(new Task.Start("snapshot-delete", name, Task.Start.GOES_ON));
+        if (task != null && engine != null) {
+            engine.deleteSnapshot(
+                    name,
+                    () -> ports.control().execute(() -> task.done("deleted")),
+                    fault -> ports.control().execute(() -> task.failed(FileErrors.words(fault))));
         }
         return task;
     }

@@ -680,6 +680,15 @@ paths:
         - {path: /v1/admin/snapshot/none, body: '{"id":"x","parts":[{"node":"n1"}]}', status: 404, problem: no-such-snapshot}
         - {path: /v1/admin/snapshot/none, body: "{}", status: 400, problem: invalid-parameter}
         - {path: /v1/admin/snapshot/none, repeat: 1100000, status: 413, problem: value-too-large}
+    delete:
+      tags: [operations]
+      operationId: deleteSnapshot
+      summary: Starts a task that deletes this node's part of a snapshot, complete or not. `gramme snapshot delete` calls it on every node.
+      x-elsewhere: {statuses: ["202"], test: OperatorRouteTest}
+      responses: {"202": {$ref: "#/components/responses/Accepted"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
+      x-examples:
+        - {path: /v1/admin/snapshot/none, status: 404, problem: no-such-snapshot}
+        - {path: /v1/admin/snapshot/-x, status: 400, problem: invalid-parameter}
   /v1/admin/compact:
     parameters: [{$ref: "#/components/parameters/node"}]
     post:

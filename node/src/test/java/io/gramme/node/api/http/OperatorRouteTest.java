@@ -53,6 +53,20 @@ class OperatorRouteTest {
     }
 
     @Test
+    void deletesASnapshotAndKeepsTheData() {
+        cluster.data(0).send("PUT", "/v1/kv/snapped/kept", "v");
+        ended(post("snapshot", "{\"name\":\"old\"}"));
+        assertThat(cluster.nodes().disk(0).exists("snapshots/old")).isTrue();
+
+        JsonNode task = ended(cluster.admin(0).send("DELETE", "/v1/admin/snapshot/old", ""));
+        assertThat(task.path("state").asText()).as(task.toString()).isEqualTo("done");
+        assertThat(cluster.nodes().disk(0).exists("snapshots/old")).isFalse();
+        assertThat(cluster.data(0).get("/v1/kv/snapped/kept").text()).isEqualTo("v");
+        assertThat(cluster.admin(0).send("DELETE", "/v1/admin/snapshot/old", "").problem()).isEqualTo("no-such-snapshot");
+        cluster.await("the audit event", () -> cluster.admin(0).get("/v1/admin/audit").text(), text -> text.contains("snapshot delete old"));
+    }
+
+    @Test
     void compactionCompletesAndReportsTheRemainingSegments() {
         for (int i = 0; i < 20; i++) {
             cluster.data(0)

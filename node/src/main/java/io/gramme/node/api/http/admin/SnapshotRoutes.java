@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Creates and lists this node's snapshot parts. To take a cluster snapshot, a client requests a part with the same name
+ * Creates, lists and deletes this node's snapshot parts. To take a cluster snapshot, a client requests a part with the same name
  * from every node, then records the outcome of all parts on each node. That manifest ties the parts into one snapshot,
  * which may be incomplete.
  */
@@ -38,6 +38,7 @@ public final class SnapshotRoutes implements AdminRoutes {
         routes.on("POST", SNAPSHOT, this::take);
         routes.on("GET", SNAPSHOT, this::list);
         routes.on("PUT", SNAPSHOT + "/", this::describe);
+        routes.on("DELETE", SNAPSHOT + "/", this::delete);
     }
 
     private static boolean isName(HttpExchange exchange, String name) {
@@ -65,6 +66,19 @@ public final class SnapshotRoutes implements AdminRoutes {
                 TaskRoutes.accepted(exchange, snapshots.take(name));
             }
         });
+    }
+
+    private void delete(HttpExchange exchange) {
+        String name = exchange.path().substring(SNAPSHOT.length() + 1);
+        if (isName(exchange, name) && isReady(exchange)) {
+            snapshots.list(parts -> {
+                if (parts.stream().anyMatch(part -> part.summary().name().equals(name))) {
+                    TaskRoutes.accepted(exchange, snapshots.delete(name));
+                } else {
+                    exchange.problem(Problem.of(404, "no-such-snapshot", "this node has no part of snapshot " + name));
+                }
+            });
+        }
     }
 
     private void list(HttpExchange exchange) {

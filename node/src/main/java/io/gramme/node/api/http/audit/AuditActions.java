@@ -29,6 +29,7 @@ final class AuditActions {
         put("POST /v1/admin/upgrade", asked -> "cluster upgrade");
         put("POST /v1/admin/snapshot", asked -> "snapshot create" + asked.after("name"));
         put("PUT /v1/admin/snapshot/", asked -> "snapshot parts noted " + asked.rest());
+        put("DELETE /v1/admin/snapshot/", asked -> "snapshot delete " + asked.rest());
         put("POST /v1/admin/compact", asked -> "node compact");
         put("POST /v1/admin/loglevel", asked -> "node loglevel" + asked.after("logger") + asked.after("level"));
         put("POST /v1/admin/drain", asked -> "node drain");

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -209,10 +210,23 @@ public final class Engine {
      * @param companions small files to include with the data
      */
     public void snapshot(String name, List<SnapshotCompanion> companions, SnapshotListener listener) {
+        requireSnapshotName(name);
+        ports.background().execute(() -> new Snapshot(context, name, List.copyOf(companions), listener).start());
+    }
+
+    /**
+     * Deletes a snapshot, complete or not, unless it is being written. Callable from any thread; the callbacks run on
+     * the background executor.
+     */
+    public void deleteSnapshot(String name, Runnable onDeleted, Consumer<IOException> onFailed) {
+        requireSnapshotName(name);
+        ports.background().execute(new SnapshotDeletion(context, name, onDeleted, onFailed)::start);
+    }
+
+    private static void requireSnapshotName(String name) {
         if (!name.matches("[A-Za-z0-9][A-Za-z0-9.-]{0,63}")) {
             throw new IllegalArgumentException("'" + name + "' is not a valid snapshot name");
         }
-        ports.background().execute(() -> new Snapshot(context, name, List.copyOf(companions), listener).start());
     }
 
     /**

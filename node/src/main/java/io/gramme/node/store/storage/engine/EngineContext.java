@@ -27,6 +27,7 @@ final class EngineContext {
     private final Set<String> reportedPages = new HashSet<>();
     private final StorageMetrics metrics;
     private final List<Runnable> heldDeletions = new ArrayList<>();
+    private final Set<String> busySnapshots = new HashSet<>();
     private int holds;
     private boolean halted;
 
@@ -161,6 +162,11 @@ final class EngineContext {
                 fatal("index runs of group " + group.number + " could not be deleted", fault);
             }
         });
+    }
+
+    /** The directories of the snapshots that are being written or deleted. Background executor only. */
+    Set<String> busySnapshots() {
+        return busySnapshots;
     }
 
     /** Defers file deletions, for example while a snapshot links files. Background executor only. */

@@ -41,12 +41,16 @@ final class Snapshot {
     }
 
     void start() {
+        if (!context.busySnapshots().add(directory)) {
+            listener.onFailed(new IOException(directory + " already exists and is being written or deleted"));
+            return;
+        }
         context.hold();
         try {
             if (files.exists(directory)) {
                 boolean whole = files.exists(directory + "/" + SnapshotFile.LIST);
                 throw new IOException(directory + " already exists"
-                        + (whole ? "" : " and is incomplete; choose another name and delete that directory"));
+                        + (whole ? "" : " and is incomplete; choose another name, or run gramme snapshot delete first"));
             }
             files.createDirectories(directory + "/" + SegmentFile.DIRECTORY);
             copy(SnapshotCompanion.When.BEFORE);
@@ -150,7 +154,7 @@ final class Snapshot {
         }
         files.forceDirectory("");
         SnapshotFile.writeList(files, directory, taken);
-        context.unhold();
+        end();
         listener.onTaken(directory);
     }
 
@@ -190,7 +194,12 @@ final class Snapshot {
     }
 
     private void failed(IOException fault) {
-        context.unhold();
+        end();
         listener.onFailed(fault);
+    }
+
+    private void end() {
+        context.busySnapshots().remove(directory);
+        context.unhold();
     }
 }
