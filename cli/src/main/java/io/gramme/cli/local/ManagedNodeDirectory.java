@@ -84,7 +84,7 @@ public record ManagedNodeDirectory(Path directory) {
             command.add("/usr/bin/setsid");
         }
         command.add(launcher().toString());
-        command.addAll(List.of("server", "-c", configuration().toString()));
+        command.addAll(List.of("server", "-c", configuration().toString(), "--log.file", log().toString()));
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(directory.toFile())
                 .redirectInput(new File("/dev/null"))

@@ -16,6 +16,7 @@ import io.gramme.node.base.config.GrammeConfig.Log;
 import io.gramme.node.base.config.GrammeConfig.LogFormat;
 import io.gramme.node.base.config.GrammeConfig.LogLevel;
 import io.gramme.node.base.logging.Logging;
+import io.gramme.node.base.runtime.nio.RotatingLogFile;
 import io.gramme.node.base.runtime.nio.SystemClock;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -29,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The entry point of a node's process.
@@ -72,7 +74,7 @@ public final class Main {
         Security.setProperty("networkaddress.cache.ttl", "1");
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
         // The default until a configuration is loaded. It keeps standard output free for command results.
-        Logging.install(new Log(LogLevel.WARN, LogFormat.TEXT));
+        Logging.install(new Log(LogLevel.WARN, LogFormat.TEXT), System.err);
         List<String> rest = new ArrayList<>(List.of(arguments));
         String command = rest.isEmpty() ? "" : rest.remove(0);
         if (asksForHelp(arguments)) {
@@ -102,15 +104,18 @@ public final class Main {
     }
 
     private static int server(List<String> arguments) throws InterruptedException {
+        HangupSignal hangup = HangupSignal.install();
         ConfigResult result = load(arguments);
         if (result instanceof Rejected rejected) {
             System.err.println(Fault.message(rejected.faults()));
             return FAILED;
         }
         Loaded loaded = (Loaded) result;
-        Logging.install(loaded.config().log());
         try {
-            NodeProcess.run(loaded);
+            RotatingLogFile logFile = logFile(loaded.config().log());
+            Logging.install(loaded.config().log(), logFile == null ? System.err : logFile);
+            Reload reload = new Reload(() -> load(arguments), logFile);
+            NodeProcess.run(loaded, running -> hangup.setAction(() -> reload.apply(running)));
             return OK;
         } catch (IOException fault) {
             System.err.println("gramme: " + FileErrors.words(fault));
@@ -119,6 +124,17 @@ public final class Main {
             System.err.println("gramme: node.dataDir " + loaded.config().node().dataDir()
                     + " is not a valid path in this locale: start the node with bin/gramme, or set LC_ALL=C.UTF-8");
             return FAILED;
+        }
+    }
+
+    private static @Nullable RotatingLogFile logFile(Log log) throws IOException {
+        if (log.file().isEmpty()) {
+            return null;
+        }
+        try {
+            return new RotatingLogFile(Path.of(log.file().get()), RotatingLogFile.NODE_LOG_BYTES);
+        } catch (IOException | InvalidPathException fault) {
+            throw new IOException("log.file cannot be opened: " + fault.getMessage(), fault);
         }
     }
 

@@ -57,6 +57,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -89,6 +90,7 @@ final class NodeProcess {
     private final VertxSockets sockets;
     private final @Nullable TraceExport traces;
     private OpenFiles.Shares shares = OpenFiles.Shares.NONE;
+    private @Nullable CertificateWatch certificate;
 
     private NodeProcess(Loaded loaded) {
         this.loaded = loaded;
@@ -138,7 +140,7 @@ final class NodeProcess {
      *
      * @throws IOException if the node cannot start; the message is for the operator
      */
-    static void run(Loaded loaded) throws IOException, InterruptedException {
+    static void run(Loaded loaded, Consumer<Running> onStarted) throws IOException, InterruptedException {
         loaded.warnings().forEach(warning -> LOG.warn("{}", warning));
         Running running = start(loaded);
         CountDownLatch stopped = new CountDownLatch(1);
@@ -154,6 +156,7 @@ final class NodeProcess {
                             }
                         },
                         "stop"));
+        onStarted.accept(running);
         stopped.await();
     }
 
@@ -195,6 +198,13 @@ final class NodeProcess {
 
         Node node() {
             return node;
+        }
+
+        /** Checks the certificate files without waiting for the next periodic check. */
+        void checkCertificate() {
+            if (certificate != null) {
+                background.execute(certificate::look);
+            }
         }
 
         /** Returns the paths of the admin port. */
@@ -308,6 +318,7 @@ final class NodeProcess {
                             Main::text, clock, loops.get(0)::execute, node.events(), node.membership()::onCondition));
             watch.begin();
             metrics.certificate(watch::secondsLeft);
+            certificate = watch;
             watch(watch);
         }
     }

@@ -44,7 +44,7 @@ final class ConfigBuilder {
                 new Limits(values.get(Schema.MAX_VALUE), values.get(Schema.CONNECTIONS), values.get(Schema.INFLIGHT)),
                 new Objectives(values.get(Schema.OBJECTIVE_ANSWERED), values.get(Schema.OBJECTIVE_LATENCY)),
                 new Auth(tokens),
-                new Log(values.get(Schema.LOG_LEVEL), values.get(Schema.LOG_FORMAT)),
+                new Log(values.get(Schema.LOG_LEVEL), values.get(Schema.LOG_FORMAT), values.get(Schema.LOG_FILE)),
                 new Traces(
                         values.get(Schema.TRACES_EXPORTER),
                         values.get(Schema.TRACES_ENDPOINT),

@@ -228,7 +228,12 @@ public record GrammeConfig(
         }
     }
 
-    public record Log(LogLevel level, LogFormat format) {}
+    /** @param file empty for standard error */
+    public record Log(LogLevel level, LogFormat format, Optional<String> file) {
+        public Log(LogLevel level, LogFormat format) {
+            this(level, format, Optional.empty());
+        }
+    }
 
     /**
      * The settings for request tracing.

@@ -291,6 +291,11 @@ final class Schema {
             ValueTypes.choice(LogFormat.class, LogFormat::text),
             "text",
             "Format of the log: one line of text or JSON per event.");
+    static final Setting<Optional<String>> LOG_FILE = add(
+            "log.file",
+            ValueTypes.optionalPath(),
+            "",
+            "File to log to instead of standard error. At 16 MiB, its content moves to `FILE.1`.");
 
     static final Setting<TraceExporter> TRACES_EXPORTER = add(
             "traces.exporter",

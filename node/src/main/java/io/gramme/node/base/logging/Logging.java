@@ -19,7 +19,7 @@ import java.util.List;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
-/** Configures logging for the process: everything goes to standard error, one line of text or JSON per event. */
+/** Configures logging for the process: everything goes to one stream, one line of text or JSON per event. */
 public final class Logging {
     private static final String OWN = "io.gramme";
     private static final RecentLogLines NEWEST = new RecentLogLines();
@@ -27,11 +27,11 @@ public final class Logging {
     private Logging() {}
 
     /** Takes over all logging in the process, including that of libraries. May be called again with other settings. */
-    public static void install(Log log) {
+    public static void install(Log log, OutputStream out) {
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
-        configure(context, log, System.err);
+        configure(context, log, out);
         NEWEST.follow(context);
     }
 

@@ -70,16 +70,38 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
         this.clock = ports.clock();
         this.loops = ports.loops();
         this.behind = member;
-        for (Token token : tokens) {
-            AccessTokenSpec terms = new AccessTokenSpec(
-                    token.name(), EnumSet.copyOf(token.allow()), token.buckets(), token.requests(), token.bytes());
-            configured.put(AccessTokenHash.ofHex(token.sha256()), new AccessTokenState(terms, 0));
-        }
+        configure(tokens);
         Optional<byte[]> held =
                 stored.isEmpty() && member ? Optional.of(AccessTokenCodec.encode(new TreeMap<>())) : stored;
         map = new MetadataMap<>(ports, new AccessTokenRules(clock, this::publish), held);
         AccessTokenTable first = book(map.entries());
         loops.forEach(loop -> pages.add(new Page(first)));
+    }
+
+    /**
+     * Replaces the configured tokens. Unchanged tokens keep their rate limit usage.
+     *
+     * @return {@code false}, with nothing changed, if this would turn authentication off
+     */
+    public boolean reconfigure(List<Token> tokens) {
+        if (tokens.isEmpty() && !configured.isEmpty() && map.entries().isEmpty()) {
+            return false;
+        }
+        configure(tokens);
+        publish(map.entries());
+        return true;
+    }
+
+    private void configure(List<Token> tokens) {
+        Map<AccessTokenHash, AccessTokenState> before = new HashMap<>(configured);
+        configured.clear();
+        for (Token token : tokens) {
+            AccessTokenSpec terms = new AccessTokenSpec(
+                    token.name(), EnumSet.copyOf(token.allow()), token.buckets(), token.requests(), token.bytes());
+            AccessTokenHash hash = AccessTokenHash.ofHex(token.sha256());
+            AccessTokenState same = before.get(hash);
+            configured.put(hash, same != null && same.terms().equals(terms) ? same : new AccessTokenState(terms, 0));
+        }
     }
 
     /** Returns the snapshots that a shard uses to authorize requests. Read them on that shard's event loop. */

@@ -1,0 +1,57 @@
+package io.gramme.node.app;
+
+import io.gramme.common.text.FileErrors;
+import io.gramme.node.base.config.ConfigResult;
+import io.gramme.node.base.config.ConfigResult.Loaded;
+import io.gramme.node.base.config.ConfigResult.Rejected;
+import io.gramme.node.base.config.Fault;
+import io.gramme.node.base.config.GrammeConfig.Token;
+import io.gramme.node.base.runtime.nio.RotatingLogFile;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The response to SIGHUP: reopens the log file, and reloads the certificate and the configured access tokens. Whatever
+ * cannot be loaded stays as it is. Blocks on file I/O.
+ *
+ * @param configuration reads the configuration again, from the same sources as at startup
+ */
+record Reload(Supplier<ConfigResult> configuration, @Nullable RotatingLogFile logFile) {
+    private static final Logger LOG = LoggerFactory.getLogger("io.gramme");
+
+    void apply(NodeProcess.Running running) {
+        try {
+            if (logFile != null) {
+                logFile.reopen();
+            }
+        } catch (IOException fault) {
+            LOG.warn("log.file could not be reopened: {}", FileErrors.words(fault));
+        }
+        running.checkCertificate();
+        ConfigResult result = configuration.get();
+        Node node = running.node();
+        node.control().execute(() -> {
+            if (result instanceof Rejected rejected) {
+                node.events().alarm("the access tokens were not reloaded: " + Fault.message(rejected.faults()));
+            } else {
+                reloadTokens(node, ((Loaded) result).config().auth().tokens());
+            }
+        });
+    }
+
+    private static void reloadTokens(Node node, List<Token> tokens) {
+        if (node.maps.tokens().reconfigure(tokens)) {
+            node.events()
+                    .tell("reloaded the configured access tokens (" + tokens.size()
+                            + "); changes to other settings need a restart");
+        } else {
+            node.events()
+                    .alarm("the access tokens were not reloaded: the configuration has none, which would open this"
+                            + " node to everyone; restart the node if that is intended");
+        }
+    }
+}
