@@ -61,6 +61,7 @@ final class SnapshotCommand {
             errors.println("gramme: " + snapshot + " is not a directory");
             return FAILED;
         }
+        RestoreTarget place = new RestoreTarget(target);
         try {
             NioFiles from = new NioFiles(snapshot);
             NioFiles to = new NioFiles(target);
@@ -70,7 +71,14 @@ final class SnapshotCommand {
             errors.println("gramme: " + target + " could not be restored: " + FileErrors.words(fault));
             return FAILED;
         }
-        out.println(target + " is restored; start a node with it: gramme server --node.dataDir " + target);
+        try {
+            place.handOver().ifPresent(user -> errors.println("the files now belong to the user " + user));
+        } catch (IOException fault) {
+            errors.println("gramme: " + target + " is restored, but its owner could not be changed: "
+                    + FileErrors.words(fault) + "; use chown -R to give it to the user who runs the node");
+            return FAILED;
+        }
+        out.println(target + " is restored; " + place.nextStep());
         return OK;
     }
 

@@ -1,6 +1,7 @@
 package io.gramme.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -182,6 +184,34 @@ class SnapshotCommandIT {
         assertThat(export(FOLDERS.subList(0, 2))).isZero();
         assertThat(lines()).hasSize(KEYS - 1);
         assertThat(errors.toString()).contains("the parts of n3 are not among the directories");
+    }
+
+    @Test
+    void restoreEndsWithTheCommandForTheConfigurationThatNamesTheDirectory(@TempDir Path directory) throws IOException {
+        Path node = Files.createDirectory(directory.resolve("my node"));
+        Files.writeString(node.resolve("gramme.yaml"), "node: {dataDir: '" + node.resolve("data") + "'}\n");
+        assertThat(run("restore", FOLDERS.get(0), node.resolve("data").toString()))
+                .isZero();
+        assertThat(out.toString()).endsWith("with: gramme server -c '" + node + "/gramme.yaml'\n");
+
+        assertThat(run("restore", FOLDERS.get(0), node.resolve("other").toString()))
+                .isZero();
+        assertThat(out.toString())
+                .contains("no valid configuration names this directory")
+                .endsWith("gramme server -c FILE --node.dataDir '" + node + "/other'\n");
+    }
+
+    @Test
+    void restoreByRootGivesTheFilesToTheOwnerOfTheParent(@TempDir Path directory) throws IOException {
+        assumeThat(Files.getAttribute(directory, "unix:uid")).isEqualTo(0);
+        Files.setAttribute(directory, "unix:uid", 4711);
+        assertThat(run("restore", FOLDERS.get(0), directory.resolve("node/data").toString()))
+                .isZero();
+        try (Stream<Path> paths = Files.walk(directory)) {
+            assertThat(paths)
+                    .allSatisfy(path ->
+                            assertThat(Files.getAttribute(path, "unix:uid")).isEqualTo(4711));
+        }
     }
 
     @Test

@@ -1,0 +1,148 @@
+package io.gramme.node.app;
+
+import io.gramme.node.base.config.ConfigResult.Loaded;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.GroupPrincipal;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
+import java.nio.file.attribute.UserPrincipalLookupService;
+import java.nio.file.attribute.UserPrincipalNotFoundException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The directory that a snapshot is restored into: who must own it, and which command starts its node. */
+final class RestoreTarget {
+    private static final Path PACKAGE_CONFIGURATION = Path.of("/etc/gramme/gramme.yaml");
+    private static final Path PACKAGE_UNIT = Path.of("/usr/lib/systemd/system/gramme.service");
+    private static final Path PACKAGE_DATA = Path.of("/var/lib/gramme");
+    private static final String PACKAGE_USER = "gramme";
+
+    private final Path directory;
+    /** The directory itself if it existed before the restore, otherwise its nearest ancestor that did. */
+    private final Path existing;
+
+    /** @param directory an absolute path; call this before the directory is created */
+    RestoreTarget(Path directory) {
+        this.directory = directory;
+        Path at = directory;
+        while (!Files.exists(at) && at.getParent() != null) {
+            at = at.getParent();
+        }
+        this.existing = at;
+    }
+
+    /**
+     * After a restore by root, gives the files to the user who runs the node: the owner of the directory or of its
+     * parent or, for the package's data directory, the package's user.
+     *
+     * @return the name of the new owner, or empty if nothing changed
+     */
+    Optional<String> handOver() throws IOException {
+        if (!isOwnedByRoot(directory.resolve("MANIFEST"))) {
+            return Optional.empty();
+        }
+        PosixFileAttributes before = Files.readAttributes(existing, PosixFileAttributes.class);
+        if (!isOwnedByRoot(existing)) {
+            giveTo(before.owner(), before.group());
+            return Optional.of(before.owner().getName());
+        }
+        if (!belongsToPackage()) {
+            return Optional.empty();
+        }
+        try {
+            UserPrincipalLookupService users = directory.getFileSystem().getUserPrincipalLookupService();
+            giveTo(users.lookupPrincipalByName(PACKAGE_USER), users.lookupPrincipalByGroupName(PACKAGE_USER));
+        } catch (UserPrincipalNotFoundException notConfigured) {
+            return Optional.empty();
+        }
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-x---"));
+        return Optional.of(PACKAGE_USER);
+    }
+
+    private static boolean isOwnedByRoot(Path path) throws IOException {
+        return Files.getAttribute(path, "unix:uid").equals(0);
+    }
+
+    private void giveTo(UserPrincipal user, GroupPrincipal group) throws IOException {
+        Path top = directory;
+        while (!top.equals(existing)
+                && top.getParent() != null
+                && !top.getParent().equals(existing)) {
+            top = top.getParent();
+        }
+        List<Path> paths;
+        try (Stream<Path> all = Files.walk(top.toRealPath())) {
+            paths = all.toList();
+        }
+        // Children come first, so that the new owner cannot replace a path that is still to be changed.
+        for (int i = paths.size() - 1; i >= 0; i--) {
+            PosixFileAttributeView view =
+                    Files.getFileAttributeView(paths.get(i), PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+            view.setOwner(user);
+            view.setGroup(group);
+        }
+    }
+
+    private boolean belongsToPackage() {
+        return Files.exists(PACKAGE_UNIT)
+                && dataDirectory(PACKAGE_CONFIGURATION)
+                        .or(() -> Optional.of(PACKAGE_DATA))
+                        .filter(this::isTarget)
+                        .isPresent();
+    }
+
+    /** Describes how to start the node, depending on the configuration that names this directory. */
+    String nextStep() {
+        Path beside = directory.resolveSibling("gramme.yaml");
+        if (Files.exists(directory.resolveSibling("gramme.service")) && isConfiguredIn(beside)) {
+            return "start the node with systemctl if systemd runs it, otherwise with: gramme node start --dir "
+                    + quoted(directory.resolveSibling("").toString());
+        }
+        if (belongsToPackage()) {
+            return "start the node with: sudo systemctl start gramme";
+        }
+        for (Path file : List.of(beside, Path.of("gramme.yaml").toAbsolutePath(), PACKAGE_CONFIGURATION)) {
+            if (isConfiguredIn(file)) {
+                return "start the node with: gramme server -c " + quoted(file.toString());
+            }
+        }
+        return "no valid configuration names this directory. Restore the node's gramme.yaml with its secret and"
+                + " certificates (or run gramme join), then start the node with: gramme server -c FILE --node.dataDir "
+                + quoted(directory.toString());
+    }
+
+    private boolean isConfiguredIn(Path file) {
+        return dataDirectory(file).filter(this::isTarget).isPresent();
+    }
+
+    private static Optional<Path> dataDirectory(Path configuration) {
+        try {
+            return Files.exists(configuration)
+                            && Main.load(List.of("-c", configuration.toString())) instanceof Loaded loaded
+                    ? Optional.of(Path.of(loaded.config().node().dataDir()))
+                    : Optional.empty();
+        } catch (InvalidPathException unusable) {
+            return Optional.empty();
+        }
+    }
+
+    private boolean isTarget(Path path) {
+        try {
+            return Files.isSameFile(path, directory);
+        } catch (IOException missing) {
+            return false;
+        }
+    }
+
+    /** Quotes a path for a POSIX shell, if necessary. */
+    private static String quoted(String path) {
+        return path.matches("[\\w./+-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
+    }
+}
