@@ -35,7 +35,9 @@ class ReloadIT {
 
     @Test
     void reopensTheLogAndReloadsOnlyTokensThatKeepTheNodeClosed() throws Exception {
-        assumeThat(ignoresHangup()).as("under nohup, child processes ignore SIGHUP").isFalse();
+        assumeThat(ignoresHangup())
+                .as("under nohup, child processes ignore SIGHUP")
+                .isFalse();
         Files.writeString(directory.resolve("tokens.yaml"), tokens(OLD));
         Process node = start();
         try {
@@ -63,7 +65,10 @@ class ReloadIT {
         Path log = directory.resolve("node.log");
         Files.delete(log);
         Files.writeString(directory.resolve("tokens.yaml"), tokens);
-        assertThat(new ProcessBuilder("sh", "-c", "kill -HUP " + node.pid()).start().waitFor()).isZero();
+        assertThat(new ProcessBuilder("sh", "-c", "kill -HUP " + node.pid())
+                        .start()
+                        .waitFor())
+                .isZero();
         Await.until("the log lacks: " + expected, PATIENCE, () -> {
             assertThat(node.isAlive()).isTrue();
             try {
@@ -106,8 +111,10 @@ class ReloadIT {
 
     private int status(String token) {
         try {
-            HttpURLConnection connection = (HttpURLConnection)
-                    URI.create("http://127.0.0.1:" + admin + "/v1/admin/tokens").toURL().openConnection();
+            HttpURLConnection connection =
+                    (HttpURLConnection) URI.create("http://127.0.0.1:" + admin + "/v1/admin/tokens")
+                            .toURL()
+                            .openConnection();
             connection.setRequestProperty("Authorization", "Bearer " + token);
             connection.setReadTimeout((int) PATIENCE.toMillis());
             return connection.getResponseCode();

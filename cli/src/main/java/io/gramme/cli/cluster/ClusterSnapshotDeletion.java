@@ -119,8 +119,9 @@ final class ClusterSnapshotDeletion {
         if (failed.isEmpty()) {
             return ExitCodes.OK;
         }
-        tool.console().warn("parts of " + name + " may remain on " + String.join(", ", failed)
-                + "; correct the cause and repeat this command");
+        tool.console()
+                .warn("parts of " + name + " may remain on " + String.join(", ", failed)
+                        + "; correct the cause and repeat this command");
         return ExitCodes.ERROR;
     }
 }

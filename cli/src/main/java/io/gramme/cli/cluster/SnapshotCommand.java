@@ -96,10 +96,12 @@ public final class SnapshotCommand {
 
     @Command(
             name = "delete",
-            description = "Deletes a snapshot from all members. Exits with 1 if a part may remain, and with 3 if none exists.")
+            description =
+                    "Deletes a snapshot from all members. Exits with 1 if a part may remain, and with 3 if none exists.")
     int delete(
             @Parameters(paramLabel = "NAME", description = "The snapshot's name.") String name,
-            @Option(names = "--node", paramLabel = "NODE", description = "Only this node's part.") @Nullable String node) {
+            @Option(names = "--node", paramLabel = "NODE", description = "Only this node's part.") @Nullable
+                    String node) {
         return new ClusterSnapshotDeletion(tool, name).run(node);
     }
 

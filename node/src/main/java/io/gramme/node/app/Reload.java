@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
  *
  * @param configuration reads the configuration again, from the same sources as at startup
  */
-record Reload(Supplier<ConfigResult> configuration, @Nullable RotatingLogFile logFile) {
+record Reload(
+        Supplier<ConfigResult> configuration, @Nullable RotatingLogFile logFile) {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme");
 
     void apply(NodeProcess.Running running) {

@@ -62,8 +62,12 @@ class OperatorRouteTest {
         assertThat(task.path("state").asText()).as(task.toString()).isEqualTo("done");
         assertThat(cluster.nodes().disk(0).exists("snapshots/old")).isFalse();
         assertThat(cluster.data(0).get("/v1/kv/snapped/kept").text()).isEqualTo("v");
-        assertThat(cluster.admin(0).send("DELETE", "/v1/admin/snapshot/old", "").problem()).isEqualTo("no-such-snapshot");
-        cluster.await("the audit event", () -> cluster.admin(0).get("/v1/admin/audit").text(), text -> text.contains("snapshot delete old"));
+        assertThat(cluster.admin(0).send("DELETE", "/v1/admin/snapshot/old", "").problem())
+                .isEqualTo("no-such-snapshot");
+        cluster.await(
+                "the audit event",
+                () -> cluster.admin(0).get("/v1/admin/audit").text(),
+                text -> text.contains("snapshot delete old"));
     }
 
     @Test

@@ -61,6 +61,27 @@ class SnapshotTest {
     }
 
     @Test
+    void deletesASnapshotWithoutFreeInodesButNotWhileItIsWritten() {
+        EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), 4);
+        fill(disk, 0);
+        List<String> results = new ArrayList<>();
+        List<String> taken = take(disk, "s");
+        disk.engine.deleteSnapshot("s", () -> results.add("deleted"), fault -> results.add(fault.getMessage()));
+        disk.loops.settle();
+        assertThat(taken).containsExactly("snapshots/s");
+        assertThat(results).singleElement().asString().contains("is being written");
+
+        disk.files.outOfInodes(true);
+        disk.engine.deleteSnapshot("s", () -> results.add("deleted"), fault -> results.add(fault.getMessage()));
+        disk.loops.settle();
+        assertThat(results).endsWith("deleted");
+        disk.files.outOfInodes(false);
+        EngineOnDisk next = new EngineOnDisk(disk.files.crash(Crash.syncedOnly()), 5);
+        assertThat(next.engine.snapshots()).isEmpty();
+        assertThat(next.get("k0")).endsWith("round 0 of key 0");
+    }
+
+    @Test
     void aRottenOrIncompleteSnapshotIsNotRestored() throws IOException {
         EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), 4);
         fill(disk, 0);
