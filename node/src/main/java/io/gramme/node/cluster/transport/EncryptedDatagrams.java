@@ -9,10 +9,14 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Encrypts datagrams with AES-256-GCM, using a key derived from the cluster secret and a random nonce. Outgoing packets
+ * Encrypts datagrams with AES-256-GCM, using a key derived from the cluster secret. Outgoing packets
  * are encrypted after {@link #seal}. Incoming ones are always decrypted, because peers may switch earlier. Plaintext
  * packets are always accepted: gossip signs its packets, and this class adds only confidentiality. Without a secret,
  * nothing is encrypted. Confined to the control loop.
+ *
+ * <p>All nodes share the key, and a nonce must never repeat under it. Each process therefore counts its nonces up from
+ * a random start: k processes that send n packets in total repeat one with a probability below k * n / 2^96, whereas
+ * random nonces would repeat with n^2 / 2^97 (decision record 0055).
  *
  * <p>Wire format: {@link #SEALED}, nonce (12 bytes), ciphertext, tag (16). Plaintext gossip packets begin with a
  * different byte.
@@ -29,14 +33,16 @@ public final class EncryptedDatagrams implements Datagrams {
 
     private final Datagrams sockets;
     private final List<SecretKeySpec> keys = new ArrayList<>();
-    private final Supplier<byte[]> nonces;
+    private final Supplier<byte[]> randomBytes;
+    private final byte[] nonce = new byte[NONCE_BYTES];
     private final Cipher cipher;
     private boolean seals;
+    private boolean counting;
 
-    /** @param nonces supplies at least 12 unpredictable bytes per call */
-    public EncryptedDatagrams(Datagrams sockets, ClusterSecret secret, Supplier<byte[]> nonces) {
+    /** @param randomBytes supplies at least 12 unpredictable bytes per call */
+    public EncryptedDatagrams(Datagrams sockets, ClusterSecret secret, Supplier<byte[]> randomBytes) {
         this.sockets = sockets;
-        this.nonces = nonces;
+        this.randomBytes = randomBytes;
         if (secret.isSet()) {
             secret.datagramKeys().forEach(key -> keys.add(new SecretKeySpec(key, "AES")));
         }
@@ -60,7 +66,7 @@ public final class EncryptedDatagrams implements Datagrams {
     private byte[] sealed(byte[] packet) {
         byte[] out = new byte[packet.length + OVERHEAD_BYTES];
         out[0] = SEALED;
-        System.arraycopy(nonces.get(), 0, out, 1, NONCE_BYTES);
+        System.arraycopy(nextNonce(), 0, out, 1, NONCE_BYTES);
         try {
             begin(Cipher.ENCRYPT_MODE, keys.get(0), out);
             cipher.doFinal(packet, 0, packet.length, out, HEAD_BYTES);
@@ -68,6 +74,21 @@ public final class EncryptedDatagrams implements Datagrams {
             throw new IllegalStateException("a packet of " + packet.length + " bytes cannot be encrypted", impossible);
         }
         return out;
+    }
+
+    /** Increments the nonce as a big-endian number, modulo 2^96. */
+    private byte[] nextNonce() {
+        if (!counting) {
+            System.arraycopy(randomBytes.get(), 0, nonce, 0, NONCE_BYTES);
+            counting = true;
+        }
+        for (int at = NONCE_BYTES - 1; at >= 0; at--) {
+            nonce[at]++;
+            if (nonce[at] != 0) {
+                break;
+            }
+        }
+        return nonce;
     }
 
     private void begin(int mode, SecretKeySpec key, byte[] packet) throws GeneralSecurityException {

@@ -4,13 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.SeededRandomness;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class EncryptedDatagramsTest {
     private static final PeerAddress PEER = new PeerAddress("10.0.0.1", 7072);
@@ -42,7 +47,11 @@ class EncryptedDatagramsTest {
         final List<byte[]> received = new ArrayList<>();
 
         Node(ClusterSecret secret) {
-            datagrams = new EncryptedDatagrams(wire, secret, () -> bytes(16));
+            this(secret, () -> bytes(16));
+        }
+
+        Node(ClusterSecret secret, Supplier<byte[]> randomBytes) {
+            datagrams = new EncryptedDatagrams(wire, secret, randomBytes);
             datagrams.onDatagram((from, packet) -> received.add(packet));
         }
 
@@ -149,5 +158,24 @@ class EncryptedDatagramsTest {
         byte[] packet = packet(50);
         assertThat(node.sealed(packet)).isEqualTo(packet);
         assertThat(node.hears(node(SECRET, null).sealed(packet))).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0123456789abcdef01234567", "00000000ffffffffffffff00", "ffffffffffffffffffffff00"})
+    void noncesCountUpFromOneRandomStart(String start) {
+        Node sender =
+                new Node(ClusterSecret.of(SECRET, null), () -> HexFormat.of().parseHex(start));
+        BigInteger first = new BigInteger(start, 16);
+        for (int sent = 1; sent <= 600; sent++) {
+            BigInteger nonce = new BigInteger(1, sender.sealed(packet(20)), 1, 12);
+            assertThat(nonce).isEqualTo(first.add(BigInteger.valueOf(sent)).mod(BigInteger.TWO.pow(96)));
+        }
+    }
+
+    @Test
+    void eachProcessHasItsOwnStart() {
+        byte[] packet = packet(20);
+        assertThat(node(SECRET, null).sealed(packet))
+                .isNotEqualTo(node(SECRET, null).sealed(packet));
     }
 }
