@@ -19,7 +19,7 @@ import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.jspecify.annotations.Nullable;
 
-/** A certificate authority (CA) that signs the certificates of one cluster's nodes and clients. */
+/** A certificate authority (CA) for one cluster's nodes and clients. No certificate that it issues outlasts it. */
 public final class CertificateAuthority {
     private static final int SERIAL_BITS = 127;
     private static final int MARK_BYTES = 3;
@@ -95,15 +95,28 @@ public final class CertificateAuthority {
         return issue(nameOf(old), Kind.of(old), Extensions.hosts(old), days);
     }
 
+    /** The number of days for which a certificate was issued, without the time by which it was backdated. */
+    public static int daysOf(X509Certificate certificate) {
+        Duration whole = Duration.between(
+                certificate.getNotBefore().toInstant(),
+                certificate.getNotAfter().toInstant());
+        return (int) Math.max(1, whole.minus(EARLIER).toDays());
+    }
+
     /** @param issuer {@code null} for a self-signed certificate */
     private static X509Certificate sign(
             Subject subject, @Nullable X509Certificate issuer, PrivateKey by, int days, Instant now) {
+        Instant end = now.plus(Duration.ofDays(days));
+        if (issuer != null && end.isAfter(issuer.getNotAfter().toInstant())) {
+            // Clients reject the certificate once its CA has expired, and a node can warn only of dates that it sees.
+            end = issuer.getNotAfter().toInstant();
+        }
         X509v3CertificateBuilder builder = new X509v3CertificateBuilder(
                 issuer == null ? subject.name() : nameOf(issuer),
                 // The serial number is positive and has a fixed length.
                 new BigInteger(SERIAL_BITS, RANDOM).setBit(SERIAL_BITS - 1),
                 Date.from(now.minus(EARLIER)),
-                Date.from(now.plus(Duration.ofDays(days))),
+                Date.from(end),
                 subject.name(),
                 SubjectPublicKeyInfo.getInstance(subject.key().getEncoded()));
         Extensions.add(builder, subject.kind(), subject.key());

@@ -3,6 +3,8 @@ package io.gramme.cli.setup;
 import io.gramme.cli.certificates.CertificateAuthority;
 import io.gramme.cli.certificates.IssuedCertificate;
 import io.gramme.cli.certificates.Kind;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.PrivateFiles;
 import io.gramme.client.tls.PemFile;
 import io.gramme.common.pem.Pem;
@@ -24,11 +26,27 @@ final class CaFiles {
                 PemFile.read(folder.resolve(KEY)).key());
     }
 
+    /** Reads a CA that is about to sign a certificate, which is useless once the CA has expired. */
+    static IssuedCertificate readValid(Path folder) throws IOException {
+        IssuedCertificate authority = read(folder);
+        Instant end = authority.certificate().getNotAfter().toInstant();
+        if (end.isBefore(Instant.now())) {
+            throw new CommandFailure(ExitCodes.ERROR, "the CA expired at " + end, renewal(folder));
+        }
+        return authority;
+    }
+
+    /** Explains how to renew the CA. */
+    static String renewal(Path folder) {
+        return "renew the CA with gramme cert renew " + folder.resolve(CERTIFICATE) + " --dir " + folder
+                + ", and give the new " + CERTIFICATE + " to the clients";
+    }
+
     /** Returns the CA that {@code gramme cert authority} created in the directory, or else a new one. */
     static CertificateAuthority readOrMake(Path folder, String name) throws IOException {
         Instant now = Instant.now();
         return Files.exists(folder.resolve(KEY))
-                ? new CertificateAuthority(read(folder), now)
+                ? new CertificateAuthority(readValid(folder), now)
                 : CertificateAuthority.make("Gramme " + name, Kind.AUTHORITY.days(), now);
     }
 

@@ -125,7 +125,7 @@ public final class CertCommand {
         Path key = Path.of(files + ".key");
         free(certificate, force);
         free(key, force);
-        write(opened().issue(kind, names, daysOr(kind.days())), certificate, key);
+        write(signer(daysOr(kind.days())).issue(kind, names, daysOr(kind.days())), certificate, key);
         return files;
     }
 
@@ -144,9 +144,9 @@ public final class CertCommand {
                     boolean newKey)
             throws IOException {
         X509Certificate old = PemFile.read(file).certificates().get(0);
-        CertificateAuthority authority = opened();
-        Instant from = old.getNotBefore().toInstant();
-        int before = (int) Duration.between(from, old.getNotAfter().toInstant()).toDays();
+        int before = CertificateAuthority.daysOf(old);
+        CertificateAuthority opened = opened();
+        CertificateAuthority authority = old.equals(opened.own().certificate()) ? opened : signer(daysOr(before));
         if (!newKey) {
             X509Certificate renewed = authority.renew(old, daysOr(before));
             PrivateFiles.publish(file, Pem.text(renewed));
@@ -185,6 +185,18 @@ public final class CertCommand {
                     "run this on the machine where gramme init was run, or create a CA with gramme cert authority");
         }
         return new CertificateAuthority(CaFiles.read(directory), Instant.now());
+    }
+
+    /** Opens the CA to sign another certificate, and warns if that will be valid for less time than requested. */
+    private CertificateAuthority signer(int wantedDays) throws IOException {
+        CertificateAuthority authority = opened();
+        X509Certificate own = CaFiles.readValid(directory).certificate();
+        if (own.getNotAfter().toInstant().isBefore(Instant.now().plus(Duration.ofDays(wantedDays)))) {
+            tool.console()
+                    .warn("the CA expires on " + end(own) + ", so this certificate does too; for the full validity, "
+                            + CaFiles.renewal(directory) + ", then renew this certificate with --days " + wantedDays);
+        }
+        return authority;
     }
 
     private int daysOr(int usual) {

@@ -65,7 +65,7 @@ final class ClusterInventory {
         if (kept == null) {
             return Optional.empty();
         }
-        IssuedCertificate own = CaFiles.read(folder);
+        IssuedCertificate own = CaFiles.readValid(folder);
         List<Machine> machines = new ArrayList<>();
         for (int i = 1; kept.getProperty("n" + i) != null; i++) {
             String[] words = kept.getProperty("n" + i).split(" ", 2);

@@ -3,6 +3,7 @@ package io.gramme.cli.setup;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.common.names.DnsCache;
+import io.gramme.common.names.HostSyntax;
 import java.net.IDN;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -36,7 +37,7 @@ final class HostName {
         boolean fits = host.indexOf(':') >= 0
                 ? IPV6.matcher(host).matches()
                 : (DnsCache.isAddress(host) ? IPV4 : NAME).matcher(host).matches();
-        if (!fits) {
+        if (!fits || !HostSyntax.isValid(host)) {
             throw new CommandFailure(ExitCodes.USAGE, "'" + text + "' is not a valid host name or address");
         }
         return host;

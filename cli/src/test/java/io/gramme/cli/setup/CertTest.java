@@ -1,15 +1,24 @@
 package io.gramme.cli.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gramme.cli.Gramme;
 import io.gramme.cli.api.CliContext;
+import io.gramme.cli.certificates.CertificateAuthority;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.client.tls.PemFile;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code gramme cert}, which asks no node. */
 class CertTest {
@@ -19,10 +28,14 @@ class CertTest {
     Path folder;
 
     private String run(String... words) {
+        return run(0, words);
+    }
+
+    private String run(int exitCode, String... words) {
         out.reset();
         PrintStream console = new PrintStream(out, true, StandardCharsets.UTF_8);
         assertThat(Gramme.commandLine(new CliContext(console, console)).execute(words))
-                .isZero();
+                .isEqualTo(exitCode);
         return out.toString(StandardCharsets.UTF_8);
     }
 
@@ -34,5 +47,59 @@ class CertTest {
 
         assertThat(run("cert", "show", folder.resolve("n1.crt").toString()))
                 .contains("hosts: n1, localhost, 127.0.0.1\n");
+    }
+
+    private Instant end(String file) throws IOException {
+        return PemFile.read(folder.resolve(file))
+                .certificates()
+                .get(0)
+                .getNotAfter()
+                .toInstant();
+    }
+
+    @Test
+    void aCertificateEndsWithItsAuthorityAndTheCommandReportsIt() throws IOException {
+        String dir = folder.toString();
+        run("cert", "authority", "--dir", dir, "--days", "2");
+
+        assertThat(run("cert", "node", "n1", "--dir", dir, "--to", dir, "-q")).contains("the CA expires", "--days 365");
+        assertThat(end("n1.crt")).isEqualTo(end("ca.crt"));
+        assertThat(run("cert", "renew", dir + "/n1.crt", "--dir", dir, "--days", "9"))
+                .contains("the CA expires");
+        assertThat(end("n1.crt")).isEqualTo(end("ca.crt"));
+
+        assertThat(run("cert", "renew", dir + "/ca.crt", "--dir", dir, "--days", "90"))
+                .doesNotContain("the CA expires");
+        assertThat(run("cert", "renew", dir + "/n1.crt", "--dir", dir, "--days", "9"))
+                .doesNotContain("the CA expires");
+    }
+
+    @Test
+    void aRenewalKeepsTheLengthOfTheValidity() throws IOException {
+        String dir = folder.toString();
+        run("cert", "authority", "--dir", dir, "--days", "30");
+        Instant first = end("ca.crt");
+        run("cert", "renew", dir + "/ca.crt", "--dir", dir);
+        assertThat(Duration.between(first, end("ca.crt")).toHours()).isZero();
+    }
+
+    @Test
+    void anExpiredAuthoritySignsOnlyItsOwnRenewal() throws IOException {
+        String dir = folder.toString();
+        CaFiles.write(
+                folder,
+                CertificateAuthority.make("old", 10, Instant.now().minus(Duration.ofDays(20)))
+                        .own());
+
+        assertThat(run(ExitCodes.ERROR, "cert", "client", "app", "--dir", dir, "--to", dir))
+                .contains("the CA expired", "gramme cert renew");
+        run("cert", "renew", dir + "/ca.crt", "--dir", dir);
+        run("cert", "client", "app", "--dir", dir, "--to", dir);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"10.0.0.300", "1:2:3", "1::2::3", "kv..example.org"})
+    void refusesAnInvalidHost(String host) {
+        assertThatThrownBy(() -> HostName.read(host)).hasMessageContaining("is not a valid host");
     }
 }

@@ -64,12 +64,12 @@ final class LegacyKeys {
     }
 
     /** Returns the offset of the content of the element at {@code at}. */
-    private static int header(byte[] der, int at) {
+    static int header(byte[] der, int at) {
         int first = byteAt(der, at + 1);
         return at + 2 + (first > SHORT ? first & SHORT : 0);
     }
 
-    private static int length(byte[] der, int at) {
+    static int length(byte[] der, int at) {
         int length = byteAt(der, at + 1);
         if (length <= SHORT) {
             return length;
@@ -82,7 +82,7 @@ final class LegacyKeys {
         return length;
     }
 
-    private static int byteAt(byte[] der, int at) {
+    static int byteAt(byte[] der, int at) {
         return at < der.length ? der[at] & 0xff : 0;
     }
 }

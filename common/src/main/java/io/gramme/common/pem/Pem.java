@@ -31,6 +31,8 @@ public final class Pem {
     private static final String ENCRYPTED = "ENCRYPTED ";
     private static final List<String> ALGORITHMS = List.of("EC", "RSA", "EdDSA", "RSASSA-PSS");
     private static final int LINE = 64;
+    private static final int VERSION_TAG = 0xa0;
+    private static final int SEQUENCE_TAG = 0x30;
 
     private Pem() {}
 
@@ -89,9 +91,24 @@ public final class Pem {
             return (X509Certificate)
                     CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
         } catch (CertificateException broken) {
+            if (hasEmptyIssuer(der)) {
+                throw new PemFault(
+                        "contains a certificate with an empty issuer name, which RFC 5280 forbids; a self-signed"
+                                + " certificate needs a subject (commonName in cert-manager, -subj /CN=NAME in OpenSSL)");
+            }
             throw new PemFault("contains a malformed certificate: "
                     + (der.length == 0 ? "it is not valid Base64" : broken.getMessage()));
         }
+    }
+
+    /** Skips the optional version, the serial number and the signature algorithm, which precede the issuer. */
+    private static boolean hasEmptyIssuer(byte[] der) {
+        int at = LegacyKeys.header(der, LegacyKeys.header(der, 0));
+        int before = LegacyKeys.byteAt(der, at) == VERSION_TAG ? 3 : 2;
+        for (int i = 0; i < before; i++) {
+            at = LegacyKeys.header(der, at) + LegacyKeys.length(der, at);
+        }
+        return LegacyKeys.byteAt(der, at) == SEQUENCE_TAG && at + 1 < der.length && der[at + 1] == 0;
     }
 
     /** Returns the first private key. */

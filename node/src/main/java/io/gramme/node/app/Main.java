@@ -152,6 +152,14 @@ public final class Main {
         }
         Loaded loaded = (Loaded) result;
         loaded.warnings().forEach(warning -> System.err.println("warning: " + warning));
+        if (what.equals("check")) {
+            StartChecks start = StartChecks.of(loaded.config());
+            start.warnings().forEach(warning -> System.err.println("warning: " + warning));
+            if (!start.faults().isEmpty()) {
+                System.err.println(Fault.message(start.faults()));
+                return FAILED;
+            }
+        }
         out.print(what.equals("print") ? ConfigPrinter.print(loaded.shown(), origin) : "the configuration is valid\n");
         return OK;
     }

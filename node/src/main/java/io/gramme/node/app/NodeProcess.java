@@ -1,6 +1,7 @@
 package io.gramme.node.app;
 
 import com.codahale.metrics.MetricRegistry;
+import io.gramme.common.pem.PemFault;
 import io.gramme.node.api.http.CertificateWatch;
 import io.gramme.node.api.http.HttpAssembly;
 import io.gramme.node.api.http.HttpServers;
@@ -303,7 +304,7 @@ final class NodeProcess {
                         .orElseThrow(IOException::new));
             }
             return listen("admin", config.listen().admin(), servers::listenAdmin);
-        } catch (IOException | IllegalArgumentException reportedLater) {
+        } catch (IOException | PemFault | IllegalArgumentException reportedLater) {
             return null;
         }
     }
@@ -350,8 +351,9 @@ final class NodeProcess {
         return source;
     }
 
+    /** A peer address cannot have port 0. The sockets ignore the substitute when they choose a free port. */
     private static PeerAddress peerAddress(Address address) {
-        return new PeerAddress(address.host(), address.port());
+        return new PeerAddress(address.host(), Math.max(1, address.port()));
     }
 
     private static Address listen(

@@ -1,9 +1,11 @@
 package io.gramme.node.api.http;
 
+import io.gramme.common.pem.PemFault;
 import io.gramme.node.base.config.ConfigSources.TextFiles;
 import io.gramme.node.base.config.GrammeConfig.Tls;
 import io.gramme.node.base.config.TlsFiles;
 import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.tls.Validity;
 import io.gramme.node.cluster.membership.ClusterEvents;
 import io.gramme.node.cluster.membership.Condition;
 import java.io.IOException;
@@ -18,8 +20,8 @@ import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 /**
- * Reloads the server certificate when its files change. If the new files are unusable or expired, the old certificate
- * stays in use. The alarm is raised only on the second check, because a renewal writes the files one after another.
+ * Reloads the server certificate when its files change. If the new files are unusable, or their chain is not
+ * valid now, the old certificate stays in use. The alarm is raised only on the second check, because a renewal writes the files one after another.
  *
  * <p>Checks run on one thread at a time; {@link #secondsLeft} is thread-safe.
  */
@@ -34,8 +36,9 @@ public final class CertificateWatch {
     private Map<String, String> seen = Map.of();
     private String trouble = "";
     private boolean told;
-    private boolean endingTold;
-    private Instant endingFrom = Instant.MAX;
+    private List<String> warned = List.of();
+    private List<Validity> chain = List.of();
+    private List<Validity> monitored = List.of();
     private volatile Instant end = Instant.MAX;
 
     /**
@@ -70,7 +73,7 @@ public final class CertificateWatch {
         }
     }
 
-    /** Returns the remaining validity of the current certificate; negative if it has expired. */
+    /** Returns the time until the first of the {@link TlsFiles#monitored} certificates expires; may be negative. */
     public long secondsLeft() {
         return Duration.between(now(), end).toSeconds();
     }
@@ -87,12 +90,12 @@ public final class CertificateWatch {
         if (!settled || !trouble.isEmpty()) {
             takeUp(settled);
         }
-        boolean ending = endingFrom.isBefore(now());
-        if (ending && !endingTold) {
-            alarm("the server certificate expires at " + end
-                    + ": renew the tls.cert file; it is reloaded automatically");
-        }
-        endingTold = ending;
+        Instant now = now();
+        List<String> warnings =
+                monitored.stream().flatMap(each -> each.warning(now).stream()).toList();
+        warnings.stream().filter(warning -> !warned.contains(warning)).forEach(this::alarm);
+        warned = warnings;
+        boolean ending = !warnings.isEmpty();
         boolean unusable = told;
         ports.control.execute(() -> {
             ports.members.onCondition(Condition.CERTIFICATE_FILES, unusable);
@@ -112,7 +115,7 @@ public final class CertificateWatch {
         trouble = show();
         if (trouble.isEmpty()) {
             tell((told ? "resolved: the certificate files are usable again; " : "the certificate was renewed: ")
-                    + "new connections use a certificate that expires at " + end);
+                    + "new connections use a certificate that expires at " + earliestEnd(chain));
             told = false;
         } else if (settled && !told) {
             alarm("the certificate files have changed and are unusable, so the old certificate stays in use: "
@@ -128,19 +131,32 @@ public final class CertificateWatch {
         if (read.isEmpty()) {
             return String.join("; ", faults);
         }
-        Instant its = read.get().credentials().end();
-        boolean worse = its.isBefore(now()) && end.isAfter(now()) && !end.equals(Instant.MAX);
-        if (worse) {
-            return "tls.cert expired at " + its;
+        Optional<String> invalid = invalid(read.get().chainValidity());
+        if (invalid.isPresent() && !chain.isEmpty() && invalid(chain).isEmpty()) {
+            return invalid.get();
         }
         try {
             http.show(read.get());
-        } catch (IOException | RuntimeException refused) {
-            return "tls.cert cannot be used: " + refused.getMessage();
+        } catch (PemFault refused) {
+            return "tls.cert " + refused.words();
         }
-        end = its;
-        endingFrom = read.get().ending();
+        chain = read.get().chainValidity();
+        monitored = read.get().monitored();
+        end = earliestEnd(monitored);
         return "";
+    }
+
+    /** The reason why clients reject this chain now, if they do. */
+    private Optional<String> invalid(List<Validity> certificates) {
+        Instant now = now();
+        return certificates.stream()
+                .filter(each -> !each.includes(now))
+                .findFirst()
+                .flatMap(each -> each.warning(now));
+    }
+
+    private static Instant earliestEnd(List<Validity> certificates) {
+        return certificates.stream().map(Validity::end).min(Instant::compareTo).orElseThrow();
     }
 
     /** Returns the content read at the start of this check, so that one check sees consistent files. */

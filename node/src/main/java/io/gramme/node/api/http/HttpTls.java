@@ -1,22 +1,19 @@
 package io.gramme.node.api.http;
 
+import io.gramme.common.pem.PemFault;
 import io.gramme.node.api.http.exchange.HttpCall;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.base.config.GrammeConfig.TlsMode;
 import io.gramme.node.base.config.TlsFiles;
+import io.gramme.node.base.tls.ServerContext;
 import io.gramme.node.base.tls.TlsProvider;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.handler.ssl.ApplicationProtocolConfig;
-import io.netty.handler.ssl.ApplicationProtocolNames;
-import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,21 +43,9 @@ public final class HttpTls {
     }
 
     /** Installs the certificate for all new connections. */
-    public void show(TlsFiles files) throws SSLException {
-        SslContextBuilder builder = SslContextBuilder.forServer(
-                        files.credentials().key(), files.credentials().chain())
-                .sslProvider(TlsProvider.get().netty())
-                .protocols("TLSv1.3", "TLSv1.2")
-                .applicationProtocolConfig(new ApplicationProtocolConfig(
-                        ApplicationProtocolConfig.Protocol.ALPN,
-                        ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
-                        ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
-                        ApplicationProtocolNames.HTTP_1_1));
-        if (!files.clientCa().isEmpty()) {
-            // Enforced at the HTTP level instead, because load balancers check health without a certificate.
-            builder.trustManager(files.clientCa()).clientAuth(ClientAuth.OPTIONAL);
-        }
-        shown = new InstalledCertificate(builder.build(), !files.clientCa().isEmpty());
+    public void show(TlsFiles files) throws PemFault {
+        SslContext context = ServerContext.of(files.credentials(), files.clientCa(), TlsProvider.get());
+        shown = new InstalledCertificate(context, !files.clientCa().isEmpty());
     }
 
     /** Whether clients must use TLS. */

@@ -57,7 +57,7 @@ final class AccessTokenSettings {
         String name = field(key, "name", fields, node);
         String hash = field(key, "hash", fields, node).toLowerCase(Locale.ROOT);
         if (!name.isEmpty() && !name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
-            fault(key + ".name", name, node, ValueTypes.name().expected());
+            fault(key + ".name", name, node, ValueTypes.name(64).expected());
         }
         if (!hash.isEmpty() && !hash.matches("sha256:[0-9a-f]{64}")) {
             fault(key + ".hash", "***", node, "sha256: and the 64 hex digits of the token's SHA-256");
@@ -89,6 +89,7 @@ final class AccessTokenSettings {
     private List<Permission> allow(String key, Map<String, Node> fields, Node token) {
         Node node = fields.get("allow");
         Set<Permission> allow = new TreeSet<>();
+        int before = faults.size();
         for (String word : node == null ? List.<String>of() : file.texts(key + ".allow", node)) {
             try {
                 allow.add(ValueTypes.choice(Permission.class, Permission::text)
@@ -102,7 +103,7 @@ final class AccessTokenSettings {
                         ValueTypes.choice(Permission.class, Permission::text).expected());
             }
         }
-        if (node == null) {
+        if (allow.isEmpty() && faults.size() == before) {
             fault(key + ".allow", "", token, "a list of read, write, admin");
         }
         return List.copyOf(allow);

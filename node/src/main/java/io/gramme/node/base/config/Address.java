@@ -1,7 +1,7 @@
 package io.gramme.node.base.config;
 
+import io.gramme.common.names.HostSyntax;
 import java.util.Locale;
-import java.util.regex.Pattern;
 
 /**
  * A host and port, written {@code host:port} with IPv6 addresses in brackets. Host names are not resolved here.
@@ -10,9 +10,6 @@ import java.util.regex.Pattern;
  * @param port 0 to 65535; 0 lets the system choose
  */
 public record Address(String host, int port) {
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_]([A-Za-z0-9_.-]{0,252})");
-    private static final Pattern IPV6 = Pattern.compile("[0-9A-Fa-f:.]{2,45}(%[A-Za-z0-9._-]{1,32})?");
-
     /** @throws IllegalArgumentException if the host or port is invalid */
     public Address {
         checkHost(host);
@@ -45,10 +42,7 @@ public record Address(String host, int port) {
     }
 
     static void checkHost(String host) {
-        boolean fits = host.indexOf(':') < 0
-                ? NAME.matcher(host).matches()
-                : IPV6.matcher(host).matches();
-        if (!fits) {
+        if (!HostSyntax.isValid(host)) {
             throw new IllegalArgumentException("\"" + host + "\" is not a valid host name or address");
         }
     }
@@ -59,6 +53,15 @@ public record Address(String host, int port) {
         return name.equals("localhost")
                 || name.matches("127\\.[0-9]{1,3}\\.[0-9]{1,3}\\.[0-9]{1,3}")
                 || name.matches("(0{0,4}:){2,7}0{0,3}1");
+    }
+
+    /** Whether both name the same host, as far as that is known without a DNS lookup. */
+    boolean hasHostOf(Address other) {
+        return canonicalHost().equals(other.canonicalHost());
+    }
+
+    private String canonicalHost() {
+        return host.equalsIgnoreCase("localhost") ? "127.0.0.1" : host.toLowerCase(Locale.ROOT);
     }
 
     /** Whether this is a wildcard address: 0.0.0.0 or ::. */

@@ -101,7 +101,7 @@ public final class ConfigLoader {
         Optional<String> host =
                 values.get(Schema.ADVERTISE).or(() -> data.isWildcard() ? Optional.empty() : Optional.of(data.host()));
         return TlsFiles.read(tls, files, values::refuse)
-                .map(read -> read.warnings(now.orElse(read.credentials().begin()), host))
+                .map(read -> read.warnings(now, host))
                 .orElse(List.of());
     }
 

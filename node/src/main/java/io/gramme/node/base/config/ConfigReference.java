@@ -24,6 +24,10 @@ public final class ConfigReference {
             A node does not start if its configuration is invalid or has an unknown key. It reports all errors together,
             each with the value, its origin and the allowed values. `gramme config check` runs the same checks without
             starting a node, and `gramme config print --show-origin` shows the effective settings.
+
+            `gramme config check` also loads the certificate into the TLS library, and warns if a listen address does
+            not belong to the machine or the user cannot write to `node.dataDir`. Because the node may be running, it
+            does not check whether the ports are free or whether the data directory matches the settings.
             """;
     private static final String TOKENS = """
 

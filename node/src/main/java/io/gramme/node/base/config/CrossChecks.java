@@ -10,6 +10,9 @@ import java.util.TreeMap;
 
 /** Validation rules that involve several settings. A rule is skipped if one of its settings is itself invalid. */
 final class CrossChecks {
+    /** A node whose name is taken joins with a suffix of five characters, and gossip carries at most 63. */
+    private static final int LONGEST_REPLACEABLE_NAME = 58;
+
     private final Values values;
     private final boolean tokens;
     private final List<String> warnings = new ArrayList<>();
@@ -27,6 +30,7 @@ final class CrossChecks {
         times();
         founding();
         ports();
+        identity();
         tls();
         exposure();
         traces();
@@ -124,7 +128,7 @@ final class CrossChecks {
                 Address address = values.get(listeners.get(i));
                 boolean samePort = address.port() != 0
                         && address.port() == values.get(other).port();
-                boolean sameHost = address.host().equals(values.get(other).host())
+                boolean sameHost = address.hasHostOf(values.get(other))
                         || address.isWildcard()
                         || values.get(other).isWildcard();
                 if (samePort && sameHost && values.readable(listeners.get(i), other)) {
@@ -138,6 +142,17 @@ final class CrossChecks {
             values.refuse(
                     Schema.PEER,
                     "binds all addresses, so listen.advertise must be set to a host that others can reach");
+        }
+    }
+
+    private void identity() {
+        values.get(Schema.ADVERTISE)
+                .filter(host -> new Address(host, 0).isWildcard())
+                .ifPresent(host -> warnings.add("listen.advertise is " + host
+                        + ", which other machines cannot connect to; set it to this machine's name or address"));
+        if (values.get(Schema.NODE_NAME).length() > LONGEST_REPLACEABLE_NAME) {
+            warnings.add("node.name has more than " + LONGEST_REPLACEABLE_NAME + " characters, so the node cannot"
+                    + " rejoin under that name with an empty disk; choose a shorter name");
         }
     }
 

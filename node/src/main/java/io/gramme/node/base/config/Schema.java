@@ -23,7 +23,7 @@ final class Schema {
 
     static final Setting<String> CLUSTER_NAME = add(
             "cluster.name",
-            ValueTypes.name(),
+            ValueTypes.name(64),
             "gramme",
             "Name of the cluster, the same on all nodes. A new node does not join a cluster with a"
                     + " different name.");
@@ -57,10 +57,10 @@ final class Schema {
                     + " file means none.");
 
     static final Setting<String> NODE_NAME =
-            add("node.name", ValueTypes.name(), "n1", "Name of this node, unique in its cluster.");
+            add("node.name", ValueTypes.name(63), "n1", "Name of this node, unique in its cluster.");
     static final Setting<String> ZONE = add(
             "node.zone",
-            ValueTypes.name(),
+            ValueTypes.name(63),
             "a",
             "Failure domain. A partition's owners are placed in different zones if there are enough.");
     static final Setting<Double> WEIGHT = add(

@@ -6,17 +6,20 @@ import io.gramme.common.text.FileErrors;
 import io.gramme.node.base.config.ConfigSources.TextFiles;
 import io.gramme.node.base.config.GrammeConfig.Tls;
 import io.gramme.node.base.tls.Credentials;
+import io.gramme.node.base.tls.Validity;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
+import java.security.interfaces.RSAKey;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,10 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param clientCa the CAs trusted for client certificates; empty if clients need none
  */
 public record TlsFiles(Credentials credentials, List<X509Certificate> clientCa) {
-    /** How long before a certificate expires the warnings begin. Automatic issuers renew earlier than this. */
-    private static final Duration SOON = Duration.ofDays(14);
-    /** A short-lived certificate warns in the last quarter of its validity; renewal usually leaves a third. */
-    private static final int SOON_PART = 4;
+    private static final int LEAST_RSA_BITS = 2_048;
 
     /** Reads the files. On failure, returns empty and adds errors that each begin with the setting's key. */
     public static Optional<TlsFiles> read(Tls tls, TextFiles files, List<String> faults) {
@@ -88,29 +88,46 @@ public record TlsFiles(Credentials credentials, List<X509Certificate> clientCa) 
         }
     }
 
-    /** The time from which the node warns that the certificate is about to expire. */
-    public Instant ending() {
-        Duration part = Duration.between(credentials.begin(), credentials.end()).dividedBy(SOON_PART);
-        return credentials.end().minus(part.compareTo(SOON) < 0 ? part : SOON);
+    /** The validity of each certificate in the chain. Clients reject the node if one of them is not valid. */
+    public List<Validity> chainValidity() {
+        return credentials.chain().stream()
+                .map(each -> Validity.of(
+                        each.equals(credentials.own())
+                                ? "tls.cert"
+                                : "the issuer " + Credentials.name(each) + " in tls.cert",
+                        each))
+                .toList();
+    }
+
+    /**
+     * The validity periods that health and metrics report: those of the chain, and that of the client CA that expires
+     * last. The other client CAs may be there only until a rotation ends.
+     */
+    public List<Validity> monitored() {
+        return Stream.concat(
+                        chainValidity().stream(), clientCaValidity().max(Comparator.comparing(Validity::end)).stream())
+                .toList();
+    }
+
+    private Stream<Validity> clientCaValidity() {
+        return clientCa.stream()
+                .map(each -> Validity.of("the CA " + Credentials.name(each) + " in tls.clientCa", each));
     }
 
     /**
      * Returns the reasons why clients may reject the certificate. The node starts anyway, because its peers need it and
      * do not use this certificate.
      *
+     * @param now empty to skip the validity periods
      * @param host the host advertised to clients; empty if unknown
      */
-    List<String> warnings(Instant now, Optional<String> host) {
+    List<String> warnings(Optional<Instant> now, Optional<String> host) {
         List<String> warnings = new ArrayList<>();
-        if (credentials.end().isBefore(now)) {
-            warnings.add("tls.cert expired at " + credentials.end() + " and clients will reject it; renew it");
-        } else if (ending().isBefore(now)) {
-            warnings.add("tls.cert expires at " + credentials.end()
-                    + "; renew it, and the node will reload it automatically");
-        }
-        if (credentials.begin().isAfter(now)) {
-            warnings.add("tls.cert is not valid before " + credentials.begin()
-                    + ", and clients will reject it until then; check this machine's clock");
+        Stream.concat(chainValidity().stream(), clientCaValidity())
+                .forEach(validity -> now.flatMap(validity::warning).ifPresent(warnings::add));
+        if (credentials.key() instanceof RSAKey rsa && rsa.getModulus().bitLength() < LEAST_RSA_BITS) {
+            warnings.add("tls.cert has an RSA key of " + rsa.getModulus().bitLength()
+                    + " bits, which many clients reject; use at least " + LEAST_RSA_BITS);
         }
         if (host.isPresent() && !credentials.isFor(host.get())) {
             List<String> names = credentials.names();

@@ -131,9 +131,10 @@ final class ValueTypes {
         });
     }
 
-    static ValueType<String> name() {
-        return new ValueType<>("1 to 64 letters, digits, '.', '_' or '-', beginning with a letter or digit", text -> {
-            if (!text.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
+    static ValueType<String> name(int longest) {
+        String expected = "1 to " + longest + " letters, digits, '.', '_' or '-', beginning with a letter or digit";
+        return new ValueType<>(expected, text -> {
+            if (text.length() > longest || !text.matches("[A-Za-z0-9][A-Za-z0-9._-]*")) {
                 throw ValueType.wrong("");
             }
             return text;
@@ -171,6 +172,9 @@ final class ValueTypes {
             boolean http = "http".equalsIgnoreCase(url.getScheme()) || "https".equalsIgnoreCase(url.getScheme());
             if (!http || url.getHost() == null) {
                 throw ValueType.wrong("it must begin with http:// or https:// and include a host");
+            }
+            if (url.getPort() == 0 || url.getPort() > 65_535) {
+                throw ValueType.wrong("the port must be from 1 to 65535");
             }
             if (url.getRawUserInfo() != null || url.getRawQuery() != null) {
                 throw ValueType.wrong("credentials or a query in the URL would be exposed in the settings and logs;"

@@ -9,7 +9,6 @@ import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -53,18 +52,25 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
         return new Credentials(chain, key);
     }
 
+    /** Both TLS providers require that each certificate is followed by its issuer's, and that none is repeated. */
     private static void checkOrder(List<X509Certificate> chain) throws PemFault {
         for (int at = 1; at < chain.size(); at++) {
             X509Certificate below = chain.get(at - 1);
-            if (isIssuer(chain.get(at), below) || isIssuer(below, below)) {
+            String described = "certificate number " + (at + 1) + " (" + name(chain.get(at)) + ")";
+            if (chain.indexOf(chain.get(at)) < at) {
+                throw new PemFault("contains " + described + " twice; remove it");
+            }
+            if (isIssuer(chain.get(at), below)) {
                 continue;
             }
-            for (X509Certificate other : chain) {
-                if (isIssuer(other, below)) {
+            for (X509Certificate later : chain.subList(at, chain.size())) {
+                if (isIssuer(later, below)) {
                     throw new PemFault("has its certificates in the wrong order: the certificate of " + name(below)
-                            + " must be followed by that of its issuer, " + name(other));
+                            + " must be followed by that of its issuer, " + name(later));
                 }
             }
+            throw new PemFault("contains " + described + ", which is not part of the chain: the certificate before it"
+                    + " was issued by " + below.getIssuerX500Principal().getName() + "; remove it");
         }
     }
 
@@ -120,16 +126,6 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
     /** The server's own certificate. */
     public X509Certificate own() {
         return chain.get(0);
-    }
-
-    /** The end of the certificate's validity. */
-    public Instant end() {
-        return own().getNotAfter().toInstant();
-    }
-
-    /** The start of the certificate's validity. */
-    public Instant begin() {
-        return own().getNotBefore().toInstant();
     }
 
     /** Whether the certificate is valid for this host name or address (RFC 6125). */

@@ -23,7 +23,7 @@ public enum TlsProvider {
 
     /** Defers the choice to the first TLS connection, because loading the native library is slow. */
     private static final class Chosen {
-        static final TlsProvider PROVIDER = choose(System.getProperty(PROPERTY));
+        static final TlsProvider PROVIDER = choose();
 
         private Chosen() {}
     }
@@ -33,8 +33,13 @@ public enum TlsProvider {
         return Chosen.PROVIDER;
     }
 
-    private static TlsProvider choose(@Nullable String wanted) {
-        TlsProvider provider = of(wanted, OpenSsl::isAvailable);
+    /** Evaluates the system property. Unlike {@link #get}, it throws an ordinary exception if that is unusable. */
+    public static TlsProvider configured() {
+        return of(System.getProperty(PROPERTY), OpenSsl::isAvailable);
+    }
+
+    private static TlsProvider choose() {
+        TlsProvider provider = configured();
         LOG.info("TLS is provided by {}", provider == NATIVE ? OpenSsl.versionString() : "the JDK");
         return provider;
     }

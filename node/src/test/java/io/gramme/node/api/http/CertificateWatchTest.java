@@ -147,4 +147,54 @@ class CertificateWatchTest {
         files.put("key", CA.server(30, "a").key());
         assertThatThrownBy(watch::begin).isInstanceOf(IOException.class).hasMessageContaining("does not belong");
     }
+
+    @Test
+    void aChainThatIsNotValidDoesNotReplaceAGoodOne() throws Exception {
+        write(CA.server(30, "a"));
+        watch.begin();
+        for (TestAuthority issuer : List.of(CA.below("old", -1), CA.notYetValid("early"))) {
+            write(issuer.server(90, "a"));
+            watch.look();
+            watch.look();
+            assertThat(daysLeft()).isEqualTo(30);
+            assertThat(state).containsExactly(Condition.CERTIFICATE_FILES);
+        }
+        assertThat(news(true)).singleElement().asString().contains("the issuer CN=old in tls.cert expired at");
+    }
+
+    @Test
+    void theChainEndsWithItsEarliestCertificate() throws Exception {
+        write(CA.below("ending", 2).server(300, "a"));
+        watch.begin();
+        watch.look();
+        assertThat(daysLeft()).isEqualTo(2);
+        assertThat(state).containsExactly(Condition.CERTIFICATE_ENDS);
+        assertThat(news(true)).singleElement().asString().contains("CN=ending");
+    }
+
+    @Test
+    void reportsAChainThatIsNotYetValid() throws Exception {
+        write(CA.notYetValid("early").server(300, "a"));
+        watch.begin();
+        watch.look();
+        assertThat(state).containsExactly(Condition.CERTIFICATE_ENDS);
+        assertThat(news(true)).singleElement().asString().contains("not valid before");
+    }
+
+    @Test
+    void reportsTheClientCasWhenTheLastOneEnds() throws Exception {
+        CertificateWatch mutual = new CertificateWatch(
+                new Tls(TlsMode.ON, Optional.of("cert"), Optional.of("key"), Optional.of("ca")),
+                new HttpTls(TlsMode.ON),
+                new CertificateWatch.Ports(this::read, new SystemClock(), Runnable::run, events, this::onCondition));
+        write(CA.server(30, "a"));
+        files.put("ca", CA.below("clients", 2).certificate());
+        mutual.begin();
+        mutual.look();
+        assertThat(mutual.secondsLeft()).isBetween(DAY_SECONDS, 2 * DAY_SECONDS);
+        assertThat(news(true)).singleElement().asString().contains("CN=clients in tls.clientCa");
+        files.put("ca", files.get("ca") + CA.certificate());
+        mutual.look();
+        assertThat(state).isEmpty();
+    }
 }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.config.ConfigResult.Loaded;
 import io.gramme.node.base.config.ConfigResult.Rejected;
-import io.gramme.node.base.tls.Credentials;
 import io.gramme.node.base.tls.TestAuthority;
 import io.gramme.node.base.tls.TestAuthority.Issued;
+import io.gramme.node.base.tls.Validity;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
@@ -169,10 +169,9 @@ class TlsFilesTest {
     @Test
     void aShortCertificateEndsSoonWhenAQuarterOfItsTimeIsLeft() {
         Issued ofTwoDays = CA.server(-38, "127.0.0.1");
-        Credentials credentials = new Credentials(
-                List.of(ofTwoDays.certificate()), ofTwoDays.keys().getPrivate());
-        Instant ending = new TlsFiles(credentials, List.of()).ending();
-        assertThat(credentials.end().getEpochSecond() - ending.getEpochSecond()).isBetween(43_000L, 43_400L);
+        Validity validity = Validity.of("tls.cert", ofTwoDays.certificate());
+        assertThat(validity.end().getEpochSecond() - validity.ending().getEpochSecond())
+                .isBetween(43_000L, 43_400L);
     }
 
     /** They may not be there: another node's, or not yet made. */

@@ -72,7 +72,17 @@ public final class TestAuthority {
 
     /** An authority whose certificate this one signs. */
     public TestAuthority below(String name) {
-        return new TestAuthority(new Request(name, null, 365).sign(own));
+        return below(name, 365);
+    }
+
+    /** @param days the remaining validity; negative if the certificate has expired */
+    public TestAuthority below(String name, int days) {
+        return new TestAuthority(new Request(name, null, days).sign(own));
+    }
+
+    /** An authority whose certificate this one signs, and which becomes valid tomorrow. */
+    public TestAuthority notYetValid(String name) {
+        return new TestAuthority(new Request(name, null, 365).sign(own, keys("EC"), 1));
     }
 
     /** The authority's certificate, as {@code tls.clientCa} takes it. */
@@ -184,9 +194,13 @@ public final class TestAuthority {
         }
 
         Issued sign(@Nullable Issued issuer, KeyPair keys) {
+            return sign(issuer, keys, -40);
+        }
+
+        Issued sign(@Nullable Issued issuer, KeyPair keys, int beginDays) {
             X500Principal subject = new X500Principal("CN=" + name);
             Instant end = Instant.now().plus(Duration.ofDays(days));
-            Instant begin = Instant.now().minus(Duration.ofDays(40));
+            Instant begin = Instant.now().plus(Duration.ofDays(beginDays));
             JcaX509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
                     issuer == null ? subject : issuer.certificate().getSubjectX500Principal(),
                     BigInteger.valueOf(System.nanoTime()),

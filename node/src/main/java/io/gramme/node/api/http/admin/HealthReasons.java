@@ -94,7 +94,8 @@ final class HealthReasons {
             case CERTIFICATE_FILES ->
                 "still uses its old certificate: its TLS files are unusable;" + " see its log for the cause";
             case CERTIFICATE_ENDS ->
-                "uses a certificate that has expired or expires soon: renew its" + " tls.cert file";
+                "uses a certificate that has expired or expires soon, or is not yet valid: see its log, and renew the"
+                        + " file in tls.cert or tls.clientCa";
             case CLOCK_AHEAD -> "does not timestamp new versions: its clock is ahead of its peers' clocks";
         };
     }

@@ -22,7 +22,7 @@ final class Families {
             Family.gauge("gramme_http_connections", "Open connections to the data and admin ports.");
     static final Family CERTIFICATE = Family.gauge(
             "gramme_tls_certificate_remaining_seconds",
-            "Time until the server certificate expires; present only with TLS.");
+            "Time until a certificate in tls.cert, or the last CA in tls.clientCa, expires; present only with TLS.");
 
     static final Family COORDINATOR_SECONDS =
             Family.seconds("gramme_coordinator_seconds", "Time to coordinate a request.", "op", "result");
