@@ -115,6 +115,14 @@ final class Manual {
 
                 """);
         table(out, "option", options(root.getCommandSpec(), false));
+        out.append("""
+
+                ## Several endpoints
+
+                A command uses the first endpoint that serves it, and skips nodes that are unreachable, starting or drained.
+                If a node does not respond in time, a read is sent to the next endpoint. A write is sent only to a node that
+                has just responded, if there is one. If the write then times out, it is not repeated, and the exit code is 6.
+                """);
         out.append("\n## Exit codes\n\n");
         table(out, "code", EXITS);
         out.append("\n## Environment\n\n");

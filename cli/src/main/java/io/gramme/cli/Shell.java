@@ -4,6 +4,7 @@ import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.TargetCluster;
 import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
 import io.gramme.common.text.Redaction;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -37,6 +38,7 @@ public final class Shell {
     private final CliContext tool;
     private final Function<List<String>, List<String>> complete;
     private final NameCompletions names;
+    private int lastFailure = ExitCodes.OK;
 
     /**
      * Creates a shell.
@@ -50,8 +52,8 @@ public final class Shell {
         this.names = new NameCompletions(target);
     }
 
-    /** Runs until {@code exit} or the end of the input. */
-    void run() throws IOException {
+    /** Runs until {@code exit} or the end of the input, and returns the exit code of the last failed command, or 0. */
+    int run() throws IOException {
         CommandLine tree = Commands.all(tool);
         // Used only for completion; ShellWords splits the lines that are executed.
         DefaultParser parser = new DefaultParser();
@@ -72,6 +74,7 @@ public final class Shell {
                 more = line(reader, tree);
             }
         }
+        return lastFailure;
     }
 
     /** Leaves out the commands that contain a secret, because the history is saved to a file. */
@@ -105,6 +108,7 @@ public final class Shell {
             return false;
         } catch (CommandFailure unfinished) {
             tool.console().fail(unfinished);
+            lastFailure = unfinished.exitCode();
             return true;
         }
     }
@@ -146,12 +150,22 @@ public final class Shell {
             }
             case "shell", "demo" -> tool.console().error("gramme: you are already in the shell");
             default -> {
-                CliContext fresh = tool.again();
-                String[] all = complete.apply(words).toArray(String[]::new);
-                Gramme.ready(Commands.forArguments(fresh, all), fresh).execute(all);
+                int code = runCommand(tool, complete.apply(words).toArray(String[]::new));
+                lastFailure = code == ExitCodes.OK ? lastFailure : code;
             }
         }
         return true;
+    }
+
+    /** Runs one command with the options of the shell as its defaults, and returns its exit code. */
+    static int runCommand(CliContext shell, String... words) {
+        CliContext fresh = shell.again();
+        return Gramme.ready(Commands.forArguments(fresh, words), fresh)
+                .setExecutionStrategy(parsed -> {
+                    fresh.inherit(shell);
+                    return new CommandLine.RunLast().execute(parsed);
+                })
+                .execute(words);
     }
 
     /** Completes subcommands and options from the command tree, and keys and buckets from the cluster. */

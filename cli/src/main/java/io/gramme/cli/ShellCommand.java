@@ -4,8 +4,8 @@ import io.gramme.cli.api.CliContext;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Console;
 import java.io.IOException;
-import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 
 /** Starts the interactive shell. */
@@ -13,7 +13,9 @@ import picocli.CommandLine.Command;
         name = "shell",
         description = {
             "Starts an interactive shell with history and completion. Enter commands without the word gramme.",
-            "All commands run in one process, so they start quickly. Leave with exit or Ctrl-D."
+            "All commands run in one process, so they start quickly. Leave with exit or Ctrl-D.",
+            "The shell's options apply to every command. If the commands come from a pipe or file, the shell",
+            "exits with the code of the last command that failed."
         })
 final class ShellCommand implements Callable<Integer> {
     private final CliContext tool;
@@ -27,16 +29,7 @@ final class ShellCommand implements Callable<Integer> {
         if (Console.isTerminal()) {
             tool.console().note("Tab completes, help lists the commands, exit or Ctrl-D quits.");
         }
-        new Shell(tool, this::inherited, tool::target).run();
-        return ExitCodes.OK;
-    }
-
-    /** Passes the shell's connection options to each command, unless the command overrides them. */
-    private List<String> inherited(List<String> words) {
-        List<String> all = Shell.with(words, tool.token, "--token");
-        all = Shell.with(all, tool.admin, "--admin");
-        all = Shell.with(all, tool.profile, "-p", "--profile");
-        all = Shell.with(all, String.join(",", tool.endpoints), "-e", "--endpoints");
-        return all;
+        int lastFailure = new Shell(tool, UnaryOperator.identity(), tool::target).run();
+        return Boolean.getBoolean("gramme.inTerminal") ? ExitCodes.OK : lastFailure;
     }
 }

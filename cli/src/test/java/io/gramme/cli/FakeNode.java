@@ -30,6 +30,7 @@ public final class FakeNode implements AutoCloseable {
 
     private final HttpServer server;
     private volatile boolean older;
+    private volatile boolean hung;
     private volatile String cutFrom = "nobody";
     private final Map<String, Reply> replies = new TreeMap<>();
     private final Map<String, Reply> later = new TreeMap<>();
@@ -50,6 +51,11 @@ public final class FakeNode implements AutoCloseable {
     /** From now on what is meant for that node, by its id, gets no answer. */
     public void cutFrom(String node) {
         cutFrom = node;
+    }
+
+    /** From now on, receives requests and never responds. */
+    public void hang() {
+        hung = true;
     }
 
     public String address() {
@@ -92,14 +98,14 @@ public final class FakeNode implements AutoCloseable {
                 replies.put(line, later.remove(line));
             }
         }
-        if (named.equals(cutFrom)) {
+        if (hung || named.equals(cutFrom)) {
             return;
         }
         if (!older) {
             exchange.getResponseHeaders().set("Gramme-Node", "n1");
         }
         reply.headers.forEach((name, value) -> exchange.getResponseHeaders().set(name, value));
-        byte[] bytes = reply.body.getBytes(StandardCharsets.UTF_8);
+        byte[] bytes = line.startsWith("HEAD ") ? new byte[0] : reply.body.getBytes(StandardCharsets.UTF_8);
         exchange.sendResponseHeaders(reply.status, bytes.length == 0 ? -1 : bytes.length);
         exchange.getResponseBody().write(bytes);
         exchange.close();

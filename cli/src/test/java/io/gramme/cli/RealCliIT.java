@@ -250,7 +250,9 @@ class RealCliIT {
         assertThat(shell.waitFor(60, TimeUnit.SECONDS)).isTrue();
         String printed = Files.readString(folder.resolve("tool.out"), StandardCharsets.UTF_8);
         String said = Files.readString(folder.resolve("tool.err"), StandardCharsets.UTF_8);
-        assertThat(shell.exitValue()).as(said).isZero();
+        assertThat(shell.exitValue())
+                .as("the code of the mistyped command: %s", said)
+                .isEqualTo(2);
         assertThat(printed).as(said).contains("two words").contains("\"coverage\" : \"full\"");
         assertThat(printed.split("two words", -1)).as("nothing after exit").hasSize(2);
         assertThat(said).contains("stored shelled/k").contains("locate");

@@ -61,12 +61,32 @@ public record AdminClient(NodeHttp http, URI admin, List<URI> doors) {
     }
 
     public static AdminClient of(CliContext tool, NodeHttp http, @Nullable String node) {
+        return of(tool, http, node, tool.bases());
+    }
+
+    /**
+     * Connects to the named node, or else to the node at the first endpoint. For commands that must not act on another
+     * node because the intended one is down.
+     */
+    public static AdminClient ofExactly(CliContext tool, @Nullable String node) {
+        if (node != null || tool.bases().size() == 1 || tool.target().admin() != null) {
+            return of(tool, node);
+        }
+        try {
+            return of(tool, tool.http(), null, tool.bases().subList(0, 1));
+        } catch (NodeHttp.NoNodeReachable down) {
+            throw new CommandFailure(
+                    down.exitCode(), String.valueOf(down.getMessage()), "to act on another node, give its name");
+        }
+    }
+
+    private static AdminClient of(CliContext tool, NodeHttp http, @Nullable String node, List<URI> bases) {
         URI given = tool.target().admin();
         if (given != null) {
             AdminClient peek = new AdminClient(http, given, List.of(given));
             return node == null ? peek : peek.to(peek.named(node));
         }
-        CliResponse answer = http.send(tool.bases(), CliRequest.get("/v1/ring")).orFail();
+        CliResponse answer = http.send(bases, CliRequest.get("/v1/ring")).orFail();
         JsonNode members = answer.json().path("members");
         JsonNode answering = answering(members, answer);
         List<URI> doors = doors(members, answering, answer.from());

@@ -1,6 +1,7 @@
 package io.gramme.cli.api;
 
 import io.gramme.cli.command.AmountConverters;
+import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.CliVersion;
 import io.gramme.cli.output.Console;
 import io.gramme.common.text.Units;
@@ -120,6 +121,7 @@ public final class CliContext {
     String key;
 
     private final Console console;
+    private final EndpointOrder order = new EndpointOrder();
     private @Nullable TargetCluster target;
 
     /**
@@ -136,9 +138,32 @@ public final class CliContext {
         return console;
     }
 
-    /** A new instance with the same streams and default options. */
+    /** A new instance for one command of a shell, with the same streams and the same default output format. */
     public CliContext again() {
-        return new CliContext(console.out(), console.err());
+        CliContext fresh = new CliContext(console.out(), console.err());
+        fresh.format = format;
+        return fresh;
+    }
+
+    /**
+     * Takes the options that this command did not set from the shell that runs it. A command that names a profile
+     * inherits no connection options, because they would override that profile.
+     */
+    public void inherit(CliContext shell) {
+        if (profile == null) {
+            profile = shell.profile;
+            admin = admin == null && endpoints.isEmpty() ? shell.admin : admin;
+            endpoints = endpoints.isEmpty() ? shell.endpoints : endpoints;
+            token = CliDirectory.first(token, shell.token);
+            ca = CliDirectory.first(ca, shell.ca);
+            key = cert == null ? CliDirectory.first(key, shell.key) : key;
+            cert = CliDirectory.first(cert, shell.cert);
+        }
+        timeout = CliDirectory.first(timeout, shell.timeout);
+        quiet |= shell.quiet;
+        verbose |= shell.verbose;
+        noColor |= shell.noColor;
+        yes |= shell.yes;
     }
 
     /** The value of {@code --timeout}, or the given default. */
@@ -174,6 +199,6 @@ public final class CliContext {
 
     /** An HTTP client with the deadline of {@code --timeout}, or the given default. */
     public NodeHttp http(Duration usual) {
-        return new NodeHttp(timeoutOr(usual), target().credentials());
+        return new NodeHttp(timeoutOr(usual), target().credentials(), order);
     }
 }

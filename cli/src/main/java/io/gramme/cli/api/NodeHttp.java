@@ -1,5 +1,6 @@
 package io.gramme.cli.api;
 
+import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.CliVersion;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
@@ -19,11 +20,14 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import javax.net.ssl.HttpsURLConnection;
@@ -32,8 +36,8 @@ import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A minimal HTTP client with raw paths and headers. It tries the next address only if it could not connect to the
- * previous one, so a request is never executed twice.
+ * A minimal HTTP client with raw paths and headers. A GET is sent to the next address after any failure. Other requests
+ * are sent there only if the previous node certainly did not execute them, so they are never executed twice.
  *
  * <p>In a process that sends one request, {@code HttpURLConnection} needs a third of the CPU time of the JDK's newer
  * client or the SDK (docs/adr/0018). Commands that send many requests use the SDK.
@@ -46,13 +50,19 @@ public final class NodeHttp {
     private static final Duration MAKING = Duration.ofSeconds(10);
 
     private static final int CONNECT_MILLIS = 2000;
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+    private static final CliRequest PROBE = new CliRequest("HEAD", "/v1/ring", Map.of(), null);
     private static final byte[] NOTHING = new byte[0];
+
+    /** The problem types with which a node rejects a request that another node can serve. */
+    private static final Set<String> NOT_SERVING = Set.of("draining", "starting");
 
     /** The query parameter that names the target node of an admin request. */
     static final String NODE = "node=";
 
     private final Duration timeout;
     private final Credentials credentials;
+    private final EndpointOrder order;
     private @Nullable SSLSocketFactory sockets;
 
     /** @param timeout the deadline given to nodes; this client waits slightly longer */
@@ -67,6 +77,11 @@ public final class NodeHttp {
      * @param credentials the credentials to present to nodes
      */
     public NodeHttp(Duration timeout, Credentials credentials) {
+        this(timeout, credentials, new EndpointOrder());
+    }
+
+    NodeHttp(Duration timeout, Credentials credentials, EndpointOrder order) {
+        this.order = order;
         this.timeout = timeout;
         this.credentials = credentials;
     }
@@ -87,6 +102,11 @@ public final class NodeHttp {
             byte[] body = document.toString().getBytes(StandardCharsets.UTF_8);
             return new CliRequest(method, path, Map.of("Content-Type", "application/json"), body);
         }
+
+        /** Whether the request changes nothing, and can therefore be repeated. */
+        boolean isSafe() {
+            return method.equals("GET") || method.equals("HEAD");
+        }
     }
 
     /** Thrown if no address accepted a connection, which means that the request was not sent. */
@@ -95,10 +115,13 @@ public final class NodeHttp {
         private static final long serialVersionUID = 1;
 
         NoNodeReachable(String addresses) {
-            super(
-                    ExitCodes.UNAVAILABLE,
-                    "no node responded at " + addresses,
-                    "start a local cluster with gramme local up, or pass another address with -e URL");
+            super(ExitCodes.UNAVAILABLE, "no node responded at " + addresses, remedy());
+        }
+
+        private static String remedy() {
+            return Files.exists(CliDirectory.node().resolve("gramme.yaml"))
+                    ? "start this machine's node with gramme node start, or pass another address with -e URL"
+                    : "start a local cluster with gramme local up, or pass another address with -e URL";
         }
     }
 
@@ -112,53 +135,117 @@ public final class NodeHttp {
     }
 
     /**
-     * Sends a request to the first node that accepts a connection.
+     * Sends a request to the first node that serves it.
      *
-     * @throws CommandFailure {@code UNAVAILABLE} if none does, or {@code TIMEOUT} if that node does not respond
+     * @throws CommandFailure {@code UNAVAILABLE} if no node is reachable, or {@code TIMEOUT} if a node received the
+     *     request and did not respond
      */
     public CliResponse send(List<URI> bases, CliRequest ask) {
-        StringBuilder refused = new StringBuilder();
-        CommandFailure noTls = null;
-        for (URI base : bases) {
+        if (!ask.isSafe() && bases.size() > 1) {
+            probe(bases);
+        }
+        StringJoiner unreachable = new StringJoiner(", ");
+        CommandFailure firstFailure = null;
+        CliResponse firstRejection = null;
+        for (URI base : order.sorted(bases)) {
             try {
-                return ask.method().equals("PATCH") ? patched(base, ask) : sent(base, ask);
-            } catch (ConnectException | NoRouteToHostException | UnknownHostException unreachable) {
-                refused.append(refused.isEmpty() ? "" : ", ").append(trimmed(base));
-            } catch (SocketTimeoutException late) {
-                if (String.valueOf(late.getMessage()).toLowerCase(Locale.ROOT).startsWith("connect")) {
-                    refused.append(refused.isEmpty() ? "" : ", ").append(trimmed(base));
+                CliResponse answer = ask.method().equals("PATCH") ? patched(base, ask) : sent(base, ask);
+                order.responded(base);
+                if (!NOT_SERVING.contains(answer.problem())) {
+                    return answer;
+                }
+                firstRejection = firstRejection == null ? answer : firstRejection;
+            } catch (IOException fault) {
+                if (fault instanceof SocketTimeoutException) {
+                    order.timedOut(base);
+                }
+                if (isUnreachable(fault)) {
+                    unreachable.add(trimmed(base));
                 } else {
-                    throw new CommandFailure(
-                            ExitCodes.TIMEOUT,
-                            trimmed(base) + " did not respond within " + CliContext.text(timeout.plus(MARGIN)));
+                    CommandFailure failure = failureBeforeNextAttempt(base, ask, fault);
+                    firstFailure = firstFailure == null ? failure : firstFailure;
                 }
-            } catch (SSLException fault) {
-                if (!TlsFailures.isBeforeTheRequest(fault)) {
-                    throw broken(base, ask, fault);
-                }
-                noTls = noTls == null ? TlsFailures.failure(base, fault) : noTls;
-            } catch (IOException broken) {
-                throw broken(base, ask, broken);
             }
         }
-        throw noTls == null ? new NoNodeReachable(refused.toString()) : noTls;
+        if (firstRejection != null) {
+            return firstRejection;
+        }
+        throw firstFailure == null ? new NoNodeReachable(unreachable.toString()) : firstFailure;
     }
 
-    private static CommandFailure broken(URI base, CliRequest ask, IOException broken) {
-        return new CommandFailure(
-                ask.method().equals("GET") ? ExitCodes.UNAVAILABLE : ExitCodes.TIMEOUT,
-                trimmed(base) + " dropped the connection: " + broken.getMessage());
+    /**
+     * Finds a responsive address for a request that can be sent only once. A connection proves nothing, because the
+     * operating system also accepts it for a hung process.
+     */
+    private void probe(List<URI> bases) {
+        for (URI base : order.sorted(bases)) {
+            try {
+                if (!order.hasResponded(base)) {
+                    answer(base, opened(base, PROBE, PROBE_TIMEOUT));
+                    order.responded(base);
+                }
+                return;
+            } catch (SocketTimeoutException hung) {
+                order.timedOut(base);
+            } catch (IOException failed) {
+                // The request itself will fail here just as quickly, and report the reason.
+            }
+        }
+    }
+
+    private static boolean isUnreachable(IOException fault) {
+        return fault instanceof ConnectException
+                || fault instanceof NoRouteToHostException
+                || fault instanceof UnknownHostException
+                // The JDK uses one exception type for connect and read timeouts.
+                || (fault instanceof SocketTimeoutException
+                        && String.valueOf(fault.getMessage())
+                                .toLowerCase(Locale.ROOT)
+                                .startsWith("connect"));
+    }
+
+    /** Returns the failure if the request may be sent to another node, and otherwise throws it. */
+    private CommandFailure failureBeforeNextAttempt(URI base, CliRequest ask, IOException fault) {
+        if (fault instanceof SSLException tls && TlsFailures.isBeforeTheRequest(tls)) {
+            return TlsFailures.failure(base, tls);
+        }
+        CommandFailure failure = fault instanceof SocketTimeoutException
+                ? new CommandFailure(
+                        ExitCodes.TIMEOUT,
+                        trimmed(base) + " did not respond within " + CliContext.text(timeout.plus(MARGIN)))
+                : new CommandFailure(
+                        ask.isSafe() ? ExitCodes.UNAVAILABLE : ExitCodes.TIMEOUT,
+                        trimmed(base) + " dropped the connection: " + fault.getMessage());
+        if (!ask.isSafe()) {
+            throw failure;
+        }
+        return failure;
     }
 
     private CliResponse sent(URI base, CliRequest ask) throws IOException {
-        return answer(base, opened(base, ask));
+        CliResponse answer = answer(base, opened(base, ask, timeout.plus(MARGIN)));
+        boolean lacksDetail = answer.status() == HttpURLConnection.HTTP_UNAUTHORIZED && answer.body().length == 0;
+        return lacksDetail && !ask.isSafe() ? withDetail(base, ask, answer) : answer;
     }
 
-    private HttpURLConnection opened(URI base, CliRequest ask) throws IOException {
+    /**
+     * {@code HttpURLConnection} discards the body of a 401 response to a streamed request. Nodes authenticate before
+     * they route, so a GET of the same path is rejected for the same reason.
+     */
+    private CliResponse withDetail(URI base, CliRequest ask, CliResponse unauthorized) {
+        try {
+            CliResponse again = sent(base, CliRequest.get(ask.path()));
+            return again.status() == unauthorized.status() ? again : unauthorized;
+        } catch (IOException failed) {
+            return unauthorized;
+        }
+    }
+
+    private HttpURLConnection opened(URI base, CliRequest ask, Duration readTimeout) throws IOException {
         HttpURLConnection connection = (HttpURLConnection)
                 URI.create(trimmed(base) + path(base, ask)).toURL().openConnection();
         connection.setConnectTimeout(CONNECT_MILLIS);
-        connection.setReadTimeout(Math.toIntExact(Math.min(timeout.plus(MARGIN).toMillis(), Integer.MAX_VALUE)));
+        connection.setReadTimeout(Math.toIntExact(Math.min(readTimeout.toMillis(), Integer.MAX_VALUE)));
         connection.setInstanceFollowRedirects(false);
         connection.setUseCaches(false);
         connection.setRequestMethod(ask.method());
@@ -173,7 +260,7 @@ public final class NodeHttp {
         }
         ask.headers().forEach(connection::setRequestProperty);
         byte[] body = ask.body();
-        if (body != null || !ask.method().equals("GET")) {
+        if (body != null || !ask.isSafe()) {
             body = body == null ? NOTHING : body;
             connection.setDoOutput(true);
             // Streaming a body, even an empty one, stops HttpURLConnection from silently retrying the request.

@@ -62,7 +62,7 @@ public final class Profiles {
     /** Resolves a stored path. A relative path is tried against the CLI directory first. */
     private static Path found(String value) {
         if (value.startsWith(USERS_HOME)) {
-            return Path.of(System.getProperty("user.home"), value.substring(USERS_HOME.length()));
+            return CliDirectory.home().resolve(value.substring(USERS_HOME.length()));
         }
         Path beside = CliDirectory.directory().toAbsolutePath().normalize().resolve(value);
         return Files.exists(beside) ? beside : Path.of(value);

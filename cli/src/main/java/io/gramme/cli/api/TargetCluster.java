@@ -11,9 +11,10 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,24 +36,29 @@ public record TargetCluster(List<URI> bases, @Nullable URI admin, Credentials cr
         Profiles profiles = Profiles.open();
         Optional<String> profile = profiles.chosen(CliDirectory.first(tool.profile, System.getenv("GRAMME_PROFILE")));
         Credentials credentials = credentials(tool, profiles, profile.orElse(null));
+        if (tool.key != null && credentials.cert() == null) {
+            throw new CommandFailure(ExitCodes.USAGE, "--key has no effect without a certificate", "add --cert FILE");
+        }
         // A CA or client certificate implies TLS.
         String scheme = credentials.areForTls() ? HTTPS : HTTP;
-        String endpoints = CliDirectory.first(
-                String.join(",", tool.endpoints),
-                tool.profile == null ? System.getenv("GRAMME_ENDPOINTS") : null,
-                profile.map(name -> profiles.setting(name, "endpoints")).orElse(null));
-        String admin = CliDirectory.first(
-                tool.admin, profile.map(name -> profiles.setting(name, "admin")).orElse(null));
-        List<URI> bases = new ArrayList<>();
-        if (endpoints == null) {
-            bases.addAll(local());
-        } else {
-            for (String each : endpoints.split(",", -1)) {
-                bases.add(base(each, scheme, DATA_PORT));
-            }
+        String given = CliDirectory.first(
+                String.join(",", tool.endpoints), tool.profile == null ? System.getenv("GRAMME_ENDPOINTS") : null);
+        String stored = profiles.setting(profile.orElse(null), "endpoints");
+        String endpoints = CliDirectory.first(given, stored);
+        List<URI> bases = endpoints == null ? local() : bases(endpoints, scheme);
+        // The profile's admin address must not redirect a command that names other nodes.
+        String storedAdmin = profiles.setting(profile.orElse(null), "admin");
+        if (storedAdmin != null && stored != null && Collections.disjoint(bases, bases(stored, scheme))) {
+            storedAdmin = null;
         }
-        return new TargetCluster(
-                List.copyOf(bases), admin == null ? null : base(admin, scheme, ADMIN_PORT), credentials);
+        String admin = CliDirectory.first(tool.admin, storedAdmin);
+        return new TargetCluster(bases, admin == null ? null : base(admin, scheme, ADMIN_PORT), credentials);
+    }
+
+    private static List<URI> bases(String endpoints, String scheme) {
+        return Stream.of(endpoints.split(",", -1))
+                .map(each -> base(each, scheme, DATA_PORT))
+                .toList();
     }
 
     private static Credentials credentials(CliContext tool, Profiles profiles, @Nullable String profile) {

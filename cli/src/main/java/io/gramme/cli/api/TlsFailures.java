@@ -24,7 +24,8 @@ final class TlsFailures {
     /** @param detail text to append to the fault's description; may be empty */
     static CommandFailure failure(URI base, TlsFault fault, String detail) {
         int code = fault.isOfClient() ? ExitCodes.AUTH : ExitCodes.UNAVAILABLE;
-        return new CommandFailure(code, NodeHttp.trimmed(base) + ": " + fault.words() + detail, next(base, fault));
+        return new HandshakeFailure(
+                fault, code, NodeHttp.trimmed(base) + ": " + fault.words() + detail, next(base, fault));
     }
 
     /** Whether the error occurred before the node could have processed the request. */

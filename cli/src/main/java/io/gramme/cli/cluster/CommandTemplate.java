@@ -3,6 +3,7 @@ package io.gramme.cli.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.ShellQuoting;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -22,8 +23,6 @@ record CommandTemplate(String text) {
 
     /** Matches a placeholder, but not a shell variable ({@code ${x}}) or a brace expansion ({@code {a,b}}). */
     private static final Pattern PLACE = Pattern.compile("(?<!\\$)\\{([A-Za-z]+)}");
-
-    private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_.:@%+,/\\[\\]~-]+");
 
     /** @throws CommandFailure if the command is empty or has an unknown placeholder */
     CommandTemplate {
@@ -50,11 +49,8 @@ record CommandTemplate(String text) {
         values.put("data", data);
         values.put("admin", member.path("admin").asText());
         return PLACE.matcher(text)
-                .replaceAll(place -> Matcher.quoteReplacement(quoted(values.getOrDefault(place.group(1), ""))));
-    }
-
-    private static String quoted(String value) {
-        return PLAIN.matcher(value).matches() ? value : "'" + value.replace("'", "'\"'\"'") + "'";
+                .replaceAll(place ->
+                        Matcher.quoteReplacement(ShellQuoting.quoted(values.getOrDefault(place.group(1), ""))));
     }
 
     /**

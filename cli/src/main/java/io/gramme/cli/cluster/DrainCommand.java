@@ -20,7 +20,10 @@ final class DrainCommand implements Callable<Integer> {
     private final CliContext tool;
     private final String what;
 
-    @Parameters(arity = "0..1", paramLabel = "NODE", description = "The node's name (default: the node that responds).")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "NODE",
+            description = "The node's name (default: the node at the first endpoint).")
     @Nullable
     String node;
 
@@ -51,7 +54,7 @@ final class DrainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        AdminClient peek = AdminClient.of(tool, node);
+        AdminClient peek = AdminClient.ofExactly(tool, node);
         CliResponse accepted = peek.http()
                 .send(peek.admin(), CliRequest.json("POST", "/v1/admin/" + what, Json.object()))
                 .orFail();

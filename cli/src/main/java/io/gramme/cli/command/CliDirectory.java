@@ -20,7 +20,25 @@ public final class CliDirectory {
 
     public static Path directory() {
         String given = System.getProperty("gramme.dir", System.getenv("GRAMME_DIR"));
-        return given == null || given.isBlank() ? Path.of(System.getProperty("user.home"), ".gramme") : Path.of(given);
+        return given == null || given.isBlank() ? home().resolve(".gramme") : Path.of(given);
+    }
+
+    /** The user's home directory. */
+    public static Path home() {
+        return home(System.getProperty("user.home"), System.getenv("HOME"));
+    }
+
+    /** Java 17 reports {@code ?} for a user without a passwd entry; {@code HOME} or the working directory is used then. */
+    static Path home(String reported, @Nullable String variable) {
+        if (!reported.equals("?")) {
+            return Path.of(reported);
+        }
+        return Path.of(variable == null ? "" : variable).toAbsolutePath();
+    }
+
+    /** The default directory of the node that {@code gramme init} or {@code join} installs. */
+    public static Path node() {
+        return directory().resolve("node");
     }
 
     /** The default directory of the local cluster; {@code --dir} overrides it. */

@@ -19,6 +19,23 @@ public final class PrivateFiles {
         }
     }
 
+    /** Whether only the owner can access a directory; true if the file system has no POSIX permissions. */
+    public static boolean isPrivate(Path folder) throws IOException {
+        return only("rwx------").length == 0
+                || PosixFilePermissions.toString(Files.getPosixFilePermissions(folder))
+                        .endsWith("------");
+    }
+
+    /** Restricts a directory to its owner, and returns whether that was permitted. */
+    public static boolean tryRestrict(Path folder) {
+        try {
+            Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
+            return true;
+        } catch (IOException notOwner) {
+            return false;
+        }
+    }
+
     /** Atomically creates or replaces a file that holds a secret. */
     public static void write(Path file, String text) throws IOException {
         write(file, text, only("rw-------"));

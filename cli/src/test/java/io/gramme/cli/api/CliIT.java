@@ -319,8 +319,7 @@ class CliIT {
                 node.on(words[0].toUpperCase(Locale.ROOT) + " /v1/kv/b/k", 401, challenge, body);
                 err.reset();
                 assertThat(run(words)).as(command).isEqualTo(ExitCodes.AUTH);
-                // HttpURLConnection discards the body of a 401 response to a write.
-                boolean hasDetail = !body.isEmpty() && words[0].equals("get");
+                boolean hasDetail = !body.isEmpty();
                 assertThat(said())
                         .contains(hasDetail ? "a token is required" : "the access token is missing or unknown")
                         .contains("--token TOKEN");

@@ -1,0 +1,120 @@
+package io.gramme.cli.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gramme.cli.ClosedPort;
+import io.gramme.cli.FakeNode;
+import io.gramme.cli.InProcess;
+import io.gramme.cli.InProcess.Ran;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which requests the CLI sends to the next endpoint when the first one does not serve them. */
+class FailoverIT {
+    private static final CliRequest PUT = new CliRequest("PUT", "/v1/kv/b/k", Map.of(), new byte[] {1});
+    private static final CliRequest GET = CliRequest.get("/v1/kv/b/k");
+
+    private final NodeHttp http = new NodeHttp(Duration.ofMillis(1));
+    private FakeNode first;
+    private FakeNode second;
+
+    @BeforeEach
+    void start() throws IOException {
+        first = new FakeNode();
+        second = new FakeNode();
+        second.on("GET /v1/kv/b/k", 200, Map.of(), "value").on("PUT /v1/kv/b/k", 204, Map.of(), "");
+        // Loads the classes of client and server, so that only a hung node reaches the short timeout.
+        new NodeHttp(Duration.ofMinutes(1)).send(both().get(1), GET);
+        second.requests.clear();
+    }
+
+    @AfterEach
+    void stop() {
+        first.close();
+        second.close();
+    }
+
+    private List<URI> both() {
+        return List.of(TargetCluster.base(first.address()), TargetCluster.base(second.address()));
+    }
+
+    private static List<String> lines(FakeNode node) {
+        return node.requests.stream().map(FakeNode.Request::line).toList();
+    }
+
+    @Test
+    void readsFromTheNextEndpointAndWaitsForAHungOneOnlyOnce() {
+        first.hang();
+        assertThat(http.send(both(), GET).body()).asString().isEqualTo("value");
+        assertThat(http.send(both(), GET).body()).asString().isEqualTo("value");
+        assertThat(lines(first)).containsExactly("GET /v1/kv/b/k");
+    }
+
+    @Test
+    void doesNotSendAWriteToAHungEndpoint() {
+        first.hang();
+        assertThat(http.send(both(), PUT).status()).isEqualTo(204);
+        assertThat(lines(first)).doesNotContain("PUT /v1/kv/b/k");
+        assertThat(lines(second)).containsOnlyOnce("PUT /v1/kv/b/k");
+    }
+
+    @Test
+    void doesNotRepeatAWriteThatGotNoResponse() {
+        http.send(both(), GET);
+        first.hang();
+        assertThatThrownBy(() -> http.send(both(), PUT))
+                .isInstanceOfSatisfying(
+                        CommandFailure.class,
+                        failure -> assertThat(failure.exitCode()).isEqualTo(ExitCodes.TIMEOUT));
+        assertThat(lines(second)).doesNotContain("PUT /v1/kv/b/k");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"draining", "starting"})
+    void skipsANodeThatRejectsRequestsWithoutExecutingThem(String problem) {
+        String body = "{\"type\":\"x/" + problem + "\"}";
+        first.on("GET /v1/kv/b/k", 503, Map.of(), body).on("PUT /v1/kv/b/k", 503, Map.of(), body);
+        assertThat(http.send(both(), GET).status()).isEqualTo(200);
+        assertThat(http.send(both(), PUT).status()).isEqualTo(204);
+        assertThat(http.send(both().get(0), GET).problem()).isEqualTo(problem);
+    }
+
+    @Test
+    void doesNotRepeatAWriteThatFailedItsQuorum() {
+        first.on("GET /v1/kv/b/k", 404, Map.of(), "");
+        first.on("PUT /v1/kv/b/k", 503, Map.of(), "{\"type\":\"x/quorum-failed\"}");
+        http.send(both(), GET);
+        assertThat(http.send(both(), PUT).problem()).isEqualTo("quorum-failed");
+        assertThat(lines(second)).isEmpty();
+    }
+
+    @Test
+    void drainWithoutANameDoesNotDrainAnotherNode() {
+        Ran drain = InProcess.run(List.of("node", "drain", "-e", ClosedPort.ADDRESS + "," + second.address()));
+        assertThat(drain.code()).isEqualTo(ExitCodes.UNAVAILABLE);
+        assertThat(drain.err()).contains("give its name");
+        assertThat(second.requests).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PUT", "DELETE"})
+    void showsTheReasonWhyAWriteIsUnauthorized(String method) {
+        String problem = "{\"type\":\"x/unauthorized\",\"detail\":\"the token has expired\"}";
+        first.on(method + " /v1/kv/b/k", 401, Map.of(), problem).on("GET /v1/kv/b/k", 401, Map.of(), problem);
+        CliResponse answer = http.send(both().get(0), new CliRequest(method, "/v1/kv/b/k", Map.of(), null));
+        assertThat(answer.failure()).hasMessageContaining("the token has expired");
+        assertThat(lines(first)).containsOnlyOnce(method + " /v1/kv/b/k");
+    }
+}
