@@ -49,6 +49,9 @@ final class RealNodes implements AutoCloseable {
     }
 
     private static int freeBase() {
+        if (System.getProperty("gramme.cli.basePort") != null) {
+            return Integer.getInteger("gramme.cli.basePort");
+        }
         long start = ProcessHandle.current().pid();
         for (int i = 0; i < BLOCKS; i++) {
             int base = FIRST_PORT + (int) ((start + i) % BLOCKS) * BLOCK + 70;

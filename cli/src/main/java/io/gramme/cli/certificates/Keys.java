@@ -7,6 +7,8 @@ import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
 import java.security.interfaces.ECPrivateKey;
 import java.security.spec.ECGenParameterSpec;
 import java.security.spec.ECParameterSpec;
@@ -28,6 +30,21 @@ public final class Keys {
             return generator.generateKeyPair();
         } catch (GeneralSecurityException missing) {
             throw new IllegalStateException("this Java runtime cannot generate keys on " + CURVE, missing);
+        }
+    }
+
+    /** Whether the two keys form a pair. */
+    public static boolean belongTogether(PrivateKey key, PublicKey candidate) {
+        try {
+            Signature signature = Signature.getInstance(Signing.algorithm(key));
+            signature.initSign(key);
+            signature.update(candidate.getEncoded());
+            byte[] signed = signature.sign();
+            signature.initVerify(candidate);
+            signature.update(candidate.getEncoded());
+            return signature.verify(signed);
+        } catch (GeneralSecurityException otherAlgorithm) {
+            return false;
         }
     }
 

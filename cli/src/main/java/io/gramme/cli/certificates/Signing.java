@@ -12,16 +12,19 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 final class Signing {
     private Signing() {}
 
-    static X509Certificate signed(X509v3CertificateBuilder builder, PrivateKey by) {
-        String algorithm = switch (by.getAlgorithm()) {
+    static String algorithm(PrivateKey key) {
+        return switch (key.getAlgorithm()) {
             case "EC" -> "SHA256withECDSA";
             case "RSA" -> "SHA256withRSA";
             // For Ed25519 and Ed448, the signature algorithm has the same name as the key algorithm.
-            default -> by.getAlgorithm();
+            default -> key.getAlgorithm();
         };
+    }
+
+    static X509Certificate signed(X509v3CertificateBuilder builder, PrivateKey by) {
         try {
             return new JcaX509CertificateConverter()
-                    .getCertificate(builder.build(new JcaContentSignerBuilder(algorithm).build(by)));
+                    .getCertificate(builder.build(new JcaContentSignerBuilder(algorithm(by)).build(by)));
         } catch (OperatorCreationException | GeneralSecurityException refused) {
             throw new IllegalArgumentException("cannot sign with the CA's key: " + refused.getMessage(), refused);
         }

@@ -43,12 +43,16 @@ final class LocalAddCommand implements Callable<Integer> {
                 tool.timeoutOr(PATIENCE),
                 () -> waitingFor(http, added));
         tool.console().done(added.name() + " is ready at " + added.data() + "; it has not joined the ring yet");
-        tool.console().next("gramme plan join " + added.name() + "; gramme plan commit");
+        String where = local.endpointOption(grown);
+        tool.console().next("gramme plan join " + added.name() + where + "; gramme plan commit" + where);
         return ExitCodes.OK;
     }
 
     /** A node that has not joined the ring is ready once it has fetched the ring. */
     private static String waitingFor(NodeHttp http, LocalNode node) {
+        if (node.process().isEmpty()) {
+            throw node.folder().ended(node.name());
+        }
         try {
             return http.send(node.data(), NodeHttp.CliRequest.get("/v1/ring")).isGood() ? "" : "no ring yet";
         } catch (CommandFailure notYet) {

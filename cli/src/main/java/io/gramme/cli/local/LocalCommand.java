@@ -6,9 +6,11 @@ import io.gramme.cli.api.CliContext;
 import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.ShellQuoting;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -88,14 +90,17 @@ public final class LocalCommand {
         }
         cluster.awaitReady(tool.timeoutOr(PATIENCE), tool.target().credentials());
         show(cluster);
-        String endpoint = cluster.nodes().get(0).data().toString();
-        boolean found = directory
-                .toAbsolutePath()
-                .normalize()
-                .equals(CliDirectory.local().toAbsolutePath().normalize());
-        String where = found ? "" : " -e " + endpoint;
+        String where = endpointOption(cluster);
         tool.console().next("gramme put demo/hello world" + where + "; gramme get demo/hello" + where);
         return ExitCodes.OK;
+    }
+
+    /** The option that suggested commands need, if they would otherwise go to a profile's or another cluster. */
+    String endpointOption(LocalCluster cluster) {
+        List<URI> addresses = cluster.nodes().stream().map(LocalNode::data).toList();
+        URI endpoint =
+                cluster.running().stream().map(LocalNode::data).findFirst().orElse(addresses.get(0));
+        return addresses.containsAll(tool.bases()) ? "" : " -e " + endpoint;
     }
 
     private LocalCluster create(int nodes, @Nullable Integer basePort) throws IOException {
@@ -176,9 +181,12 @@ public final class LocalCommand {
     @Command(name = "kill", description = "Kills a node (SIGKILL).")
     int kill(@Parameters(paramLabel = "N", description = "The node: 2 or n2.") String node) throws IOException {
         LocalCluster cluster = existing();
-        cluster.stop(cluster.node(node), true);
-        tool.console().done("killed " + cluster.node(node).name());
-        tool.console().next("gramme cluster status; gramme local start " + node);
+        LocalNode victim = cluster.node(node);
+        boolean wasRunning = victim.folder().stop(victim.name(), true);
+        tool.console().done(wasRunning ? "killed " + victim.name() : victim.name() + " is not running");
+        String place =
+                directory.equals(CliDirectory.local()) ? "" : " --dir " + ShellQuoting.quoted(directory.toString());
+        tool.console().next("gramme cluster status" + endpointOption(cluster) + "; gramme local start " + node + place);
         return ExitCodes.OK;
     }
 

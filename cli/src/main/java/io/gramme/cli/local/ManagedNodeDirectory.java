@@ -40,14 +40,22 @@ public record ManagedNodeDirectory(Path directory) {
         return directory.resolve("pid");
     }
 
-    /** The running process, if any. The start time guards against a reused process id. */
+    /** The node's running process, whether the CLI, systemd or anyone else started it. */
     public Optional<ProcessHandle> process() {
+        return ownProcess().or(() -> NodeProcesses.find(configuration()));
+    }
+
+    /**
+     * The running process that the CLI started. Its start time guards against a reused process id. After a clock step
+     * the start time differs, and the command line and working directory identify the process.
+     */
+    public Optional<ProcessHandle> ownProcess() {
         try {
             String[] words = Files.readString(pidFile()).strip().split(" ", 2);
             Optional<ProcessHandle> process = ProcessHandle.of(Long.parseLong(words[0]));
             return process.filter(ProcessHandle::isAlive)
-                    .filter(live -> started(live).equals(words[1]))
-                    .filter(this::runsHere);
+                    .filter(live -> (started(live).equals(words[1]) && runsHere(live))
+                            || NodeProcesses.servesIn(live, directory));
         } catch (NoSuchFileException | NumberFormatException | ArrayIndexOutOfBoundsException none) {
             return Optional.empty();
         } catch (IOException hidden) {
@@ -113,18 +121,48 @@ public record ManagedNodeDirectory(Path directory) {
      *
      * @param name the node's name, for messages
      * @param atOnce whether to use {@code kill -9} instead of a graceful shutdown
+     * @return whether the process was running
+     * @throws CommandFailure if the CLI did not start the process
      */
-    public void stop(String name, boolean atOnce) throws IOException {
-        Optional<ProcessHandle> process = process();
+    public boolean stop(String name, boolean atOnce) throws IOException {
+        requireOwnProcess(name, "stop");
+        Optional<ProcessHandle> process = ownProcess();
         if (process.isPresent()) {
             boolean asked =
                     atOnce ? process.get().destroyForcibly() : process.get().destroy();
             if (!asked && process.get().isAlive()) {
-                throw new CommandFailure(ExitCodes.ERROR, name + " cannot be sent the signal to stop");
+                throw new CommandFailure(
+                        ExitCodes.ERROR,
+                        "cannot send a signal to " + name + ", process "
+                                + process.get().pid(),
+                        "run the command as the user who started the node");
             }
             awaitEnd(name, process.get());
         }
         Files.deleteIfExists(pidFile());
+        return process.isPresent();
+    }
+
+    /**
+     * Fails if the node is running and the CLI did not start it. Its supervisor might restart it, or lose track of it.
+     *
+     * @param action the {@code systemctl} command to suggest
+     */
+    public void requireOwnProcess(String name, String action) {
+        ProcessHandle other = ownProcess().isPresent() ? null : process().orElse(null);
+        if (other == null) {
+            return;
+        }
+        String service = NodeProcesses.service(other).orElse(null);
+        throw service == null
+                ? new CommandFailure(
+                        ExitCodes.CONFLICT,
+                        name + " is running as process " + other.pid() + ", which the CLI did not start",
+                        action + " it where it was started; kill " + other.pid() + " stops it gracefully")
+                : new CommandFailure(
+                        ExitCodes.CONFLICT,
+                        name + " is running under systemd",
+                        "sudo systemctl " + action + " " + service);
     }
 
     private static void awaitEnd(String name, ProcessHandle process) {

@@ -2,6 +2,7 @@ package io.gramme.cli.setup;
 
 import io.gramme.cli.certificates.CertificateAuthority;
 import io.gramme.cli.certificates.IssuedCertificate;
+import io.gramme.cli.certificates.Keys;
 import io.gramme.cli.certificates.Kind;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
@@ -11,7 +12,10 @@ import io.gramme.common.pem.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.List;
 
 /** Reads and writes a certificate authority (CA) in a directory: its public certificate and private key. */
 final class CaFiles {
@@ -20,10 +24,19 @@ final class CaFiles {
 
     private CaFiles() {}
 
+    /** Reads the CA that owns the key. The certificate file may also list other CAs that clients should trust. */
     static IssuedCertificate read(Path folder) throws IOException {
-        return new IssuedCertificate(
-                PemFile.read(folder.resolve(CERTIFICATE)).certificates().get(0),
-                PemFile.read(folder.resolve(KEY)).key());
+        List<X509Certificate> trusted =
+                PemFile.read(folder.resolve(CERTIFICATE)).certificates();
+        PrivateKey key = PemFile.read(folder.resolve(KEY)).key();
+        X509Certificate own = trusted.stream()
+                .filter(certificate -> Keys.belongTogether(key, certificate.getPublicKey()))
+                .findFirst()
+                .orElseThrow(() -> new CommandFailure(
+                        ExitCodes.ERROR,
+                        folder.resolve(CERTIFICATE) + " does not contain the certificate of " + KEY,
+                        "append the certificate of that CA to the file; nodes and clients have a copy"));
+        return new IssuedCertificate(own, key);
     }
 
     /** Reads a CA that is about to sign a certificate, which is useless once the CA has expired. */

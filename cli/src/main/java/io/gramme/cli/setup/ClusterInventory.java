@@ -6,18 +6,20 @@ import io.gramme.cli.certificates.IssuedCertificate;
 import io.gramme.cli.certificates.Keys;
 import io.gramme.cli.certificates.Kind;
 import io.gramme.cli.command.CliDirectory;
-import io.gramme.cli.command.CommandFailure;
-import io.gramme.cli.command.ExitCodes;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,42 +62,70 @@ final class ClusterInventory {
     }
 
     /** Loads the inventory from a node's directory; empty unless the cluster was initialized there. */
-    static Optional<ClusterInventory> in(Path folder) throws IOException {
+    static Optional<ClusterInventory> of(InstalledNode node) throws IOException {
+        Path folder = node.folder().directory();
         Properties kept = CliDirectory.read(folder.resolve(FILE)).orElse(null);
         if (kept == null) {
             return Optional.empty();
         }
         IssuedCertificate own = CaFiles.readValid(folder);
+        SortedMap<String, String> files = node.sharedFiles();
+        NodeSetup.Cluster cluster = new NodeSetup.Cluster(
+                node.cluster(),
+                Integer.parseInt(kept.getProperty("basePort")),
+                List.of(kept.getProperty("founders").split(" ")),
+                word(files.getOrDefault(SetupFiles.SECRET, "")),
+                word(TargetCluster.read(folder.resolve(SetupFiles.TOKEN).toString())),
+                der(own));
+        return Optional.of(new ClusterInventory(cluster, new CertificateAuthority(own, Instant.now()), machines(kept)));
+    }
+
+    /** The machines that are recorded in a node's directory; empty unless the cluster was initialized there. */
+    static List<Machine> machinesIn(Path folder) {
+        return machines(CliDirectory.read(folder.resolve(FILE)).orElseGet(Properties::new));
+    }
+
+    /** The number of recorded machines that were arguments of {@code gramme init}. */
+    static int initialMemberCount(Path folder) {
+        return CliDirectory.read(folder.resolve(FILE))
+                .map(kept -> kept.getProperty("founders").split(" ", -1).length)
+                .orElse(0);
+    }
+
+    private static List<Machine> machines(Properties kept) {
         List<Machine> machines = new ArrayList<>();
         for (int i = 1; kept.getProperty("n" + i) != null; i++) {
             String[] words = kept.getProperty("n" + i).split(" ", 2);
             machines.add(new Machine(words[0], words[1]));
         }
-        NodeSetup.Cluster cluster = new NodeSetup.Cluster(
-                kept.getProperty("cluster"),
-                Integer.parseInt(kept.getProperty("basePort")),
-                List.of(kept.getProperty("founders").split(" ")),
-                word(folder.resolve(SetupFiles.SECRET)),
-                word(folder.resolve(SetupFiles.TOKEN)),
-                der(own));
-        return Optional.of(new ClusterInventory(cluster, new CertificateAuthority(own, Instant.now()), machines));
+        return machines;
     }
 
-    /** Reads a secret in the only form that fits a join code: 64 hexadecimal digits, as originally generated. */
-    private static byte[] word(Path file) {
-        String text = TargetCluster.read(file.toString());
-        if (!text.matches("[0-9a-fA-F]{" + 2 * SECRET_BYTES + "}")) {
-            throw new CommandFailure(
-                    ExitCodes.ERROR,
-                    file + " does not contain " + 2 * SECRET_BYTES
-                            + " hexadecimal digits, the only format that a join code supports",
-                    "set up the new machine manually, or replace the secret with one in this format");
+    /** Decodes a secret that has the generated form. Any other form travels in the {@link SharedSettings}. */
+    private static byte[] word(String text) {
+        return text.strip().matches("[0-9a-f]{" + 2 * SECRET_BYTES + "}")
+                ? HexFormat.of().parseHex(text.strip())
+                : new byte[SECRET_BYTES];
+    }
+
+    NodeSetup.Cluster cluster() {
+        return cluster;
+    }
+
+    /** Whether this inventory's CA issued the certificate. */
+    boolean hasIssued(X509Certificate certificate) {
+        try {
+            certificate.verify(authority.own().certificate().getPublicKey());
+            return true;
+        } catch (GeneralSecurityException anotherIssuer) {
+            return false;
         }
-        return HexFormat.of().parseHex(text);
     }
 
     void save(Path folder) throws IOException {
-        CaFiles.write(folder, authority.own());
+        if (!Files.exists(folder.resolve(CaFiles.KEY))) {
+            CaFiles.write(folder, authority.own());
+        }
         Properties kept = new Properties();
         kept.setProperty("cluster", cluster.name());
         kept.setProperty("basePort", Integer.toString(cluster.basePort()));

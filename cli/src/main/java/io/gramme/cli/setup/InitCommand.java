@@ -1,7 +1,5 @@
 package io.gramme.cli.setup;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
@@ -14,6 +12,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -29,6 +29,8 @@ import picocli.CommandLine.Parameters;
             "other machine. TLS is enabled, and every request requires the generated access token."
         })
 public final class InitCommand implements Callable<Integer> {
+    private static final int MAX_BASE_PORT = 65_533;
+
     private final CliContext tool;
 
     @Parameters(
@@ -39,18 +41,21 @@ public final class InitCommand implements Callable<Integer> {
     List<String> hosts = new ArrayList<>();
 
     @Option(names = "--name", paramLabel = "NAME", description = "Name of the cluster (default: gramme).")
-    String name = "gramme";
+    @Nullable
+    String name;
 
     @Option(
             names = "--base-port",
             paramLabel = "PORT",
             description = "Data port on all machines; the admin and peer ports are the next two (default: 7070).")
-    int basePort = LocalPorts.DEFAULT_BASE;
+    @Nullable
+    Integer basePort;
 
     @Option(
             names = "--add",
             paramLabel = "HOST[=ZONE]",
-            description = "Prints the join command for an additional machine, or prints it again for a known one.")
+            description = "Prints the join command for an additional machine, or prints it again for a known one."
+                    + " The code contains this node's current settings.")
     @Nullable
     String added;
 
@@ -69,36 +74,87 @@ public final class InitCommand implements Callable<Integer> {
         }
         InstalledNode known = InstalledNode.in(place.directory).orElse(null);
         if (known != null && !place.force) {
-            here.tell(known);
+            requireSameArguments(known);
+            here.resume(known, false);
             tool.console().document(NodeInstaller.document(known), () -> "");
             tool.console().next("gramme init --add HOST prints a join command; gramme init --force starts over");
             return ExitCodes.OK;
         }
-        if (!name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
+        return create(
+                here, known, name == null ? "gramme" : name, basePort == null ? LocalPorts.DEFAULT_BASE : basePort);
+    }
+
+    private int create(NodeInstaller here, @Nullable InstalledNode known, String cluster, int port) throws IOException {
+        if (!cluster.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
             throw new CommandFailure(
                     ExitCodes.USAGE, "invalid cluster name; use up to 64 letters, digits, '.', '_' and '-'");
         }
+        if (port < 1 || port > MAX_BASE_PORT) {
+            throw new CommandFailure(
+                    ExitCodes.USAGE, "--base-port is " + port + "; use a port from 1 to " + MAX_BASE_PORT);
+        }
         List<Machine> machines = machines();
         check(machines);
-        here.makeRoom(machines.get(0).host(), basePort, known);
+        here.makeRoom(machines.get(0).host(), port, known);
         ClusterInventory book =
-                ClusterInventory.begin(name, basePort, machines, CaFiles.readOrMake(here.folder(), name));
-        NodeSetup own = book.setup(0);
-        here.write(own);
+                ClusterInventory.begin(cluster, port, machines, CaFiles.readOrMake(here.folder(), cluster));
+        here.write(book.setup(0));
         book.save(here.folder());
         here.start(machines.size() == 1);
-        List<Integer> others = new ArrayList<>();
-        for (int i = 1; i < machines.size(); i++) {
-            others.add(i);
-        }
-        invite(book, others);
+        new JoinInvitations(tool, InstalledNode.in(place.directory).orElseThrow(), book)
+                .print(IntStream.range(1, machines.size()).boxed().toList());
         if (machines.size() == 1) {
             tool.console()
-                    .next("gramme put demo/hello world; gramme init --add HOST adds a second machine; until then,"
-                            + " there is only"
-                            + " one copy of the data");
+                    .next((place.noStart ? "" : "gramme put demo/hello world; ")
+                            + "gramme init --add HOST adds a second machine; until then, there is only one copy of"
+                            + " the data");
         }
         return ExitCodes.OK;
+    }
+
+    /** Fails if an argument describes a different cluster than the one that this machine already belongs to. */
+    private void requireSameArguments(InstalledNode known) {
+        List<String> differences = new ArrayList<>();
+        if (name != null && !name.equals(known.cluster())) {
+            differences.add("its name is " + known.cluster() + ", not " + name);
+        }
+        if (basePort != null && basePort != known.data().getPort()) {
+            differences.add("its base port is " + known.data().getPort() + ", not " + basePort);
+        }
+        List<Machine> recorded = ClusterInventory.machinesIn(place.directory);
+        if (!hosts.isEmpty() && !areRecorded(recorded, known)) {
+            differences.add(
+                    recorded.isEmpty()
+                            ? "it was initialized on another machine"
+                            : "its machines are " + words(recorded) + ", not " + words(machines()));
+        }
+        if (!differences.isEmpty()) {
+            throw new CommandFailure(
+                    ExitCodes.CONFLICT,
+                    "nothing was changed: " + known.folder().directory() + " holds " + known.name()
+                            + " of a different cluster: " + String.join("; ", differences),
+                    "gramme init --add HOST adds a machine; --force starts over (the old directory is renamed)");
+        }
+    }
+
+    /** Whether the arguments list the initial members, optionally followed by machines that were added later. */
+    private boolean areRecorded(List<Machine> recorded, InstalledNode known) {
+        List<Machine> given = machines();
+        if (given.size() > recorded.size()
+                || given.size()
+                        < ClusterInventory.initialMemberCount(known.folder().directory())) {
+            return false;
+        }
+        return IntStream.range(0, given.size())
+                .allMatch(i -> hosts.get(i).contains("=")
+                        ? given.get(i).equals(recorded.get(i))
+                        : given.get(i).host().equals(recorded.get(i).host()));
+    }
+
+    private static String words(List<Machine> machines) {
+        return machines.stream()
+                .map(machine -> machine.host() + "=" + machine.zone())
+                .collect(Collectors.joining(" "));
     }
 
     private List<Machine> machines() {
@@ -159,48 +215,37 @@ public final class InitCommand implements Callable<Integer> {
         }
     }
 
-    private int add(String host) throws IOException {
-        ClusterInventory book = ClusterInventory.in(place.directory)
-                .orElseThrow(
-                        () -> new CommandFailure(
-                                ExitCodes.NOT_FOUND,
-                                "no cluster was initialized in " + place.directory,
-                                "run this on the machine where gramme init was run, or create a cluster: gramme init HOST HOST HOST"));
-        int sign = host.indexOf('=');
-        String zone = sign < 0 ? null : zone(host.substring(sign + 1));
-        int number = book.add(HostName.read(sign < 0 ? host : host.substring(0, sign)), zone);
+    private int add(String word) throws IOException {
+        if (!hosts.isEmpty() || place.force) {
+            throw new CommandFailure(
+                    ExitCodes.USAGE,
+                    "--add takes one machine and cannot be combined with " + (place.force ? "--force" : hosts.get(0)),
+                    "run gramme init --add HOST once for each machine");
+        }
+        InstalledNode node = InstalledNode.in(place.directory).orElseThrow(this::notInitialized);
+        ClusterInventory book = ClusterInventory.of(node).orElseThrow(this::notInitialized);
+        requireSameArguments(node);
+        int sign = word.indexOf('=');
+        String host = HostName.read(sign < 0 ? word : word.substring(0, sign));
+        String first = book.cluster().initialMembers().get(0);
+        if (ThisMachine.isLoopback(host) != ThisMachine.isLoopback(first)) {
+            throw new CommandFailure(
+                    ExitCodes.USAGE,
+                    host + " and " + first + " cannot form a cluster, because only one of them is a loopback address",
+                    ThisMachine.isLoopback(host)
+                            ? "use an address that the other machines can reach"
+                            : "start over with an address that other machines can reach: gramme init --force HOST");
+        }
+        int number = book.add(host, sign < 0 ? null : zone(word.substring(sign + 1)));
         book.save(place.directory);
-        invite(book, List.of(number));
+        new JoinInvitations(tool, node, book).print(List.of(number));
         return ExitCodes.OK;
     }
 
-    /** Prints the join commands for the other machines. */
-    private void invite(ClusterInventory book, List<Integer> numbers) {
-        ObjectNode document =
-                NodeInstaller.document(InstalledNode.in(place.directory).orElseThrow());
-        ArrayNode joins = document.putArray("machines");
-        StringBuilder text = new StringBuilder();
-        for (int number : numbers) {
-            NodeSetup setup = book.setup(number);
-            String code = JoinCode.of(setup);
-            joins.addObject()
-                    .put("node", setup.name())
-                    .put("host", setup.host())
-                    .put("zone", setup.zone())
-                    .put("code", code);
-            text.append(text.isEmpty() ? "" : "\n")
-                    .append("On ")
-                    .append(setup.host())
-                    .append(":\n  gramme join ")
-                    .append(code)
-                    .append('\n');
-        }
-        if (!numbers.isEmpty()) {
-            tool.console()
-                    .note(
-                            "\nRun this on each of the other machines. Keep the codes secret: they grant access to the cluster."
-                                    + " gramme join - reads a code from stdin.\n");
-        }
-        tool.console().document(document, text::toString);
+    private CommandFailure notInitialized() {
+        return new CommandFailure(
+                ExitCodes.NOT_FOUND,
+                "no cluster was initialized in " + place.directory,
+                "run this on the machine where gramme init was run, or create a cluster: gramme init HOST HOST HOST");
     }
 }

@@ -18,10 +18,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.error.YAMLException;
 
 /**
@@ -29,12 +31,22 @@ import org.yaml.snakeyaml.error.YAMLException;
  * {@code gramme init} or {@code join} wrote it.
  *
  * @param seeds the hosts of the initial members
+ * @param settings the sections of the configuration file
  */
 record InstalledNode(
-        ManagedNodeDirectory folder, String name, String cluster, URI data, URI admin, List<String> seeds) {
+        ManagedNodeDirectory folder,
+        String name,
+        String cluster,
+        URI data,
+        URI admin,
+        List<String> seeds,
+        JsonNode settings) {
+    private static final Pattern CERTIFICATE_BLOCK =
+            Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----");
+
     /** The default node directory; {@code --dir} overrides it. */
     static Path usualFolder() {
-        return CliDirectory.directory().resolve("node");
+        return CliDirectory.node();
     }
 
     /** Loads the node in a directory, if there is one. */
@@ -43,9 +55,7 @@ record InstalledNode(
                 new ManagedNodeDirectory(directory.toAbsolutePath().normalize());
         Path file = folder.configuration();
         try {
-            Yaml yaml = new Yaml(new SafeConstructor(new LoaderOptions()));
-            Object document = yaml.load(TextDecoding.of(Files.readAllBytes(file)));
-            return Optional.of(read(folder, Json.of(document)));
+            return Optional.of(read(folder, NodeSettings.parse(TextDecoding.of(Files.readAllBytes(file)))));
         } catch (NoSuchFileException none) {
             return Optional.empty();
         } catch (IOException unreadable) {
@@ -61,19 +71,23 @@ record InstalledNode(
     private static InstalledNode read(ManagedNodeDirectory folder, JsonNode file) {
         JsonNode listen = file.path("listen");
         JsonNode tls = file.path("tls");
-        // YAML parses "off" as false.
         boolean isOff = tls.path("mode").asText().matches("(?i)off|false");
         String scheme = isOff || tls.path("cert").asText().isEmpty() ? "http" : "https";
         String advertised = listen.path("advertise").asText();
         List<String> seeds = new ArrayList<>();
-        file.path("cluster").path("seeds").forEach(seed -> seeds.add(host(seed.asText())));
+        JsonNode listed = file.path("cluster").path("seeds");
+        listed.forEach(seed -> seeds.add(host(seed.asText())));
+        if (listed.isTextual() && !listed.asText().isBlank()) {
+            Stream.of(listed.asText().split(",", -1)).forEach(seed -> seeds.add(host(seed.strip())));
+        }
         return new InstalledNode(
                 folder,
                 file.path("node").path("name").asText("n1"),
                 file.path("cluster").path("name").asText("gramme"),
                 reached(scheme, listen.path("data").asText("127.0.0.1:7070"), advertised),
                 reached(scheme, listen.path("admin").asText("127.0.0.1:7071"), advertised),
-                seeds);
+                seeds,
+                file);
     }
 
     private static String host(String address) {
@@ -88,13 +102,81 @@ record InstalledNode(
         return URI.create(scheme + "://" + (isEverywhere ? HostName.at(advertised, port) : listener));
     }
 
-    /** The admin address of another machine, assuming that it uses the same scheme and port. */
-    URI adminOf(String seed) {
-        return URI.create(admin.getScheme() + "://" + seed + ":" + admin.getPort());
+    /** The data address of another machine, assuming that it uses the same scheme and port. */
+    URI dataOf(String seed) {
+        return URI.create(data.getScheme() + "://" + seed + ":" + data.getPort());
     }
 
     boolean isInitialMember() {
-        return seeds.stream().anyMatch(seed -> adminOf(seed).equals(admin));
+        return seeds.stream().anyMatch(seed -> dataOf(seed).equals(data));
+    }
+
+    String console() {
+        return admin + "/ui/";
+    }
+
+    /** The value of a setting in the file, or an empty string. */
+    String setting(String section, String key) {
+        return settings.path(section).path(key).asText("");
+    }
+
+    /** The host that the {@code data} or {@code admin} listener binds, without brackets. */
+    String listenHost(String listener) {
+        String host = host(setting("listen", listener)).replaceAll("[\\[\\]]", "");
+        return host.isEmpty() || host.equals("localhost") ? "127.0.0.1" : host;
+    }
+
+    /** The node's certificate file. */
+    Path certificate() {
+        String file = setting("tls", "cert");
+        return folder.directory().resolve(file.isEmpty() ? SetupFiles.CERTIFICATE : file);
+    }
+
+    /**
+     * Reads the secrets, tokens and CAs from wherever the configuration keeps them.
+     *
+     * @return their contents, by the names of {@link SetupFiles}
+     */
+    SortedMap<String, String> sharedFiles() {
+        SortedMap<String, String> files = new TreeMap<>();
+        files.put(SetupFiles.SECRET, fileOr("cluster", "secretFile", setting("cluster", "secret")));
+        files.put(
+                SetupFiles.PREVIOUS_SECRET,
+                fileOr("cluster", "previousSecretFile", setting("cluster", "previousSecret")));
+        JsonNode tokens = settings.path("auth").path("tokens");
+        files.put(SetupFiles.TOKENS, fileOr("auth", "tokensFile", tokens.isArray() ? Json.compact(tokens) : "[]"));
+        if (!setting("tls", "clientCa").isEmpty()) {
+            files.put(SetupFiles.CLIENT_CA, certificatesIn(setting("tls", "clientCa")));
+        }
+        if (file(CaFiles.CERTIFICATE) != null) {
+            files.put(CaFiles.CERTIFICATE, certificatesIn(CaFiles.CERTIFICATE));
+        }
+        if (file(SetupFiles.TOKEN) != null) {
+            files.put(SetupFiles.TOKEN, text(SetupFiles.TOKEN));
+        }
+        return files;
+    }
+
+    private String fileOr(String section, String key, String inline) {
+        return setting(section, key).isEmpty() ? inline : text(setting(section, key));
+    }
+
+    /** Leaves out everything else in the file, because a CA's private key may be stored next to its certificate. */
+    private String certificatesIn(String name) {
+        return CERTIFICATE_BLOCK
+                .matcher(text(name).replace("\r", ""))
+                .results()
+                .map(block -> block.group() + "\n")
+                .collect(Collectors.joining());
+    }
+
+    private String text(String name) {
+        Path file = folder.directory().resolve(name);
+        try {
+            return TextDecoding.of(Files.readAllBytes(file));
+        } catch (IOException unreadable) {
+            throw new CommandFailure(ExitCodes.ERROR, FileErrors.words(file.toString(), unreadable));
+        }
     }
 
     /** Loads credentials from the node's directory. Its certificate also satisfies {@code tls.clientCa}. */

@@ -4,14 +4,21 @@ import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.Await;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.HandshakeFailure;
+import io.gramme.cli.api.Metrics;
 import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.local.ThisMachine;
+import io.gramme.client.tls.TlsFault;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
@@ -21,9 +28,31 @@ final class InstalledNodeStarter {
     /** The grace period for initial members that are starting concurrently on other machines. */
     private static final Duration OTHERS = Duration.ofSeconds(10);
 
+    private static final String REFUSED_HANDSHAKES = "gramme_peer_hellos_refused_total";
+
     private final CliContext tool;
     private final InstalledNode node;
     private final NodeHttp http;
+
+    private boolean hasRing;
+    private boolean needsPlan;
+
+    /**
+     * The node's state when the wait ended.
+     *
+     * @param missing the initial members that the node is waiting for; empty if it is serving
+     * @param needsPlan whether the node is not a ring member yet
+     */
+    record Standing(List<String> missing, boolean hasRing, boolean needsPlan) {
+        String waitingNote() {
+            String hosts = String.join(" and ", missing);
+            boolean one = missing.size() == 1;
+            return hasRing
+                    ? "The node is not ready yet. Start the " + (one ? "node" : "nodes") + " on " + hosts + "."
+                    : "The cluster starts once " + hosts + (one ? " has" : " have")
+                            + " also joined: run the join command there.";
+        }
+    }
 
     InstalledNodeStarter(CliContext tool, InstalledNode node) {
         this.tool = tool;
@@ -34,69 +63,157 @@ final class InstalledNodeStarter {
     /** Starts the process, unless it is already running, and waits until the node responds. */
     void start() throws IOException {
         if (node.folder().process().isEmpty()) {
+            requireFreeAdminPort();
             node.folder().start(Map.of());
         }
         Await.until(node.name() + " does not respond", ExitCodes.UNAVAILABLE, tool.timeoutOr(PATIENCE), () -> {
-            if (node.folder().process().isEmpty()) {
-                throw node.folder().ended(node.name());
+            requireRunning();
+            try {
+                // The admin port responds while the store is still opening, which may yet fail.
+                CliResponse ready = http.send(node.admin(), CliRequest.get("/health/ready"));
+                return AdminClient.waitsFor(ready, "starting")
+                        ? "see " + node.folder().log()
+                        : "";
+            } catch (CommandFailure failure) {
+                if (failure instanceof HandshakeFailure handshake && handshake.isAboutCertificate()) {
+                    throw unverifiable(handshake);
+                }
+                return failure.getMessage() + "; see " + node.folder().log();
             }
-            return hasOpened() ? "" : "see " + node.folder().log();
         });
     }
 
-    /** The admin port responds while the store is still opening, which may yet fail. */
-    private boolean hasOpened() {
-        try {
-            return !AdminClient.waitsFor(http.send(node.admin(), CliRequest.get("/health/ready")), "starting");
-        } catch (CommandFailure silent) {
-            return false;
+    /** Otherwise the process that holds the port would respond in place of the node, which exits. */
+    private void requireFreeAdminPort() {
+        int port = node.admin().getPort();
+        String host = node.listenHost("admin");
+        boolean isLocal = host.equals("0.0.0.0") || ThisMachine.is(host);
+        if (isLocal && ThisMachine.taken(host, port, 1) != 0) {
+            throw new CommandFailure(
+                    ExitCodes.ERROR,
+                    "port " + port + ", which " + node.name() + " needs, is in use",
+                    "stop the process that listens there (perhaps gramme local down, or sudo systemctl stop gramme)");
         }
     }
 
+    private void requireRunning() {
+        if (node.folder().process().isEmpty()) {
+            throw node.folder().ended(node.name());
+        }
+    }
+
+    private CommandFailure unverifiable(HandshakeFailure handshake) {
+        Path trusted = node.folder().directory().resolve(CaFiles.CERTIFICATE);
+        return new CommandFailure(
+                handshake.exitCode(),
+                node.name() + " is running with " + node.certificate() + ", but the CLI cannot connect to "
+                        + handshake.getMessage(),
+                handshake.fault() == TlsFault.UNKNOWN_AUTHORITY
+                        ? "append the certificate of the issuing CA to " + trusted
+                                + ", on every machine, and give it to the clients"
+                        : handshake.next());
+    }
+
     /**
-     * Waits until the node is serving, or until it is clear that bootstrap cannot complete yet.
+     * Waits until the node is serving, or until it is clear that it depends on nodes that are not running.
      *
-     * @return the initial members that have not been started; empty if the node is serving
+     * @param isSetup whether other machines are still being set up, so that a ring member also waits for them in vain
+     * @throws CommandFailure if the node exits, is rejected by its peers or is not ready in time
      */
-    List<String> awaitCluster() {
+    Standing awaitCluster(boolean isSetup) {
         long begun = System.nanoTime();
+        Duration patience = tool.timeoutOr(PATIENCE);
+        Duration grace = Collections.min(List.of(OTHERS, patience.dividedBy(2)));
         List<String> missing = new ArrayList<>();
-        Await.until(node.name() + " is not ready", ExitCodes.UNHEALTHY, tool.timeoutOr(PATIENCE), () -> {
+        Await.until(node.name() + " is not ready", ExitCodes.UNHEALTHY, patience, () -> {
+            requireRunning();
             String waiting = waitingFor();
-            missing.clear();
-            if (!waiting.isEmpty() && System.nanoTime() - begun > OTHERS.toNanos()) {
-                missing.addAll(unreachableInitialMembers());
+            if (!waiting.isEmpty() && System.nanoTime() - begun > grace.toNanos() && (isSetup || !hasRing)) {
+                missing.addAll(diagnose());
             }
             return missing.isEmpty() ? waiting : "";
         });
-        return missing;
+        return new Standing(missing, hasRing, needsPlan);
     }
 
-    /** The unmet readiness conditions; empty once the node is serving. A joining node needs only the ring. */
+    /** The unmet readiness conditions; empty once the node is serving. A node without partitions needs only the ring. */
     private String waitingFor() {
         try {
-            CliResponse answer = node.isInitialMember()
-                    ? http.send(node.admin(), CliRequest.get("/health/ready"))
-                    : http.send(node.data(), CliRequest.get("/v1/ring"));
-            if (AdminClient.isOutOfService(answer)) {
-                tool.console().note(node.name() + " is waiting for " + AdminClient.waitingFor(answer));
+            CliResponse members = http.send(node.admin(), CliRequest.get("/v1/admin/members"));
+            CliResponse ready = http.send(node.admin(), CliRequest.get("/health/ready"));
+            hasRing = members.isGood();
+            if (AdminClient.isOutOfService(ready)) {
+                tool.console().note(node.name() + " is waiting for " + AdminClient.waitingFor(ready));
                 return "";
             }
-            return answer.isGood() ? "" : AdminClient.waitingFor(answer);
+            if (ExitCodes.ofStatus(members.status()) == ExitCodes.AUTH) {
+                // The node's own certificate or token does not open its admin API. Readiness is public.
+                needsPlan = !node.isInitialMember();
+            } else if (hasRing) {
+                needsPlan =
+                        !members.json().path("members").findValuesAsText("name").contains(node.name());
+            } else {
+                return ready.isGood() ? "the member list" : AdminClient.waitingFor(ready);
+            }
+            return ready.isGood() || (hasRing && needsPlan) ? "" : AdminClient.waitingFor(ready);
         } catch (CommandFailure notYet) {
             return String.valueOf(notYet.getMessage());
         }
     }
 
-    private List<String> unreachableInitialMembers() {
-        return node.seeds().stream().filter(seed -> !isLive(node.adminOf(seed))).toList();
+    /** Returns the seeds that are not running, or throws if the node cannot join at all. */
+    private List<String> diagnose() {
+        if (!hasRing) {
+            requireAcceptedByPeers();
+        }
+        List<String> down = node.seeds().stream()
+                .filter(seed -> !isListening(node.dataOf(seed)))
+                .toList();
+        if (hasRing || node.isInitialMember()) {
+            return down;
+        }
+        if (!down.isEmpty() && down.size() == node.seeds().size()) {
+            throw new CommandFailure(
+                    ExitCodes.UNAVAILABLE,
+                    node.name() + " is running, but cannot reach the cluster at " + String.join(", ", down),
+                    "start the nodes there and check the firewall; " + node.name() + " keeps trying");
+        }
+        return List.of();
     }
 
-    private boolean isLive(URI admin) {
+    private void requireAcceptedByPeers() {
+        Metrics metrics;
         try {
-            return http.send(admin, CliRequest.get("/health/live")).isGood();
-        } catch (CommandFailure silent) {
-            return false;
+            byte[] text =
+                    http.send(node.admin(), CliRequest.get("/metrics")).orFail().body();
+            metrics = Metrics.parse(new String(text, StandardCharsets.UTF_8));
+        } catch (CommandFailure unavailable) {
+            return;
+        }
+        if (metrics.sum(REFUSED_HANDSHAKES, "verdict=\"wrong_secret\"") > 0) {
+            String option = NodeInstaller.directoryOption(node.folder().directory());
+            throw new CommandFailure(
+                    ExitCodes.UNHEALTHY,
+                    node.name() + " is running, but its cluster secret differs from that of the other nodes",
+                    "if its join code is older than the secret, get a new one on the first machine with gramme init"
+                            + " --add " + node.data().getHost() + ", then run gramme node stop" + option
+                            + " and gramme join --force" + option + " CODE here");
+        }
+        if (metrics.sum(REFUSED_HANDSHAKES, "verdict=\"wrong_version\"") > 0) {
+            throw new CommandFailure(
+                    ExitCodes.UNHEALTHY,
+                    node.name() + " is running, but its release is incompatible with that of the other nodes",
+                    "install the same release on all machines; see "
+                            + node.folder().log());
+        }
+    }
+
+    private boolean isListening(URI data) {
+        try {
+            http.send(data, CliRequest.get("/v1/ring"));
+            return true;
+        } catch (CommandFailure failure) {
+            return failure instanceof HandshakeFailure;
         }
     }
 }

@@ -8,28 +8,35 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32;
-import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.Inflater;
+import java.util.zip.InflaterInputStream;
 
 /**
  * Encodes a {@link NodeSetup} as one word for pasting: the base64url encoding of a version, a length, the deflated
  * fields and a checksum. The version's leading zero bits make the code start with a letter, so it is never parsed as an
  * option.
+ *
+ * <p>Version 2 appends the {@link SharedSettings} to the fields. It is used only if there are any, so that an older
+ * release rejects the code instead of setting up a node without them.
  */
 final class JoinCode {
     private static final int VERSION = 1;
+    private static final int VERSION_WITH_SETTINGS = 2;
+    private static final int MAX_DEFLATED_BYTES = 0xffff;
     private static final int HEAD = 3;
     private static final int CHECKSUM = 4;
-    private static final int MOST_BYTES = 64 << 10;
+    private static final int MOST_BYTES = 1 << 20;
     private static final int SECRET_BYTES = 32;
     private static final int MAX_INITIAL_MEMBERS = 64;
 
@@ -39,9 +46,17 @@ final class JoinCode {
     private JoinCode() {}
 
     static String of(NodeSetup setup) {
-        byte[] fields = deflated(fields(setup));
+        byte[] plain = fields(setup);
+        byte[] fields = deflated(plain);
+        if (plain.length >= MOST_BYTES || fields.length > MAX_DEFLATED_BYTES) {
+            throw new CommandFailure(
+                    ExitCodes.ERROR,
+                    "this node's settings are too large for a join code: " + plain.length + " bytes",
+                    "shorten tls.clientCa or auth.tokensFile, or configure the new machine manually");
+        }
+        int version = setup.shared().isEmpty() ? VERSION : VERSION_WITH_SETTINGS;
         ByteBuffer code = ByteBuffer.allocate(HEAD + fields.length + CHECKSUM);
-        code.put((byte) VERSION).putShort((short) fields.length).put(fields);
+        code.put((byte) version).putShort((short) fields.length).put(fields);
         code.putInt(checksum(code.array(), code.position()));
         return Base64.getUrlEncoder().withoutPadding().encodeToString(code.array());
     }
@@ -76,7 +91,7 @@ final class JoinCode {
         if (code.length > whole || sum != checksum(code, code.length - CHECKSUM) || !same) {
             throw wrong("the join code is damaged: a character was changed or appended");
         }
-        if (code[0] != VERSION) {
+        if (code[0] != VERSION && code[0] != VERSION_WITH_SETTINGS) {
             throw new CommandFailure(
                     ExitCodes.USAGE,
                     "the join code was created by a different release",
@@ -84,7 +99,7 @@ final class JoinCode {
         }
         try {
             return setup(inflated(Arrays.copyOfRange(code, HEAD, code.length - CHECKSUM)));
-        } catch (IOException | DataFormatException impossible) {
+        } catch (IOException impossible) {
             throw wrong("the join code cannot be read: " + impossible.getMessage());
         }
     }
@@ -125,6 +140,9 @@ final class JoinCode {
             out.write(setup.key());
             out.write(cluster.secret());
             out.write(cluster.token());
+            if (!setup.shared().isEmpty()) {
+                out.write(setup.shared().toJson().getBytes(StandardCharsets.UTF_8));
+            }
         } catch (IOException neverInMemory) {
             throw new UncheckedIOException(neverInMemory);
         }
@@ -147,13 +165,15 @@ final class JoinCode {
         byte[] key = in.readNBytes(Keys.LENGTH);
         byte[] secret = in.readNBytes(SECRET_BYTES);
         byte[] token = in.readNBytes(SECRET_BYTES);
+        byte[] shared = in.readAllBytes();
         return new NodeSetup(
                 new NodeSetup.Cluster(cluster, port, List.of(initialMembers), secret, token, authority),
                 name,
                 zone,
                 host,
                 certificate,
-                key);
+                key,
+                shared.length == 0 ? SharedSettings.none() : SharedSettings.fromJson(shared));
     }
 
     private static byte[] deflated(byte[] fields) {
@@ -166,16 +186,16 @@ final class JoinCode {
         return Arrays.copyOf(out, length);
     }
 
-    private static byte[] inflated(byte[] fields) throws DataFormatException {
+    private static byte[] inflated(byte[] fields) throws IOException {
         Inflater inflater = new Inflater(true);
-        inflater.setInput(fields);
-        byte[] out = new byte[MOST_BYTES];
-        int length = inflater.inflate(out);
-        boolean isWhole = inflater.finished();
-        inflater.end();
-        if (!isWhole) {
-            throw new DataFormatException("the compressed data is incomplete or too long");
+        try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(fields), inflater)) {
+            byte[] out = in.readNBytes(MOST_BYTES);
+            if (!inflater.finished()) {
+                throw new IOException("the compressed data is too long");
+            }
+            return out;
+        } finally {
+            inflater.end();
         }
-        return Arrays.copyOf(out, length);
     }
 }

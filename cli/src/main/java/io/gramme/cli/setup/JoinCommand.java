@@ -1,13 +1,19 @@
 package io.gramme.cli.setup;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.local.ThisMachine;
 import io.gramme.common.text.TextDecoding;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -20,6 +26,9 @@ import picocli.CommandLine.Parameters;
             "Writes the node's files to one directory, starts the node, and waits until it is ready."
         })
 public final class JoinCommand implements Callable<Integer> {
+    private static final String START_OVER =
+            "use --force to start over (the old directory is renamed), or --dir DIR for a different directory";
+
     private final CliContext tool;
 
     @Parameters(
@@ -43,7 +52,8 @@ public final class JoinCommand implements Callable<Integer> {
         NodeInstaller here = new NodeInstaller(tool, place.directory, place.noStart);
         InstalledNode known = InstalledNode.in(place.directory).orElse(null);
         if (known != null && !place.force) {
-            return stays(here, known, setup);
+            requireSameNode(known, setup);
+            return finish(here.resume(known, true));
         }
         if (!ThisMachine.is(setup.host())) {
             throw new CommandFailure(
@@ -54,31 +64,73 @@ public final class JoinCommand implements Callable<Integer> {
         }
         here.makeRoom(setup.host(), setup.cluster().basePort(), known);
         here.write(setup);
-        boolean serves = here.start(true);
+        JoinInvitations.report(tool, setup.shared());
+        return finish(here.start(true));
+    }
+
+    private int finish(@Nullable String next) {
         tool.console()
                 .document(
                         NodeInstaller.document(InstalledNode.in(place.directory).orElseThrow()), () -> "");
-        if (serves) {
-            tool.console()
-                    .next(
-                            setup.isInitialMember()
-                                    ? "gramme cluster status"
-                                    : "gramme plan join " + setup.name() + " assigns partitions to it");
+        if (next != null) {
+            tool.console().next(next);
         }
         return ExitCodes.OK;
     }
 
-    /** Handles an existing node: repeating its join succeeds, and a code for another node is a conflict. */
-    private int stays(NodeInstaller here, InstalledNode known, NodeSetup setup) {
-        here.tell(known);
-        if (known.cluster().equals(setup.cluster().name()) && known.name().equals(setup.name())) {
-            tool.console().document(NodeInstaller.document(known), () -> "");
-            return ExitCodes.OK;
+    /** Repeating a join succeeds. A code that would have set up the node differently is a conflict. */
+    private static void requireSameNode(InstalledNode known, NodeSetup setup) {
+        String installed = known.name() + " of " + known.cluster();
+        String wanted = setup.name() + " of " + setup.cluster().name();
+        if (!installed.equals(wanted)) {
+            throw conflict("the code is for " + wanted + ", but this machine has " + installed, START_OVER);
         }
-        throw new CommandFailure(
-                ExitCodes.CONFLICT,
-                "nothing was changed: the code is for " + setup.name() + " of "
-                        + setup.cluster().name(),
-                "use --force to start over (the old directory is renamed), or --dir DIR for a different directory");
+        List<String> differences = differences(known, setup);
+        if (differences.contains("cluster.secret") && differences.contains(CaFiles.CERTIFICATE)) {
+            throw conflict(
+                    "the code is for another cluster that is also named " + known.cluster()
+                            + ": its secret and its CA differ from those of " + known.name(),
+                    START_OVER);
+        }
+        if (!differences.isEmpty()) {
+            throw conflict(
+                    "the code differs from the installed " + installed + " in " + String.join(", ", differences),
+                    "to keep the node's data, edit the files in "
+                            + known.folder().directory() + " and restart it; otherwise " + START_OVER);
+        }
+    }
+
+    /** The names of the settings that the code specifies and that the node does not have. */
+    private static List<String> differences(InstalledNode known, NodeSetup setup) {
+        List<String> differences = new ArrayList<>();
+        Map<String, String> files = known.sharedFiles();
+        SetupFiles.sharedFiles(setup).forEach((name, text) -> {
+            // The operator may have added tokens and CAs to a file.
+            Set<String> lines =
+                    files.getOrDefault(name, "").lines().map(String::strip).collect(Collectors.toSet());
+            if (!text.lines().map(String::strip).allMatch(line -> line.isEmpty() || lines.contains(line))) {
+                differences.add(SharedSettings.settingOf(name));
+            }
+        });
+        Map<String, JsonNode> settings =
+                SharedSettings.of(known, setup.cluster(), List.of()).settings();
+        setup.shared().settings().forEach((key, value) -> {
+            if (!value.equals(settings.get(key))) {
+                differences.add(key);
+            }
+        });
+        if (!known.data()
+                .getRawAuthority()
+                .equals(HostName.at(setup.host(), setup.cluster().basePort()))) {
+            differences.add("listen.data");
+        }
+        if (!known.setting("node", "zone").equals(setup.zone())) {
+            differences.add("node.zone");
+        }
+        return differences;
+    }
+
+    private static CommandFailure conflict(String problem, String remedy) {
+        return new CommandFailure(ExitCodes.CONFLICT, "nothing was changed: " + problem, remedy);
     }
 }

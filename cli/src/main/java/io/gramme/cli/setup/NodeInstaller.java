@@ -2,17 +2,18 @@ package io.gramme.cli.setup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.CliContext;
-import io.gramme.cli.api.Profiles;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.PrivateFiles;
+import io.gramme.cli.command.ShellQuoting;
 import io.gramme.cli.local.LocalPorts;
 import io.gramme.cli.local.ThisMachine;
 import io.gramme.cli.output.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * start the node.
  */
 final class NodeInstaller {
+    /** What a node's directory may contain before the setup: restored data, a CA and a file system's own entry. */
+    private static final Set<String> EXPECTED_ENTRIES = Set.of("data", CaFiles.CERTIFICATE, CaFiles.KEY, "lost+found");
+
     private final CliContext tool;
     private final Path directory;
     private final boolean noStart;
@@ -44,7 +48,9 @@ final class NodeInstaller {
             throw new CommandFailure(
                     ExitCodes.CONFLICT,
                     known.name() + " of " + known.cluster() + " is running on this machine",
-                    "gramme node stop");
+                    known.folder().ownProcess().isPresent()
+                            ? "gramme node stop" + directoryOption(directory)
+                            : "stop it first; under systemd: sudo systemctl stop gramme");
         }
         int taken = ThisMachine.taken(host, basePort, LocalPorts.PER_NODE);
         if (taken != 0) {
@@ -52,8 +58,8 @@ final class NodeInstaller {
                     ExitCodes.ERROR,
                     "port " + taken + " is in use on this machine, and the node needs " + basePort + " to "
                             + (basePort + 2),
-                    "stop the process that listens there (perhaps gramme local down), or run gramme init with"
-                            + " another --base-port");
+                    "stop the process that listens there (perhaps gramme local down, or sudo systemctl stop gramme), or"
+                            + " run gramme init with another --base-port");
         }
         if (known != null) {
             Path aside = free(directory.resolveSibling(directory.getFileName() + ".old"));
@@ -61,6 +67,24 @@ final class NodeInstaller {
             tool.console().warn("moved the previous node to " + aside);
         }
         PrivateFiles.makeFolder(directory);
+        restrictAccess();
+    }
+
+    /** Closes an existing directory to other users, unless it also has other uses, as a home directory does. */
+    private void restrictAccess() throws IOException {
+        if (PrivateFiles.isPrivate(directory)) {
+            return;
+        }
+        boolean dedicated;
+        try (Stream<Path> entries = Files.list(directory)) {
+            dedicated = entries.allMatch(
+                    entry -> EXPECTED_ENTRIES.contains(entry.getFileName().toString()));
+        }
+        if (!dedicated || !PrivateFiles.tryRestrict(directory)) {
+            tool.console()
+                    .warn("other users can open " + directory + ", where the node stores its data; to prevent that:"
+                            + " chmod 700 " + ShellQuoting.quoted(directory.toString()));
+        }
     }
 
     private static Path free(Path wanted) {
@@ -73,71 +97,84 @@ final class NodeInstaller {
 
     void write(NodeSetup setup) throws IOException {
         new SetupFiles(directory).write(setup);
-        Profiles profiles = Profiles.open();
-        String name = setup.cluster().name().replace('.', '-');
-        String before = profiles.current();
-        InstalledNode node = InstalledNode.in(directory).orElseThrow();
-        StringBuilder endpoints = new StringBuilder(node.data().toString());
-        for (String initialMember : setup.cluster().initialMembers()) {
-            if (!initialMember.equals(setup.host())) {
-                String scheme = node.data().getScheme();
-                endpoints
-                        .append(',')
-                        .append(scheme)
-                        .append("://")
-                        .append(HostName.at(initialMember, setup.cluster().basePort()));
-            }
-        }
-        profiles.set(name, "endpoints", endpoints.toString());
-        profiles.set(name, "token-file", directory.resolve(SetupFiles.TOKEN).toString());
-        profiles.set(name, "ca", directory.resolve(CaFiles.CERTIFICATE).toString());
-        profiles.use(name);
-        profiles.save();
-        if (before != null && !before.equals(name)) {
-            tool.console().warn("the profile " + name + " is now active; to switch back: gramme profile use " + before);
-        }
+        NodeProfile.create(tool, InstalledNode.in(directory).orElseThrow());
+    }
+
+    /**
+     * Completes a repeated {@code init} or {@code join}: recreates a missing profile and starts a stopped node.
+     *
+     * @return as for {@link #start}
+     */
+    @Nullable
+    String resume(InstalledNode known, boolean awaitCluster) throws IOException {
+        NodeProfile.createIfMissing(tool, known);
+        return start(awaitCluster);
     }
 
     /**
      * Starts the node, unless {@code --no-start} is set, and prints instructions for managing it.
      *
-     * @return whether the node is already serving
+     * @return the command to suggest if the node is serving, otherwise {@code null}
      */
-    boolean start(boolean awaitCluster) throws IOException {
+    @Nullable
+    String start(boolean awaitCluster) throws IOException {
         InstalledNode node = InstalledNode.in(directory).orElseThrow();
         if (noStart) {
-            tool.console().note(node.name() + " of " + node.cluster() + " can be started");
-            tool.console().note("  directory    " + directory);
-            tool.console()
-                    .note("  manually     gramme server -c " + node.folder().configuration());
-            tool.console().note("  with systemd " + service());
-            return false;
+            describe(node);
+            return null;
         }
-        InstalledNodeStarter start = new InstalledNodeStarter(tool, node);
-        start.start();
-        List<String> missing = awaitCluster ? start.awaitCluster() : List.of();
-        tell(node);
-        if (!missing.isEmpty()) {
-            tool.console()
-                    .note("\nThe cluster starts once " + String.join(" and ", missing)
-                            + (missing.size() == 1 ? " has" : " have") + " also joined: run the join command there.");
+        InstalledNodeStarter starter = new InstalledNodeStarter(tool, node);
+        starter.start();
+        InstalledNodeStarter.Standing standing = awaitCluster ? starter.awaitCluster(true) : null;
+        describe(node);
+        if (standing == null) {
+            return null;
         }
-        return awaitCluster && missing.isEmpty();
+        if (!standing.missing().isEmpty()) {
+            tool.console().note("\n" + standing.waitingNote());
+            return null;
+        }
+        return standing.needsPlan()
+                ? "gramme plan join " + node.name() + " assigns partitions to it"
+                : "gramme cluster status";
     }
 
     /** Prints the node's state and instructions for managing it. */
-    void tell(InstalledNode node) {
+    private void describe(InstalledNode node) {
         boolean runs = node.folder().process().isPresent();
-        String state = runs ? " runs at " + node.data() : " is installed here; the CLI has not started it";
-        tool.console().note(node.name() + " of " + node.cluster() + state);
+        String option = directoryOption(directory);
+        tool.console()
+                .note(node.name() + " of " + node.cluster() + (runs ? " runs at " + node.data() : " can be started"));
         tool.console().note("  directory    " + directory + ": settings, keys, data; the log is node.log");
-        tool.console().note("  stop, start  gramme node stop, gramme node start (also after a reboot)");
-        tool.console().note("  or systemd   " + (runs ? "gramme node stop; " : "") + service());
+        tool.console().note("  console      " + node.console() + " (sign in with " + SetupFiles.TOKEN + ")");
+        if (runs && node.folder().ownProcess().isEmpty()) {
+            tool.console().note("  stop, start  where it was started; under systemd: sudo systemctl stop gramme");
+            return;
+        }
+        tool.console()
+                .note("  start, stop  gramme node start" + option + " (also after a reboot), gramme node stop"
+                        + option);
+        tool.console().note("  or systemd   " + (runs ? "gramme node stop" + option + "; " : "") + service());
+        if (System.getProperty("user.name").equals("root")) {
+            tool.console()
+                    .note("  user         root, also under systemd; to avoid that, set the node up as another user");
+        }
     }
 
+    /** Uses {@code restart}, because {@code start} does nothing while the package's service of the same name runs. */
     private String service() {
-        return "sudo cp " + directory.resolve(SetupFiles.UNIT)
-                + " /etc/systemd/system/ && sudo systemctl enable --now gramme";
+        return "sudo cp "
+                + ShellQuoting.quoted(directory.resolve(SetupFiles.UNIT).toString())
+                + " /etc/systemd/system/ && sudo systemctl daemon-reload && sudo systemctl enable gramme"
+                + " && sudo systemctl restart gramme";
+    }
+
+    /** The option that suggested commands need for a node outside the default directory. */
+    static String directoryOption(Path directory) {
+        Path absolute = directory.toAbsolutePath().normalize();
+        return absolute.equals(InstalledNode.usualFolder().toAbsolutePath().normalize())
+                ? ""
+                : " --dir " + ShellQuoting.quoted(absolute.toString());
     }
 
     /** The node's state, for JSON output. */

@@ -3,8 +3,11 @@ package io.gramme.cli.setup;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.local.ThisMachine;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -59,36 +62,59 @@ public final class NodeLifecycleCommand implements Callable<Integer> {
                                 ExitCodes.NOT_FOUND,
                                 "there is no node in " + directory,
                                 "create a cluster with gramme init, join one with gramme join CODE, or use gramme local for testing"));
-        boolean runs = node.folder().process().isPresent();
+        requireLocalTarget(node);
         if (turn == Turn.OFF_AND_ON) {
             restart(node);
         } else if (turn == Turn.ON) {
+            boolean runs = node.folder().process().isPresent();
+            NodeProfile.createIfMissing(tool, node);
             new InstalledNodeStarter(tool, node).start();
             tool.console().done(node.name() + (runs ? " is already running" : " is running") + " at " + node.data());
         } else {
-            node.folder().stop(node.name(), false);
-            tool.console()
-                    .done(
-                            node.name()
-                                    + (runs
-                                            ? " has stopped"
-                                            : " is not running, or was not started by the CLI; try sudo systemctl stop gramme"));
+            boolean wasRunning = node.folder().stop(node.name(), false);
+            tool.console().done(node.name() + (wasRunning ? " has stopped" : " is not running"));
         }
         return ExitCodes.OK;
     }
 
-    /** Refuses to restart a node that systemd runs, because two processes would compete for one directory. */
+    /** Prevents a command that is meant for a remote node from stopping this machine's node. */
+    private void requireLocalTarget(InstalledNode node) {
+        if (tool.endpoints.isEmpty() && tool.admin == null) {
+            return;
+        }
+        URI admin = tool.admin == null ? null : tool.target().admin();
+        List<URI> named = admin == null ? tool.bases() : List.of(admin);
+        URI own = admin == null ? node.data() : node.admin();
+        if (named.stream().noneMatch(address -> address.getPort() == own.getPort() && isSameHost(address, own))) {
+            throw new CommandFailure(
+                    ExitCodes.USAGE,
+                    "this command controls only this machine's node, " + node.name() + " at " + own + ", not "
+                            + named.get(0),
+                    "run it on that node's machine, without -e and --admin");
+        }
+    }
+
+    private static boolean isSameHost(URI address, URI own) {
+        return address.getRawAuthority().equals(own.getRawAuthority())
+                || (address.getHost() != null && ThisMachine.is(address.getHost()));
+    }
+
     private void restart(InstalledNode node) throws IOException {
+        node.folder().requireOwnProcess(node.name(), "restart");
         if (node.folder().process().isEmpty()) {
             throw new CommandFailure(
                     ExitCodes.CONFLICT,
-                    node.name() + " is not running, or was not started by the CLI",
-                    "gramme node start, or: sudo systemctl restart gramme; gramme cluster wait --for ready");
+                    node.name() + " is not running",
+                    "gramme node start" + NodeInstaller.directoryOption(directory)
+                            + ", or under systemd: sudo systemctl start gramme");
         }
-        node.folder().stop(node.name(), false);
         InstalledNodeStarter start = new InstalledNodeStarter(tool, node);
+        node.folder().stop(node.name(), false);
         start.start();
-        start.awaitCluster();
+        InstalledNodeStarter.Standing standing = start.awaitCluster(false);
         tool.console().done(node.name() + " has restarted at " + node.data());
+        if (!standing.missing().isEmpty()) {
+            tool.console().warn(standing.waitingNote());
+        }
     }
 }

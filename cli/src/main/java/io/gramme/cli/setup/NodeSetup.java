@@ -10,8 +10,18 @@ import java.util.List;
  * @param host the name or address that peers and clients use to reach the node
  * @param certificate the node's certificate, DER-encoded
  * @param key the node's private key, as the raw scalar
+ * @param shared the operator's changes to the first machine
  */
-record NodeSetup(Cluster cluster, String name, String zone, String host, byte[] certificate, byte[] key) {
+record NodeSetup(
+        Cluster cluster, String name, String zone, String host, byte[] certificate, byte[] key, SharedSettings shared) {
+    NodeSetup(Cluster cluster, String name, String zone, String host, byte[] certificate, byte[] key) {
+        this(cluster, name, zone, host, certificate, key, SharedSettings.none());
+    }
+
+    NodeSetup with(SharedSettings changes) {
+        return new NodeSetup(cluster, name, zone, host, certificate, key, changes);
+    }
+
     /**
      * The settings that all nodes share.
      *

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.Profiles;
 import io.gramme.cli.api.TargetCluster;
+import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
@@ -65,7 +66,18 @@ public final class ProfileCommand {
         profiles.use(name.equals("-") ? null : profiles.chosen(name).orElse(null));
         profiles.save();
         tool.console().done(name.equals("-") ? "no profile is active" : "profile " + name + " is now active");
+        warnIfOverridden(tool, name);
         return ExitCodes.OK;
+    }
+
+    /** Warns if an environment variable sends commands elsewhere than the profile that was just activated. */
+    static void warnIfOverridden(CliContext tool, String name) {
+        for (String variable : List.of("GRAMME_PROFILE", "GRAMME_ENDPOINTS")) {
+            String value = CliDirectory.first(System.getenv(variable));
+            if (value != null && !value.equals(name)) {
+                tool.console().warn(variable + "=" + value + " takes precedence over the active profile; unset it");
+            }
+        }
     }
 
     @Command(name = "set", description = "Creates or changes a profile; an empty VALUE removes a setting.")
@@ -94,11 +106,25 @@ public final class ProfileCommand {
             if (key.equals("endpoints") && !value.isEmpty()) {
                 List.of(value.split(",", -1)).forEach(TargetCluster::base);
             }
+            if (key.equals("admin") && !value.isEmpty()) {
+                TargetCluster.base(value);
+            }
             profiles.set(name, key, withoutSecrets(key, value));
+            String file = key.equals("endpoints") || key.equals("admin") ? null : profiles.setting(name, key);
+            if (file != null && !Files.exists(Path.of(file))) {
+                tool.console()
+                        .warn("the file given as " + key + " does not exist; the profile cannot be used until it does");
+            }
+        }
+        if (!profiles.names().contains(name)) {
+            throw new CommandFailure(
+                    ExitCodes.USAGE, "profile " + name + " would have no settings", "gramme profile delete " + name);
         }
         profiles.save();
         tool.console().done("saved profile " + name);
-        tool.console().next("gramme profile use " + name);
+        if (!name.equals(profiles.current())) {
+            tool.console().next("gramme profile use " + name);
+        }
         return ExitCodes.OK;
     }
 

@@ -1,5 +1,6 @@
 package io.gramme.cli.setup;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.gramme.cli.certificates.Keys;
 import io.gramme.cli.command.CommandFailure;
@@ -12,12 +13,17 @@ import io.gramme.common.pem.Pem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Writes a node's directory for {@code gramme init} and {@code join}: configuration, secret, certificates, access
@@ -29,8 +35,9 @@ final class SetupFiles {
     static final String CERTIFICATE = "node.crt";
     static final String KEY = "node.key";
     static final String SECRET = "secret";
-    private static final String PREVIOUS_SECRET = "secret.previous";
-    private static final String TOKENS = "tokens.yaml";
+    static final String PREVIOUS_SECRET = "secret.previous";
+    static final String TOKENS = "tokens.yaml";
+    static final String CLIENT_CA = "client-ca.crt";
 
     private final Path folder;
 
@@ -40,18 +47,33 @@ final class SetupFiles {
     }
 
     void write(NodeSetup setup) throws IOException {
-        NodeSetup.Cluster cluster = setup.cluster();
-        String token = word(cluster.token());
-        write(SECRET, word(cluster.secret()) + "\n");
-        write(PREVIOUS_SECRET, "");
-        write(CaFiles.CERTIFICATE, Pem.text("CERTIFICATE", cluster.authority()));
+        for (Map.Entry<String, String> file : sharedFiles(setup).entrySet()) {
+            write(file.getKey(), file.getValue());
+        }
         write(CERTIFICATE, Pem.text("CERTIFICATE", setup.certificate()));
         write(KEY, key(setup.key()));
-        write(TOKEN, token + "\n");
-        write(TOKENS, "- {name: admin, hash: \"sha256:" + sha256(token) + "\", allow: [read, write, admin]}\n");
         write(UNIT, unit(setup));
         // Written last, because this file marks the directory as a complete node.
         write("gramme.yaml", configuration(setup));
+    }
+
+    /** The contents of the files that are the same on all machines, by name, as {@code gramme init} generates them. */
+    static SortedMap<String, String> sharedFiles(NodeSetup.Cluster cluster) {
+        String token = word(cluster.token());
+        SortedMap<String, String> files = new TreeMap<>();
+        files.put(SECRET, word(cluster.secret()) + "\n");
+        files.put(PREVIOUS_SECRET, "");
+        files.put(CaFiles.CERTIFICATE, Pem.text("CERTIFICATE", cluster.authority()));
+        files.put(TOKEN, token + "\n");
+        files.put(TOKENS, "- {name: admin, hash: \"sha256:" + sha256(token) + "\", allow: [read, write, admin]}\n");
+        return files;
+    }
+
+    /** The shared files with the operator's changes. */
+    static SortedMap<String, String> sharedFiles(NodeSetup setup) {
+        SortedMap<String, String> files = sharedFiles(setup.cluster());
+        files.putAll(setup.shared().files());
+        return files;
     }
 
     private void write(String name, String text) throws IOException {
@@ -64,7 +86,12 @@ final class SetupFiles {
                 .map(initialMember -> quoted(HostName.at(initialMember, cluster.basePort() + 2)))
                 .toList();
         String bound = ThisMachine.listenAt(setup.host());
-        return """
+        SortedMap<String, JsonNode> copied = new TreeMap<>(setup.shared().settings());
+        JsonNode adminHost = copied.remove(SharedSettings.LOOPBACK_ADMIN);
+        if (setup.shared().files().containsKey(CLIENT_CA)) {
+            copied.put("tls.clientCa", new TextNode(folder.resolve(CLIENT_CA).toString()));
+        }
+        String generated = """
                 cluster:
                   name: %s
                   seeds: [%s]
@@ -87,12 +114,37 @@ final class SetupFiles {
                         quoted(setup.zone()),
                         here("data"),
                         quoted(HostName.at(bound, cluster.basePort())),
-                        quoted(HostName.at(bound, cluster.basePort() + 1)),
+                        quoted(HostName.at(adminHost == null ? bound : adminHost.asText(), cluster.basePort() + 1)),
                         quoted(HostName.at(bound, cluster.basePort() + 2)),
                         quoted(setup.host()),
                         here(CERTIFICATE),
                         here(KEY),
                         here(TOKENS));
+        List<String> lines = new ArrayList<>(generated.lines().toList());
+        copied.forEach((key, value) -> insert(lines, key, value));
+        return String.join("\n", lines) + "\n";
+    }
+
+    /** Adds a setting to the end of its section, which is either one line in braces or a block. */
+    private static void insert(List<String> lines, String key, JsonNode value) {
+        String head = key.substring(0, key.indexOf('.') + 1).replace('.', ':');
+        String entry = key.substring(head.length()) + ": " + Json.compact(value);
+        int at = 0;
+        while (at < lines.size() && !lines.get(at).startsWith(head)) {
+            at++;
+        }
+        if (at == lines.size()) {
+            lines.add(head);
+        }
+        String first = lines.get(at);
+        if (first.endsWith("}")) {
+            lines.set(at, first.substring(0, first.length() - 1) + ", " + entry + "}");
+            return;
+        }
+        do {
+            at++;
+        } while (at < lines.size() && lines.get(at).startsWith(" "));
+        lines.add(at, "  " + entry);
     }
 
     private String here(String name) {
@@ -111,7 +163,7 @@ final class SetupFiles {
                     .replace(
                             "{what}",
                             "node " + setup.name() + " of " + setup.cluster().name())
-                    .replace("{user}", System.getProperty("user.name"))
+                    .replace("{user}", user())
                     .replace("{java}", ofUnit(System.getProperty("java.home")))
                     .replace(
                             "{launcher}", ofUnit(ManagedNodeDirectory.launcher().toString()))
@@ -119,6 +171,12 @@ final class SetupFiles {
                             "{configuration}",
                             ofUnit(folder.resolve("gramme.yaml").toString()));
         }
+    }
+
+    /** The user's name or, for a user without a passwd entry, the numeric id that owns the node's files. */
+    private String user() throws IOException {
+        String name = System.getProperty("user.name");
+        return name.equals("?") ? Files.getOwner(folder.resolve(KEY)).getName() : name;
     }
 
     /** Escapes text for use between double quotes in a systemd unit. */

@@ -5,17 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.InProcess;
 import io.gramme.cli.InProcess.Ran;
+import io.gramme.cli.certificates.CertificateAuthority;
+import io.gramme.cli.certificates.IssuedCertificate;
+import io.gramme.cli.certificates.Kind;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
+import io.gramme.common.pem.Pem;
 import io.gramme.node.base.config.ConfigLoader;
 import io.gramme.node.base.config.ConfigResult;
 import io.gramme.node.base.config.ConfigSources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +31,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What {@code gramme init} and {@code join} write and refuse. Three machines are three loopback addresses, each with a home. */
 class InitIT {
@@ -146,16 +155,16 @@ class InitIT {
     void theSameCommandAgainChangesNothing() throws IOException {
         List<String> codes = begin();
         String file = Files.readString(node(1).resolve("gramme.yaml"));
-        Ran again = on(1, "init", "127.0.0.1", "127.0.0.2");
+        Ran again = on(1, "init", "127.0.0.1", "127.0.0.2", "127.0.0.3=c", "--name", "shop", "--no-start");
         assertThat(again.code()).isZero();
         assertThat(again.err())
-                .contains("n1 of shop is installed here")
+                .contains("n1 of shop can be started")
                 .contains("gramme node start")
                 .contains("--add HOST");
         assertThat(Files.readString(node(1).resolve("gramme.yaml"))).isEqualTo(file);
 
         on(2, "join", codes.get(0), "--no-start");
-        assertThat(on(2, "join", codes.get(0)).code()).isZero();
+        assertThat(on(2, "join", codes.get(0), "--no-start").code()).isZero();
         Ran other = on(2, "join", codes.get(1));
         assertThat(other.code()).isEqualTo(ExitCodes.CONFLICT);
         assertThat(other.err()).contains("nothing was changed").contains("--force");
@@ -214,17 +223,199 @@ class InitIT {
 
     @Test
     void aCodeIsForItsMachineAlone() throws IOException {
-        begin();
-        on(1, "init", "--add", "198.51.100.7");
-        String code = Json.read(
-                        on(1, "init", "--add", "198.51.100.7", "-o", "json").out())
-                .path("machines")
-                .path(0)
-                .path("code")
-                .asText();
+        CertificateAuthority authority = CertificateAuthority.make("shop", 1, Instant.now());
+        String code = JoinCode.of(ClusterInventory.begin(
+                        "shop", 7070, List.of(new ClusterInventory.Machine("198.51.100.7", "a")), authority)
+                .setup(0));
         Ran wrong = on(2, "join", code);
         assertThat(wrong.code()).isEqualTo(ExitCodes.USAGE);
         assertThat(wrong.err()).contains("this code is for 198.51.100.7");
         assertThat(node(2)).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "--name books | 4 | its name is shop, not books",
+                "--base-port 26380 | 4 | its base port is 26370, not 26380",
+                "127.0.0.1 127.0.0.2 | 4 | its machines are 127.0.0.1=a 127.0.0.2=b 127.0.0.3=c",
+                "127.0.0.1 127.0.0.2 127.0.0.3=cellar | 4 | 127.0.0.3=cellar",
+                "127.0.0.1 127.0.0.2 127.0.0.3 127.0.0.4 | 4 | gramme init --add HOST adds a machine",
+                "--add 127.0.0.4 --name books | 4 | its name is shop, not books",
+                "--add 127.0.0.4 127.0.0.5 | 2 | --add takes one machine",
+                "--add 127.0.0.4 --force | 2 | cannot be combined with --force",
+                "--add 198.51.100.7 | 2 | only one of them is a loopback address",
+                "127.0.0.1 --force --base-port 70000 | 2 | --base-port is 70000"
+            })
+    void initRejectsArgumentsThatItWouldIgnore(String arguments, int exitCode, String message) throws IOException {
+        begin();
+        Ran ran = on(1, ("init --no-start " + arguments).split(" ", -1));
+        assertThat(ran.code()).as(ran.err()).isEqualTo(exitCode);
+        assertThat(ran.err()).contains(message);
+        assertThat(ClusterInventory.machinesIn(node(1))).hasSize(3);
+    }
+
+    private String codeFor(String host) throws IOException {
+        Ran added = on(1, "init", "--add", host, "-o", "json");
+        assertThat(added.code()).as(added.err()).isZero();
+        return Json.read(added.out()).path("machines").path(0).path("code").asText();
+    }
+
+    @Test
+    void joinRejectsTheCodeOfAnotherClusterWithTheSameName() throws IOException {
+        on(2, "join", begin().get(0), "--no-start");
+        on(1, "init", "127.0.0.1", "127.0.0.2", "--name", "shop", "--base-port", PORT, "--no-start", "--force");
+        Ran joined = on(2, "join", codeFor("127.0.0.2"), "--no-start");
+        assertThat(joined.code()).isEqualTo(ExitCodes.CONFLICT);
+        assertThat(joined.err())
+                .contains("another cluster that is also named shop")
+                .contains("--force");
+    }
+
+    @Test
+    void joinNamesWhatANewerCodeWouldHaveChanged() throws IOException {
+        on(2, "join", begin().get(0), "--no-start");
+        assertThat(on(2, "join", codeFor("127.0.0.2"), "--no-start").code()).isZero();
+        Files.writeString(node(1).resolve("secret"), "ab".repeat(32));
+        edit("auth: {", "replication: {w: 3}\nauth: {");
+        Ran joined = on(2, "join", codeFor("127.0.0.2=cellar"), "--no-start");
+        assertThat(joined.code()).isEqualTo(ExitCodes.CONFLICT);
+        assertThat(joined.err()).contains("in cluster.secret, replication.w, node.zone");
+    }
+
+    private void edit(String from, String to) throws IOException {
+        Path file = node(1).resolve("gramme.yaml");
+        assertThat(Files.readString(file)).contains(from);
+        Files.writeString(file, Files.readString(file).replace(from, to));
+    }
+
+    @Test
+    void anAddedMachineGetsTheSettingsOfTheFirst() throws IOException {
+        begin();
+        Path clients = folder.resolve("clients.pem");
+        Files.writeString(
+                clients, Files.readString(node(1).resolve("ca.key")) + Files.readString(node(1).resolve("ca.crt")));
+        Files.writeString(
+                node(1).resolve("tokens.yaml"),
+                "- {name: app, hash: 'sha256:" + "1".repeat(64) + "', allow: [read]}\r\n",
+                StandardOpenOption.APPEND);
+        Files.writeString(node(1).resolve("secret"), "AB".repeat(32));
+        Files.writeString(node(1).resolve("secret.previous"), "the previous secret, as text");
+        edit("tls: {", "tls: {mode: optional, clientCa: " + clients + ", ");
+        edit("listen:\n", "listen:\n  allowedOrigins: ['https://app.example.org']\n");
+        edit("node: {", "replication: {n: 2, w: 2, partitions: 064}\nupgrade: {auto: off}\nnode: {weight: 2, ");
+
+        String code = codeFor("127.0.0.4");
+        Ran joined = on(4, "join", code, "--no-start");
+        assertThat(configuration(4).config())
+                .usingRecursiveComparison()
+                .ignoringFields("node", "listen.data", "listen.admin", "listen.peer", "listen.advertise")
+                .ignoringFields("tls.cert", "tls.key", "tls.clientCa", "cluster.seeds")
+                .isEqualTo(configuration(1).config());
+        assertThat(Path.of(configuration(4).config().tls().clientCa().orElseThrow()))
+                .as("the CA's certificate without its key")
+                .hasSameTextualContentAs(node(1).resolve("ca.crt"));
+        for (Ran ran : List.of(joined, on(1, "init", "--add", "127.0.0.4"))) {
+            assertThat(ran.err())
+                    .contains("copied from the first machine: auth.tokens, cluster.previousSecret, cluster.secret,")
+                    .contains("not copied from the first machine: node.weight");
+        }
+        assertThat(on(4, "profile", "list", "-o", "json").out())
+                .contains(node(4).resolve("node.crt").toString());
+        assertThat(on(4, "join", code, "--no-start").code()).isZero();
+    }
+
+    @Test
+    void inlineSecretsAndTokensAreCopiedToo() throws IOException {
+        begin();
+        Path file = node(1).resolve("gramme.yaml");
+        Files.writeString(
+                file,
+                Files.readString(file)
+                        .replaceFirst("  secretFile: .*", "  secret: written in the file itself")
+                        .replaceFirst(
+                                "auth: .*",
+                                "auth: {tokens: [{name: app, hash: 'sha256:" + "1".repeat(64) + "', allow: [read]}]}"));
+        on(4, "join", codeFor("127.0.0.4"), "--no-start");
+        assertThat(configuration(4).config())
+                .usingRecursiveComparison()
+                .comparingOnlyFields("auth", "cluster.secret")
+                .isEqualTo(configuration(1).config());
+    }
+
+    @Test
+    void anAdminPortThatIsClosedToTheNetworkStaysClosedOnAnAddedMachine() throws IOException {
+        begin();
+        edit("data: \"127.0.0.1:", "data: \"0.0.0.0:");
+        on(4, "join", codeFor("127.0.0.4"), "--no-start");
+        assertThat(configuration(4).config().listen().admin()).hasToString("127.0.0.1:26371");
+    }
+
+    @Test
+    void addingAMachineKeepsAndCopiesOtherTrustedAuthorities() throws IOException {
+        begin();
+        CertificateAuthority company = CertificateAuthority.make("company", 2, Instant.now());
+        IssuedCertificate issued = company.issue(Kind.NODE, List.of("127.0.0.1"), 1);
+        String trusted = Pem.text(company.own().certificate()) + Files.readString(node(1).resolve("ca.crt"));
+        Files.writeString(node(1).resolve("ca.crt"), trusted);
+        Files.writeString(node(1).resolve("node.crt"), Pem.text(issued.certificate()));
+        Ran joined = on(4, "join", codeFor("127.0.0.4"), "--no-start");
+        assertThat(joined.err()).contains("tls.cert (issued by another CA");
+        assertThat(node(1).resolve("ca.crt")).hasContent(trusted);
+        assertThat(node(4).resolve("ca.crt")).hasContent(trusted);
+        assertThat(ClusterInventory.of(InstalledNode.in(node(1)).orElseThrow())
+                        .orElseThrow()
+                        .hasIssued(issued.certificate()))
+                .isFalse();
+    }
+
+    @Test
+    void anUnchangedClusterIssuesCodesThatOlderReleasesRead() throws IOException {
+        begin();
+        assertThat(Base64.getUrlDecoder().decode(codeFor("127.0.0.4"))[0]).isEqualTo((byte) 1);
+        edit("auth: {", "log: {level: debug}\nauth: {");
+        assertThat(Base64.getUrlDecoder().decode(codeFor("127.0.0.4"))[0]).isEqualTo((byte) 2);
+    }
+
+    @Test
+    void joinClosesARestoredDirectoryButNotOneWithOtherUses() throws IOException {
+        List<String> codes = begin();
+        Files.createDirectories(node(2).resolve("data"));
+        Files.createDirectories(node(3).resolve("photos"));
+        for (int machine : List.of(2, 3)) {
+            Files.setPosixFilePermissions(node(machine), PosixFilePermissions.fromString("rwxr-xr-x"));
+        }
+        on(2, "join", codes.get(0), "--no-start");
+        assertThat(Files.getPosixFilePermissions(node(2))).isEqualTo(PosixFilePermissions.fromString("rwx------"));
+        assertThat(on(3, "join", codes.get(1), "--no-start").err()).contains("chmod 700 " + node(3));
+    }
+
+    @Test
+    void initRecreatesTheProfileOfARestoredDirectory() throws IOException {
+        begin();
+        String profiles = on(1, "profile", "list", "-o", "json").out();
+        Files.delete(home(1).resolve("profiles.properties"));
+        assertThat(on(1, "init", "--no-start").err()).contains("created the profile shop");
+        assertThat(on(1, "profile", "list", "-o", "json").out()).isEqualTo(profiles);
+    }
+
+    @Test
+    void aNewNodeReplacesAnOldProfileOfTheSameNameCompletely() throws IOException {
+        on(1, "profile", "set", "shop", "admin=127.0.0.9:7071");
+        begin();
+        assertThat(on(1, "profile", "list").out()).doesNotContain("127.0.0.9");
+    }
+
+    @Test
+    void printsCommandsThatWorkForTheChosenDirectory() {
+        Path directory = folder.resolve("my node");
+        Ran ran = on(1, "init", "127.0.0.1", "--base-port", PORT, "--no-start", "--dir", directory.toString());
+        assertThat(ran.err())
+                .contains("https://127.0.0.1:26371/ui/")
+                .contains("gramme node start --dir '" + directory + "'")
+                .contains("sudo cp '" + directory.resolve("gramme.service") + "' /etc/systemd/system/")
+                .contains("systemctl daemon-reload")
+                .contains("systemctl restart gramme");
     }
 }

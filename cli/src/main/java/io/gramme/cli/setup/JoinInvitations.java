@@ -1,0 +1,102 @@
+package io.gramme.cli.setup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.NodeHttp;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.client.tls.PemFile;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Creates and prints the join commands for other machines, from the current state of the first machine's node. */
+final class JoinInvitations {
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    private final CliContext tool;
+    private final InstalledNode node;
+    private final ClusterInventory inventory;
+
+    JoinInvitations(CliContext tool, InstalledNode node, ClusterInventory inventory) {
+        this.tool = tool;
+        this.node = node;
+        this.inventory = inventory;
+    }
+
+    /** @param numbers the zero-based numbers of the machines */
+    void print(List<Integer> numbers) throws IOException {
+        ObjectNode document = NodeInstaller.document(node);
+        ArrayNode joins = document.putArray("machines");
+        if (numbers.isEmpty()) {
+            tool.console().document(document, () -> "");
+            return;
+        }
+        SharedSettings shared = SharedSettings.of(node, inventory.cluster(), settingsOutsideTheFile());
+        StringBuilder text = new StringBuilder();
+        for (int number : numbers) {
+            NodeSetup setup = inventory.setup(number).with(shared);
+            String code = JoinCode.of(setup);
+            joins.addObject()
+                    .put("node", setup.name())
+                    .put("host", setup.host())
+                    .put("zone", setup.zone())
+                    .put("code", code);
+            text.append(text.isEmpty() ? "" : "\n").append("On " + setup.host() + ":\n  gramme join " + code + "\n");
+        }
+        report(tool, shared);
+        tool.console()
+                .note("\nRun this on each of the other machines. Keep the codes secret: they grant access to the"
+                        + " cluster. gramme join - reads a code from stdin.\n");
+        tool.console().document(document, text::toString);
+    }
+
+    /** Names the first machine's settings that a code contains, and those that it lacks. */
+    static void report(CliContext tool, SharedSettings shared) {
+        if (!shared.names().isEmpty()) {
+            tool.console().note("copied from the first machine: " + String.join(", ", shared.names()));
+        }
+        if (!shared.omitted().isEmpty()) {
+            tool.console()
+                    .warn("not copied from the first machine: " + String.join(", ", shared.omitted())
+                            + "; set on the new machine what it needs");
+        }
+    }
+
+    private List<String> settingsOutsideTheFile() throws IOException {
+        List<String> omitted = new ArrayList<>();
+        if (!node.setting("tls", "cert").isEmpty()
+                && !inventory.hasIssued(
+                        PemFile.read(node.certificate()).certificates().get(0))) {
+            omitted.add("tls.cert (issued by another CA; the new node gets a certificate from the CA of gramme init)");
+        }
+        if (node.folder().process().isPresent()) {
+            omitted.addAll(overrides());
+        }
+        return omitted;
+    }
+
+    /** The settings that the running node takes from environment variables and flags, which only it can list. */
+    private List<String> overrides() {
+        List<String> overrides = new ArrayList<>();
+        try {
+            CliResponse answer =
+                    new NodeHttp(TIMEOUT, node.credentials()).send(node.admin(), CliRequest.get("/v1/admin/config"));
+            for (JsonNode setting : answer.orFail().json().path("settings")) {
+                String origin = setting.path("origin").asText();
+                String key = setting.path("key").asText();
+                // The CLI itself passes the log file as a flag.
+                if ((origin.startsWith("environment") || origin.startsWith("flag")) && !key.equals("log.file")) {
+                    overrides.add(key + " (set by " + origin + ")");
+                }
+            }
+        } catch (CommandFailure unavailable) {
+            overrides.add("any settings from environment variables or flags (" + node.name() + " did not list them)");
+        }
+        return overrides;
+    }
+}

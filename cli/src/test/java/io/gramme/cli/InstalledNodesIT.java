@@ -1,0 +1,118 @@
+package io.gramme.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.cli.InProcess.Ran;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.local.ManagedNodeDirectory;
+import io.gramme.cli.output.Json;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code init}, {@code join} and {@code node} with real processes. Each machine is a loopback address. */
+@EnabledOnOs(OS.LINUX)
+@Tag("slow")
+class InstalledNodesIT {
+    @TempDir
+    Path folder;
+
+    private RealNodes nodes;
+
+    @BeforeEach
+    void install() throws IOException {
+        nodes = new RealNodes(folder);
+        succeed(1, "init 127.0.0.1 --no-start --base-port " + nodes.basePort());
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        for (int machine = 1; machine <= 2; machine++) {
+            new ManagedNodeDirectory(node(machine)).stop("n" + machine, true);
+        }
+        nodes.close();
+    }
+
+    private Path node(int machine) {
+        return folder.resolve("machine" + machine).resolve("node");
+    }
+
+    private Ran on(int machine, String line) {
+        System.setProperty("gramme.dir", folder.resolve("machine" + machine).toString());
+        return InProcess.run(List.of(line.split(" ", -1)));
+    }
+
+    private Ran succeed(int machine, String line) {
+        Ran ran = on(machine, line);
+        assertThat(ran.code()).as(ran.err()).isZero();
+        return ran;
+    }
+
+    private String code() throws IOException {
+        return Json.read(succeed(1, "init --add 127.0.0.2 -o json").out())
+                .at("/machines/0/code")
+                .asText();
+    }
+
+    @Test
+    void anAddedNodeRequiresTheSameCredentialsAndGetsAdviceThatFitsItsState() throws IOException {
+        String oldCode = code();
+        Files.writeString(node(1).resolve("secret"), "12".repeat(32));
+        Path file = node(1).resolve("gramme.yaml");
+        Files.writeString(file, Files.readString(file).replace("tls: {", "tls: {clientCa: ca.crt, "));
+        Files.delete(node(1).resolveSibling("profiles.properties"));
+        succeed(1, "node start");
+
+        Ran rejected = on(2, "join " + oldCode);
+        assertThat(rejected.code()).isEqualTo(ExitCodes.UNHEALTHY);
+        assertThat(rejected.err()).contains("its cluster secret differs").contains("gramme join --force");
+        succeed(2, "node stop");
+        String code = code();
+        assertThat(succeed(2, "join --force " + code).err()).contains("gramme plan join n2");
+
+        succeed(1, "plan join n2");
+        succeed(1, "plan commit --allow-fewer");
+        succeed(2, "node stop");
+        assertThat(succeed(2, "join " + code).err()).contains("next: gramme cluster status");
+
+        succeed(2, "profile set gramme cert= key=");
+        Ran anonymous = on(2, "put b/k v -e https://127.0.0.2:" + nodes.basePort());
+        assertThat(anonymous.code()).isEqualTo(ExitCodes.AUTH);
+        assertThat(anonymous.err()).contains("tls.clientCa").contains("pass --cert FILE");
+    }
+
+    @Test
+    void startNamesACertificateThatTheCliDoesNotTrustAndItsAdviceWorks() throws IOException {
+        Path company = folder.resolve("company");
+        succeed(1, "cert authority --dir " + company);
+        succeed(1, "cert node 127.0.0.1 --dir " + company + " --to " + company);
+        Files.copy(company.resolve("127.0.0.1.crt"), node(1).resolve("node.crt"), StandardCopyOption.REPLACE_EXISTING);
+        Files.copy(company.resolve("127.0.0.1.key"), node(1).resolve("node.key"), StandardCopyOption.REPLACE_EXISTING);
+        assertThat(on(1, "node start").err())
+                .contains("n1 is running with " + node(1).resolve("node.crt"))
+                .contains("append the certificate of the issuing CA to " + node(1).resolve("ca.crt"));
+        Files.writeString(
+                node(1).resolve("ca.crt"), Files.readString(company.resolve("ca.crt")), StandardOpenOption.APPEND);
+        assertThat(succeed(1, "node start").err()).contains("n1 is already running");
+    }
+
+    @Test
+    void startDoesNotMistakeAnotherListenerForTheNode() throws IOException {
+        try (ServerSocket other = new ServerSocket(nodes.basePort() + 1, 1, InetAddress.getLoopbackAddress())) {
+            assertThat(on(1, "node start").err())
+                    .contains("port " + other.getLocalPort() + ", which n1 needs, is in use");
+        }
+    }
+}
