@@ -1,10 +1,12 @@
 package io.gramme.cli.bench;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.QueryStringBuilder;
 import io.gramme.cli.api.Sdk;
 import io.gramme.cli.command.AmountConverters;
 import io.gramme.cli.command.CommandFailure;
@@ -37,6 +39,7 @@ import picocli.CommandLine.Option;
             "Uses its own bucket with siblings=lww; the keys expire after an hour."
         })
 public final class BenchCommand implements Callable<Integer> {
+    private static final String OWN_BUCKET = "gramme-bench";
     private static final int MOST_VALUE = 1 << 20;
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
@@ -78,8 +81,11 @@ public final class BenchCommand implements Callable<Integer> {
             description = "Maximum number of operations in flight (default: 512).")
     int outstanding = 512;
 
-    @Option(names = "--bucket", paramLabel = "BUCKET", description = "Bucket to use (default: gramme-bench).")
-    String bucket = "gramme-bench";
+    @Option(
+            names = "--bucket",
+            paramLabel = "BUCKET",
+            description = "Bucket to use (default: gramme-bench). A bucket that is in use requires --yes.")
+    String bucket = OWN_BUCKET;
 
     @Option(
             names = "--seed",
@@ -127,10 +133,42 @@ public final class BenchCommand implements Callable<Integer> {
 
     /** Sets last writer wins, because blind writes would otherwise accumulate siblings. */
     private void prepare() {
+        if (!bucket.equals(OWN_BUCKET) && !tool.yes && isUsedByOthers()) {
+            throw new CommandFailure(
+                    ExitCodes.CONFLICT,
+                    "bucket " + bucket + " has keys or settings; the benchmark would replace its settings with"
+                            + " siblings=lww and ttl=1h",
+                    "choose an unused bucket, or confirm with --yes");
+        }
         ObjectNode settings = Json.object().put("siblings", "lww").put("ttl", "1h");
         tool.http()
                 .send(tool.bases(), CliRequest.json("PUT", "/v1/buckets/" + KeyName.escaped(bucket), settings))
                 .orFail();
+    }
+
+    /** Whether the bucket has keys or settings, unless they are the settings of an earlier benchmark. */
+    private boolean isUsedByOthers() {
+        for (JsonNode settings : get("/v1/buckets").path("buckets")) {
+            if (settings.path("bucket").asText().equals(bucket)) {
+                return !settings.path("siblings").asText().equals("lww")
+                        || !settings.path("ttl")
+                                .asText()
+                                .equals(Duration.ofHours(1).toMillis() + "ms");
+            }
+        }
+        JsonNode page = get("/v1/kv/" + KeyName.escaped(bucket) + "?limit=1");
+        // A page may be empty although later partitions have keys.
+        while (page.path("keys").isEmpty() && page.hasNonNull("cursor")) {
+            page = get("/v1/kv/" + KeyName.escaped(bucket)
+                    + new QueryStringBuilder()
+                            .add("limit", 1)
+                            .add("cursor", page.path("cursor").asText()));
+        }
+        return !page.path("keys").isEmpty();
+    }
+
+    private JsonNode get(String path) {
+        return tool.http().send(tool.bases(), CliRequest.get(path)).orFail().json();
     }
 
     private double measured(BenchRun run) {

@@ -20,6 +20,7 @@ import picocli.CommandLine.Command;
 @Command(name = "hints", description = "Inspects hints: writes that nodes store for unreachable owners.")
 public final class HintsCommand {
     private final CliContext tool;
+    private boolean complete = true;
 
     public HintsCommand(CliContext tool) {
         this.tool = tool;
@@ -32,7 +33,7 @@ public final class HintsCommand {
     @Command(
             name = "list",
             description = "Lists the hints on every live node: target, count, age and estimated delivery time,"
-                    + " based on a short sample.")
+                    + " based on a short sample. Exits with 5 if a live node does not report.")
     int list() {
         AdminClient peek = AdminClient.of(tool);
         JsonNode members = peek.cluster().path("members");
@@ -48,8 +49,8 @@ public final class HintsCommand {
         ObjectNode document = Json.object();
         document.set("hints", hints);
         ArrayNode rows = hints;
-        tool.console().document(document, () -> table(rows));
-        return ExitCodes.OK;
+        tool.console().document(document, () -> complete || !rows.isEmpty() ? table(rows) : "");
+        return complete ? ExitCodes.OK : ExitCodes.UNAVAILABLE;
     }
 
     private ArrayNode gather(AdminClient peek, JsonNode members) {
@@ -80,6 +81,7 @@ public final class HintsCommand {
                     .json()
                     .path("targets");
         } catch (CommandFailure silent) {
+            complete = false;
             tool.console().warn(member.path("name").asText() + " did not report its hints: " + silent.getMessage());
             return Json.object();
         }

@@ -167,6 +167,12 @@ public final class PlanCommand {
                             description = "Cancels the moves in progress; those partitions keep their current owners.")
                     boolean cancel) {
         AdminClient peek = peek();
+        CliResponse staged = cancel ? null : peek.http().send(peek.admin(), CliRequest.get(PLAN));
+        if (staged != null && staged.problem().equals("no-plan")) {
+            tool.console().done("no plan is staged on " + AdminClient.answerer(staged));
+            tool.console().next("use --admin URL for a plan on another node, or --cancel for moves in progress");
+            return ExitCodes.OK;
+        }
         CliRequest ask = new CliRequest("DELETE", PLAN + (cancel ? "?cancel=true" : ""), Map.of(), null);
         peek.http().send(peek.admin(), ask).orFail();
         tool.console().done(cancel ? "cancelled the moves" : "discarded the staged changes");

@@ -65,6 +65,9 @@ final class WaitCommand implements Runnable {
                     http.send(tool.bases(), CliRequest.get("/v1/ring")).orFail().json();
             return goal == Goal.ready ? notReady(http, ring.path("members")) : moving(ring);
         } catch (CommandFailure notYet) {
+            if (notYet.exitCode() == ExitCodes.AUTH || notYet.exitCode() == ExitCodes.USAGE) {
+                throw notYet;
+            }
             return String.valueOf(notYet.getMessage());
         }
     }

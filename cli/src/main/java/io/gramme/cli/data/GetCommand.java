@@ -7,6 +7,7 @@ import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.QueryStringBuilder;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.ShellQuoting;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
 import java.util.LinkedHashMap;
@@ -77,7 +78,8 @@ public final class GetCommand implements Callable<Integer> {
         }
         tool.console()
                 .warn(document.path("siblings").size() + " siblings: these writes were concurrent, and all were kept");
-        tool.console().next("gramme resolve " + name + " --pick TAG, or --union, --newest, --editor");
+        tool.console()
+                .next("gramme resolve " + ShellQuoting.quoted(key) + " --pick TAG, or --union, --newest, --editor");
         return ExitCodes.CONFLICT;
     }
 

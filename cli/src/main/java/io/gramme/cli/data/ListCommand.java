@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.ShellQuoting;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
 import java.util.concurrent.Callable;
@@ -33,7 +34,8 @@ public final class ListCommand implements Callable<Integer> {
     String prefix;
 
     @Option(names = "--limit", paramLabel = "N", description = "Maximum number of keys (default: 100).")
-    int limit = USUAL;
+    @Nullable
+    Integer givenLimit;
 
     @Option(names = "--all", description = "Lists all keys, without a limit.")
     boolean all;
@@ -51,6 +53,11 @@ public final class ListCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (all && givenLimit != null) {
+            throw new CommandFailure(
+                    ExitCodes.USAGE, "--all would ignore --limit " + givenLimit + "; pass only one of them");
+        }
+        int limit = givenLimit == null ? USUAL : givenLimit;
         if (limit < 1) {
             throw new CommandFailure(ExitCodes.USAGE, "--limit must be at least 1; use --all for no limit");
         }
@@ -72,8 +79,10 @@ public final class ListCommand implements Callable<Integer> {
         }
         if (next != null) {
             // A cursor is valid only with the same prefix.
-            String same = prefix == null ? "" : " --prefix " + prefix;
-            tool.console().next("gramme list " + bucket + same + " --cursor " + next);
+            String same = prefix == null ? "" : " --prefix " + ShellQuoting.quoted(prefix);
+            tool.console()
+                    .next("gramme list " + ShellQuoting.quoted(bucket) + same + (values ? " --values" : "")
+                            + " --cursor " + next);
         } else if (keys.isEmpty() && full && cursor == null) {
             sayEmpty();
         }

@@ -71,6 +71,12 @@ public final class PutCommand implements Runnable {
     @Override
     public void run() {
         KeyName name = KeyName.of(key);
+        if (replace && write.context != null) {
+            throw new CommandFailure(
+                    ExitCodes.USAGE,
+                    "--replace would ignore --context and also replace versions that the context does not cover",
+                    "pass only one of them");
+        }
         byte[] body = body();
         if (replace) {
             write.context = WriteOptions.seen(tool, name);

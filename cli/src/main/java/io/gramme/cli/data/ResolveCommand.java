@@ -9,6 +9,7 @@ import io.gramme.cli.api.QueryStringBuilder;
 import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.ShellQuoting;
 import io.gramme.cli.output.Json;
 import io.gramme.client.transport.StoredJson;
 import io.gramme.common.text.TextDecoding;
@@ -107,9 +108,9 @@ public final class ResolveCommand implements Callable<Integer> {
             throw new CommandFailure(
                     ExitCodes.CONFLICT,
                     "choose which of the " + siblings.size() + " siblings to keep",
-                    "gramme resolve " + name + " --pick TAG, or --union, --newest, --editor");
+                    "gramme resolve " + ShellQuoting.quoted(key) + " --pick TAG, or --union, --newest, --editor");
         }
-        put(name, chosen, answer.header("Gramme-Context"), siblings.size());
+        put(name, chosen, answer, siblings.size());
         return ExitCodes.OK;
     }
 
@@ -148,7 +149,7 @@ public final class ResolveCommand implements Callable<Integer> {
             throw new CommandFailure(
                     ExitCodes.CONFLICT,
                     equals + " siblings were written in the same second, so the newest cannot be determined",
-                    "gramme resolve " + key + " --pick TAG");
+                    "gramme resolve " + ShellQuoting.quoted(key) + " --pick TAG");
         }
         return newest;
     }
@@ -203,7 +204,10 @@ public final class ResolveCommand implements Callable<Integer> {
                 StringBuilder text = new StringBuilder();
                 for (JsonNode sibling : siblings) {
                     text.append(MARK).append(sibling.path("tag").asText()).append('\n');
-                    text.append(sibling.has("value") ? Json.pretty(parsed(sibling)) : GetCommand.value(sibling));
+                    text.append(
+                            sibling.has("value")
+                                    ? Json.pretty(parsed(sibling))
+                                    : sibling.path("text").asText(GetCommand.value(sibling)));
                     text.append('\n');
                 }
                 Files.writeString(file, text);
@@ -241,15 +245,18 @@ public final class ResolveCommand implements Callable<Integer> {
         }
     }
 
-    private void put(KeyName name, Chosen chosen, @Nullable String context, int siblings) {
+    private void put(KeyName name, Chosen chosen, CliResponse read, int siblings) {
         WriteOptions write = new WriteOptions();
-        write.context = context;
+        write.context = read.header("Gramme-Context");
         Map<String, String> headers = write.headers(tool);
         headers.putAll(chosen.meta());
         if (chosen.contentType() != null) {
             headers.put("Content-Type", chosen.contentType());
         }
-        QueryStringBuilder query = new QueryStringBuilder().add("w", w).add("timeout", tool.timeout);
+        QueryStringBuilder query = new QueryStringBuilder()
+                .add("w", w)
+                .add("ttl", read.header("Gramme-Ttl"))
+                .add("timeout", tool.timeout);
         CliResponse answer = tool.http()
                 .send(tool.bases(), new CliRequest("PUT", "/v1/kv/" + name.path() + query, headers, chosen.value()))
                 .orFail();

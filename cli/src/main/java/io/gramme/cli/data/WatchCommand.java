@@ -7,6 +7,7 @@ import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import java.time.Duration;
@@ -49,7 +50,11 @@ public final class WatchCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (count < 1) {
+            throw new CommandFailure(ExitCodes.USAGE, "--count is " + count + "; it must be at least 1");
+        }
         KeyName name = KeyName.of(key);
+        NodeHttp http = new NodeHttp(PATIENCE, tool.target().credentials());
         Duration given = tool.timeoutOr(FOR_EVER);
         long begun = System.nanoTime();
         String seen = null;
@@ -60,7 +65,7 @@ public final class WatchCommand implements Callable<Integer> {
             if (left.isNegative() || left.isZero()) {
                 return ExitCodes.OK;
             }
-            CliResponse answer = ask(name, seen, left);
+            CliResponse answer = ask(http, name, seen, left);
             if (answer.status() == UNCHANGED) {
                 // Avoid a busy loop if the node responds immediately instead of holding the request.
                 if (Duration.ofNanos(System.nanoTime() - asked).toMillis() < QUICK_MILLIS) {
@@ -82,15 +87,14 @@ public final class WatchCommand implements Callable<Integer> {
         }
     }
 
-    private CliResponse ask(KeyName name, @Nullable String seen, Duration left) {
+    private CliResponse ask(NodeHttp http, KeyName name, @Nullable String seen, Duration left) {
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put("Accept", GetCommand.SIBLINGS);
         if (seen != null) {
             headers.put("If-None-Match", seen);
             headers.put("Prefer", "wait=" + Math.min(WAIT_SECONDS, left.toSeconds() + 1));
         }
-        CliResponse answer = new NodeHttp(PATIENCE, tool.target().credentials())
-                .send(tool.bases(), new CliRequest("GET", "/v1/kv/" + name.path(), headers, null));
+        CliResponse answer = http.send(tool.bases(), new CliRequest("GET", "/v1/kv/" + name.path(), headers, null));
         return answer.status() == ExitCodes.HTTP_NOT_FOUND ? answer : answer.orFail();
     }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.Profiles;
 import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
@@ -62,13 +63,25 @@ public final class DoctorCommand implements Callable<Integer> {
         return broken ? ExitCodes.UNHEALTHY : ExitCodes.OK;
     }
 
+    /** Whether an option, the environment or the active profile names a cluster. */
+    private boolean isClusterExpected() {
+        return CliDirectory.first(
+                        String.join(",", tool.endpoints),
+                        tool.admin,
+                        tool.profile,
+                        System.getenv("GRAMME_ENDPOINTS"),
+                        System.getenv("GRAMME_PROFILE"),
+                        Profiles.open().current())
+                != null;
+    }
+
     private List<Finding> cluster() {
         try {
             return new ClusterChecks(AdminClient.of(tool)).all();
         } catch (CommandFailure silent) {
-            boolean asked = !tool.endpoints.isEmpty() || tool.profile != null;
-            if (asked) {
-                return List.of(Finding.fail("cluster", String.valueOf(silent.getMessage()), "check -e and --admin"));
+            if (isClusterExpected() || silent.exitCode() == ExitCodes.AUTH) {
+                String advice = silent.next() == null ? "check -e and --admin" : silent.next();
+                return List.of(Finding.fail("cluster", String.valueOf(silent.getMessage()), advice));
             }
             int taken = LocalPorts.taken(LocalPorts.DEFAULT_BASE, 1);
             return List.of(

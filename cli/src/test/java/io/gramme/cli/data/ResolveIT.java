@@ -80,6 +80,22 @@ class ResolveIT {
     }
 
     @Test
+    void theResolvedValueKeepsTheExpiryTime() {
+        node.on("GET /v1/kv/b/k", 200, Map.of("Gramme-Context", "CTX", "Gramme-Ttl", "5000ms"), SIBLINGS);
+        assertThat(run("--newest")).isZero();
+        assertThat(put().line()).isEqualTo("PUT /v1/kv/b/k?ttl=5000ms");
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void editedTextKeepsItsLineBreaks() throws IOException {
+        node.on("GET /v1/kv/b/k", 200, Map.of("Gramme-Context", "CTX"), SIBLINGS.replace("\"x\"", "\"one\\ntwo\""));
+        editor("tail -n +4 \"$1\" > \"$1.new\" && mv \"$1.new\" \"$1\"");
+        assertThat(run("--editor")).isZero();
+        assertThat(put().body()).isEqualTo("one\ntwo");
+    }
+
+    @Test
     void theNewestIsAskedForByItsTag() {
         assertThat(run("--newest")).isZero();
         assertThat(node.requests.get(1).line()).isEqualTo("GET /v1/kv/b/k?sibling=T2");

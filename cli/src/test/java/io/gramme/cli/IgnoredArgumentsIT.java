@@ -1,0 +1,213 @@
+package io.gramme.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.cli.InProcess.Ran;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.certificates.CertificateAuthority;
+import io.gramme.cli.certificates.IssuedCertificate;
+import io.gramme.cli.certificates.Kind;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.local.LocalCluster;
+import io.gramme.common.pem.Pem;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A command either applies its arguments and has its effect, or reports that it did not. */
+class IgnoredArgumentsIT {
+    private static final String UNAUTHORIZED = "{\"type\":\"x/unauthorized\",\"detail\":\"no token\"}";
+
+    @TempDir
+    Path folder;
+
+    private final String previousDirectory = System.getProperty("gramme.dir", "");
+    private final ByteArrayOutputStream shellOutput = new ByteArrayOutputStream();
+    private FakeNode node;
+
+    @BeforeEach
+    void start() throws IOException {
+        System.setProperty("gramme.dir", folder.toString());
+        node = new FakeNode();
+        String members = "{\"members\":[{\"name\":\"n1\",\"state\":\"alive\",\"data\":\"%1$s\",\"admin\":\"%1$s\"}]}"
+                .formatted(node.address());
+        node.on("GET /v1/ring", 200, Map.of(), members).on("GET /v1/admin/cluster", 200, Map.of(), members);
+    }
+
+    @AfterEach
+    void stop() {
+        node.close();
+        if (previousDirectory.isEmpty()) {
+            System.clearProperty("gramme.dir");
+        } else {
+            System.setProperty("gramme.dir", previousDirectory);
+        }
+    }
+
+    private static Ran run(String line) {
+        return InProcess.run(List.of(line.split(" ", -1)));
+    }
+
+    private Ran runAtNode(String line) {
+        return run(line + " -e " + node.address());
+    }
+
+    private List<String> changes() {
+        return node.requests.stream()
+                .map(FakeNode.Request::line)
+                .filter(line -> !line.startsWith("GET "))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "put b/k v --replace --context C, --replace would ignore --context",
+        "list b --all --limit 5, --all would ignore --limit 5",
+        "watch b/k --count 0, --count is 0",
+        "get b/k --key a.key, has no effect without a certificate"
+    })
+    void rejectsOptionsThatWouldHaveNoEffect(String line, String message) {
+        Ran ran = runAtNode(line);
+        assertThat(ran.code()).isEqualTo(ExitCodes.USAGE);
+        assertThat(ran.err()).contains(message);
+        assertThat(node.requests).isEmpty();
+    }
+
+    @Test
+    void benchKeepsTheSettingsOfABucketThatIsInUse() {
+        node.on("GET /v1/buckets", 200, Map.of(), "{\"buckets\":[{\"bucket\":\"orders\",\"w\":3}]}");
+        node.on("GET /v1/kv/cart", 200, Map.of(), "{\"keys\":[],\"cursor\":\"C\"}");
+        node.afterwards("GET /v1/kv/cart", 200, Map.of(), "{\"keys\":[\"alice\"]}");
+        assertThat(runAtNode("bench --bucket orders").code()).isEqualTo(ExitCodes.CONFLICT);
+        assertThat(runAtNode("bench --bucket cart").code()).isEqualTo(ExitCodes.CONFLICT);
+        assertThat(changes()).isEmpty();
+
+        node.on("GET /v1/kv/unused", 200, Map.of(), "{\"keys\":[]}");
+        runAtNode("bench --bucket unused");
+        runAtNode("bench --bucket cart --yes");
+        assertThat(changes()).containsExactly("PUT /v1/buckets/unused", "PUT /v1/buckets/cart");
+    }
+
+    @Test
+    void planClearReportsThatTheNodeHasNoPlan() {
+        node.on("GET /v1/admin/plan", 404, Map.of(), "{\"type\":\"x/no-plan\"}");
+        node.on("DELETE /v1/admin/plan", 204, Map.of(), "");
+        assertThat(runAtNode("plan clear").err())
+                .contains("no plan is staged on n1")
+                .doesNotContain("discarded");
+    }
+
+    @Test
+    void hintsListFailsIfANodeDoesNotReport() {
+        Ran ran = runAtNode("hints list");
+        assertThat(ran.code()).isEqualTo(ExitCodes.UNAVAILABLE);
+        assertThat(ran.out()).isEmpty();
+    }
+
+    @Test
+    void waitDoesNotWaitForAMissingToken() {
+        node.on("GET /v1/ring", 401, Map.of(), UNAUTHORIZED);
+        assertThat(runAtNode("cluster wait --timeout 1s").code()).isEqualTo(ExitCodes.AUTH);
+    }
+
+    @Test
+    void doctorFailsIfTheClusterOfTheActiveProfileIsDown() {
+        run("profile set shop endpoints=" + ClosedPort.ADDRESS);
+        run("profile use shop");
+        Ran ran = run("doctor");
+        assertThat(ran.code()).isEqualTo(ExitCodes.UNHEALTHY);
+        assertThat(ran.out()).contains("no node responded at http://" + ClosedPort.ADDRESS);
+    }
+
+    @Test
+    void endpointsOverrideTheAdminAddressOfTheProfile() throws IOException {
+        try (FakeNode production = new FakeNode()) {
+            run("profile set shop endpoints=" + production.address() + " admin=" + production.address());
+            run("profile use shop");
+            runAtNode("node compact");
+            assertThat(production.requests).isEmpty();
+            assertThat(changes()).containsExactly("POST /v1/admin/compact");
+        }
+    }
+
+    @Test
+    void profileSetReportsSettingsThatCannotWork() {
+        assertThat(run("profile set shop ca=" + folder.resolve("missing.crt")).err())
+                .contains("does not exist");
+        assertThat(run("profile set shop admin=ftp://host").code()).isEqualTo(ExitCodes.USAGE);
+        assertThat(run("profile set shop ca=").err()).contains("would have no settings");
+    }
+
+    @Test
+    void localKillReportsANodeThatIsNotRunningAndSuggestsCommandsForItsCluster() throws IOException {
+        Path directory = folder.resolve("other");
+        LocalCluster.create(directory, 1, 9);
+        assertThat(run("local kill 1 --dir " + directory).err())
+                .contains("n1 is not running")
+                .contains("gramme cluster status -e http://127.0.0.1:9; gramme local start 1 --dir " + directory);
+    }
+
+    @Test
+    void suggestedCommandsQuoteTheirArguments() {
+        node.on("GET /v1/kv/b", 200, Map.of(), "{\"keys\":[\"a&b\"],\"cursor\":\"C\"}");
+        assertThat(runAtNode("list b --prefix a& --limit 1 --values").err())
+                .contains("gramme list b --prefix 'a&' --values --cursor C");
+    }
+
+    private CliContext shell(String options) {
+        PrintStream output = new PrintStream(shellOutput, true, StandardCharsets.UTF_8);
+        CliContext shell = new CliContext(output, output);
+        Commands.forArguments(shell, "shell").parseArgs(("shell " + options).split(" ", -1));
+        return shell;
+    }
+
+    @Test
+    void shellCommandsUseTheCertificatesOfTheShell() throws Exception {
+        CertificateAuthority authority = CertificateAuthority.make("test", 2, Instant.now());
+        IssuedCertificate client = authority.issue(Kind.CLIENT, List.of("app"), 1);
+        Path ca = Files.writeString(
+                folder.resolve("ca.crt"), Pem.text(authority.own().certificate()));
+        Path cert = Files.writeString(folder.resolve("app.crt"), Pem.text(client.certificate()));
+        Path key = Files.writeString(folder.resolve("app.key"), Pem.text(client.key()));
+        try (TlsNode secure = new TlsNode(folder, authority.issue(Kind.NODE, List.of("127.0.0.1"), 1), ca)) {
+            secure.on("/v1/kv/b/k", "apples");
+            CliContext shell = shell("-e " + secure.url() + " --ca " + ca + " --cert " + cert + " --key " + key);
+            assertThat(Shell.runCommand(shell, "get", "b/k"))
+                    .as("%s", shellOutput)
+                    .isZero();
+        }
+    }
+
+    @Test
+    void shellCommandsUseTheTimeoutAndFormatOfTheShell() {
+        node.on("PUT /v1/kv/b/k", 204, Map.of(), "");
+        CliContext shell = shell("-e " + node.address() + " --timeout 7s -o json");
+        Shell.runCommand(shell, "put", "b/k", "v");
+        assertThat(shellOutput.toString(StandardCharsets.UTF_8)).contains("\"status\" : 204");
+        Shell.runCommand(shell, "put", "b/k", "v", "--timeout", "9s", "-o", "table");
+        assertThat(shellOutput.toString(StandardCharsets.UTF_8)).contains("stored b/k");
+        assertThat(changes()).containsExactly("PUT /v1/kv/b/k?timeout=7s", "PUT /v1/kv/b/k?timeout=9s");
+    }
+
+    @Test
+    void aShellCommandThatNamesAProfileGoesToThatProfile() throws IOException {
+        try (FakeNode other = new FakeNode()) {
+            run("profile set other endpoints=" + other.address());
+            Shell.runCommand(shell("-e " + node.address() + " --token secret"), "get", "b/k", "-p", "other");
+            assertThat(node.requests).isEmpty();
+            assertThat(other.requests.get(0).headers()).doesNotContainKey("Authorization");
+        }
+    }
+}
