@@ -20,6 +20,9 @@
       <env key="JAVA_HOME" value="${java.home}"/>
       <arg line="completion bash"/>
     </exec>
+    <!-- The file is sourced, not executed. -->
+    <replaceregexp file="${gramme.deb}/usr/share/bash-completion/completions/gramme" match="\A#!.*\n" replace=""/>
+    <copy file="${gramme.root}/dist/packages/deb/lintian-overrides" tofile="${gramme.deb}/usr/share/lintian/overrides/gramme"/>
     <copy file="${gramme.home}/conf/gramme.yaml" todir="${gramme.deb}/etc/gramme">
       <filterchain>
         <tokenfilter>
@@ -35,6 +38,7 @@
         </linecontains>
         <tokenfilter>
           <replacestring from="{what}" to="key-value store"/>
+          <replacestring from="{data}" to="/var/lib/gramme"/>
           <replacestring from="{user}" to="gramme"/>
           <replacestring from="{launcher}" to="/usr/bin/gramme"/>
           <replacestring from="{configuration}" to="/etc/gramme/gramme.yaml"/>
@@ -49,19 +53,23 @@
       <fileset dir="${gramme.root}" includes="README.md,ARCHITECTURE.md,HACKING.md,docs/**,docker/helm/gramme/alerts.yaml,docker/monitoring/**"/>
     </copy>
     <concat destfile="${doc}/copyright">
-      <string>LICENSE is /usr/share/common-licenses/Apache-2.0, and lib/ is /usr/lib/gramme/lib/.
+      <string>Copyright 2026 the Gramme authors.
+LICENSE is /usr/share/common-licenses/Apache-2.0, and lib/ is /usr/lib/gramme/lib/.
 
 </string>
       <fileset file="${gramme.home}/THIRD-PARTY.txt"/>
     </concat>
-    <echo file="${gramme.deb}/changelog">gramme (${project.version}) stable; urgency=medium
+    <echo file="${doc}/changelog">gramme (${project.version}) stable; urgency=medium
 
   * Release ${project.version}.
 
- -- Gramme maintainers &lt;root@localhost&gt;  Thu, 01 Jan 2026 00:00:00 +0000
+ -- Gramme maintainers &lt;maintainers@gramme.invalid&gt;  Thu, 01 Jan 2026 00:00:00 +0000
 </echo>
-    <gzip src="${gramme.deb}/changelog" destfile="${doc}/changelog.gz"/>
-    <delete file="${gramme.deb}/changelog"/>
+    <!-- Debian expects maximum compression, which Ant's gzip task does not offer. -->
+    <exec executable="gzip" failifexecutionfails="false">
+      <arg value="-n9"/>
+      <arg value="${doc}/changelog"/>
+    </exec>
   </target>
 
   <!-- Adds the artifacts for applications and the checksums. -->

@@ -164,6 +164,7 @@ final class SetupFiles {
                             "{what}",
                             "node " + setup.name() + " of " + setup.cluster().name())
                     .replace("{user}", user())
+                    .replace("{data}", ofUnit(folder.resolve("data").toString()))
                     .replace("{java}", ofUnit(System.getProperty("java.home")))
                     .replace(
                             "{launcher}", ofUnit(ManagedNodeDirectory.launcher().toString()))
