@@ -40,6 +40,8 @@
           <replacestring from="{what}" to="key-value store"/>
           <replacestring from="{data}" to="/var/lib/gramme"/>
           <replacestring from="{user}" to="gramme"/>
+          <!-- The service cannot write beside its configuration, and /var/lib/gramme is the disk that may be lost. -->
+          <replacestring from="[Service]" to="[Service]&#10;StateDirectory=gramme-member&#10;Environment=GRAMME_BOOTSTRAP_MEMBER_FILE=/var/lib/gramme-member/node.member"/>
           <replacestring from="{launcher}" to="/usr/bin/gramme"/>
           <replacestring from="{configuration}" to="/etc/gramme/gramme.yaml"/>
         </tokenfilter>

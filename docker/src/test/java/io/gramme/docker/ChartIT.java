@@ -131,6 +131,16 @@ class ChartIT {
     }
 
     @Test
+    void anInitialMemberLooksForItsClusterAtThePodsThatWereAddedLater() {
+        GrammeConfig first = settings(Chart.with(Map.of("founders", 1)), 0);
+        String own = first.listen().advertise().orElseThrow();
+
+        assertThat(first.bootstrap().contacts())
+                .extracting(Object::toString)
+                .containsExactly(own.replace("-0.", "-1.") + ":7072", own.replace("-0.", "-2.") + ":7072");
+    }
+
+    @Test
     void behindAMeshNodesSpeakPlainHttp() {
         Chart chart = Chart.with(Map.of("tls.enabled", false));
 

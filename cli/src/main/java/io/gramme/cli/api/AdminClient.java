@@ -250,7 +250,7 @@ public record AdminClient(NodeHttp http, URI admin, List<URI> doors) {
 
     /** Whether a node runs, but is not ready until an operator acts or its partitions have been transferred. */
     public static boolean isOutOfService(CliResponse ready) {
-        return waitsFor(ready, "replacement", "refill", "removed");
+        return waitsFor(ready, "bootstrap", "other-cluster", "replacement", "refill", "removed");
     }
 
     /**

@@ -36,6 +36,7 @@ public final class ClusterCommand {
                 .addSubcommand(new EventsCommand(tool))
                 .addSubcommand(new RestartCommand(tool))
                 .addSubcommand(new UpgradeCommand(tool))
+                .addSubcommand(new BootstrapCommand(tool))
                 .addSubcommand(new RecoverCommand(tool));
     }
 

@@ -2,37 +2,70 @@ package io.gramme.node.app;
 
 import io.gramme.gossip.GossipConfig;
 import io.gramme.gossip.Secrets;
+import io.gramme.node.base.config.Address;
 import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.cluster.membership.DiskIdentity;
 import io.gramme.node.cluster.membership.Membership;
 import io.gramme.node.cluster.membership.NodeProfile;
+import io.gramme.node.cluster.topology.BootstrapGuard;
+import io.gramme.node.cluster.topology.BootstrapGuard.FormerMembership;
 import io.gramme.node.cluster.topology.RingStore;
 import io.gramme.node.cluster.topology.SeedList;
 import io.gramme.node.cluster.transport.ClusterSecret;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.store.causality.ActorIdentity;
 import io.gramme.ring.Addresses;
-import io.gramme.ring.ClusterId;
 import io.gramme.ring.FeatureLevel;
+import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Translates the configuration into the settings that membership and the ring use. */
 final class ClusterSettings {
+    private static final int MEMBERS_AS_SEEDS = 8;
+
     private ClusterSettings() {}
 
     /** Returns the settings for joining a cluster's gossip. */
     static Membership.Joining joining(
-            GrammeConfig config, ClusterSecret secret, ClusterId cluster, Optional<byte[]> peers) {
-        List<byte[]> keys = secret.packetKeys(cluster);
+            GrammeConfig config, ClusterSecret secret, Ring ring, NodeId self, Optional<byte[]> peers) {
+        List<byte[]> keys = secret.packetKeys(ring.shape().cluster());
         Secrets secrets = keys.size() > 1 ? new Secrets(keys.get(0), keys.get(1)) : new Secrets(keys.get(0));
-        List<PeerAddress> seeds = config.cluster().seeds().stream()
-                .map(seed -> new PeerAddress(seed.host(), seed.port()))
+        Set<PeerAddress> seeds =
+                new LinkedHashSet<>(peerAddresses(config.cluster().seeds()));
+        if (ring.members().byId(self).isEmpty()) {
+            // The ring may have come from a node that is not a seed, while the only seed is this node's own address.
+            ring.members().activeInRing().stream()
+                    .limit(MEMBERS_AS_SEEDS)
+                    .forEach(member ->
+                            seeds.add(PeerAddress.parse(member.addresses().peer())));
+        }
+        return new Membership.Joining(gossip(config.gossip()), secrets, List.copyOf(seeds), peers);
+    }
+
+    private static List<PeerAddress> peerAddresses(List<Address> addresses) {
+        return addresses.stream()
+                .map(address -> new PeerAddress(address.host(), address.port()))
                 .toList();
-        return new Membership.Joining(gossip(config.gossip()), secrets, seeds, peers);
+    }
+
+    /** Returns what keeps this node from bootstrapping a second cluster. */
+    static BootstrapGuard.Settings guard(GrammeConfig config, Addresses advertised, @Nullable FormerMembership former) {
+        PeerAddress peer = PeerAddress.parse(advertised.peer());
+        boolean exposed = config.cluster().secret().isPresent() && !new Address(peer.host(), peer.port()).isLoopback();
+        Address listener = config.listen().admin();
+        String admin = listener.isLoopback() && listener.port() != 0 ? listener.toString() : advertised.admin();
+        return new BootstrapGuard.Settings(
+                config.bootstrap().auto(),
+                peerAddresses(config.bootstrap().contacts()),
+                exposed,
+                former,
+                "gramme cluster bootstrap --admin " + (config.tls().isOn() ? "https://" : "http://") + admin);
     }
 
     private static GossipConfig gossip(GrammeConfig.Gossip from) {
@@ -64,11 +97,8 @@ final class ClusterSettings {
 
     /** Returns the initial members and the number required for bootstrap. */
     static SeedList seeds(GrammeConfig config, Addresses advertised) {
-        List<PeerAddress> configured = config.cluster().seeds().stream()
-                .map(seed -> new PeerAddress(seed.host(), seed.port()))
-                .toList();
         return SeedList.of(
-                configured,
+                peerAddresses(config.cluster().seeds()),
                 PeerAddress.parse(advertised.peer()),
                 config.cluster().bootstrapExpect());
     }

@@ -115,7 +115,11 @@ public final class Main {
             RotatingLogFile logFile = logFile(loaded.config().log());
             Logging.install(loaded.config().log(), logFile == null ? System.err : logFile);
             Reload reload = new Reload(() -> load(arguments), logFile);
-            NodeProcess.run(loaded, running -> hangup.setAction(() -> reload.apply(running)));
+            Path file = Path.of(ConfigArguments.parse(arguments).file().orElse(DEFAULT_FILE));
+            NodeProcess.run(
+                    loaded,
+                    Optional.of(file).filter(Files::isRegularFile),
+                    running -> hangup.setAction(() -> reload.apply(running)));
             return OK;
         } catch (IOException fault) {
             System.err.println("gramme: " + FileErrors.words(fault));

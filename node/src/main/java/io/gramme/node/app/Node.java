@@ -24,6 +24,7 @@ import io.gramme.node.cluster.membership.Membership;
 import io.gramme.node.cluster.membership.NodeProfile;
 import io.gramme.node.cluster.membership.SharedKeys;
 import io.gramme.node.cluster.membership.WriteBlock;
+import io.gramme.node.cluster.topology.BootstrapGuard.FormerMembership;
 import io.gramme.node.cluster.topology.RingRegister;
 import io.gramme.node.cluster.topology.RingService;
 import io.gramme.node.cluster.topology.RingStore;
@@ -100,6 +101,8 @@ public final class Node {
         this.board = new ClusterViewPublisher(view, self, disk.identity().bootCounter() == 1);
         MemberHandshakePolicy judge = new MemberHandshakePolicy(self);
         this.transport = ports.transport().make(secret, HelloFactory.first(disk.ring(), identity), judge);
+        Membership.Parts parts =
+                new Membership.Parts(identity, judge, board, events, NodeDisk.Cell.PEERS.writer(ports));
         this.membership = new Membership(
                 new Membership.Ports(
                         view,
@@ -110,9 +113,9 @@ public final class Node {
                         activation::syncedEnd,
                         ports.metrics().membership(),
                         ports.fatal()),
-                new Membership.Parts(identity, judge, board, events, NodeDisk.Cell.PEERS.writer(ports)));
+                parts);
         this.keys = new SharedKeys(secret, transport.shard(0), ports.control().timers(), self, disk.keys());
-        this.rings = rings();
+        this.rings = RingWiring.make(config, ports, disk, new RingWiring.With(membership, parts, transport.shard(0)));
         this.counterRange =
                 new CounterRangeReserver(identity, board, ports.randomness().fork("lease"), membership::onMarks);
         this.maps =
@@ -166,8 +169,9 @@ public final class Node {
      * Starts discovering or bootstrapping the cluster. Call from any thread once the transport is listening.
      *
      * @param advertised the addresses at which others reach this node
+     * @param former the record, kept outside the data directory, that this node has belonged to a cluster
      */
-    public void start(Addresses advertised) {
+    public void start(Addresses advertised, @Nullable FormerMembership former) {
         ports.control().loop().execute(() -> {
             NodeProfile card = ClusterSettings.card(config, advertised, ports.speaks());
             membership.start(card);
@@ -177,30 +181,12 @@ public final class Node {
             if (known != null) {
                 onRing(known);
             }
-            rings.start(ClusterSettings.seeds(config, advertised), ClusterSettings.wish(config), card);
+            rings.start(
+                    ClusterSettings.seeds(config, advertised),
+                    ClusterSettings.wish(config),
+                    card,
+                    ClusterSettings.guard(config, advertised, former));
         });
-    }
-
-    private RingService rings() {
-        RingStore keeper = new RingStore(
-                new RingStore.Ports(
-                        NodeDisk.Cell.RING.writer(ports),
-                        ClusterSettings.wish(config),
-                        ports.speaks(),
-                        events,
-                        ports.fatal()),
-                disk.ring());
-        return new RingService(
-                new RingService.Ports(ports.clock(), ports.control().timers(), ports.randomness(), transport.shard(0)),
-                new RingService.Parts(
-                        keeper,
-                        identity,
-                        membership,
-                        events,
-                        NodeDisk.Cell.REGISTER.writer(ports),
-                        NodeDisk.Cell.FOUNDING.writer(ports),
-                        NodeDisk.Cell.INITIAL_MEMBERS.writer(ports)),
-                disk.register());
     }
 
     private void connect() {
@@ -246,8 +232,7 @@ public final class Node {
             joined = true;
             moves.start();
             membership.join(
-                    ring,
-                    ClusterSettings.joining(config, secret, ring.ring().shape().cluster(), disk.peers()));
+                    ring, ClusterSettings.joining(config, secret, ring.ring(), membership.self(), disk.peers()));
             maps.start();
         }
         shards.trust().onRing(ring.ring(), identity.current());
@@ -464,6 +449,11 @@ public final class Node {
     /** Returns the holder of the newest ring, which notifies its listeners. Control loop only. */
     public RingStore ring() {
         return rings.keeper();
+    }
+
+    /** Returns the ring components, which include bootstrap. */
+    RingService rings() {
+        return rings;
     }
 
     /** Returns the register in which the next ring version is proposed. Control loop only. */

@@ -5,6 +5,7 @@ import io.gramme.node.api.http.HttpAssembly;
 import io.gramme.node.api.http.admin.AdminRoutes;
 import io.gramme.node.api.http.admin.AdminServices;
 import io.gramme.node.api.http.admin.AuditRoutes;
+import io.gramme.node.api.http.admin.BootstrapRoutes;
 import io.gramme.node.api.http.admin.DrainRoutes;
 import io.gramme.node.api.http.admin.EventRoutes;
 import io.gramme.node.api.http.admin.OperatorRoutes;
@@ -113,6 +114,11 @@ final class NodeHttpSource implements HttpAssembly.Source {
     }
 
     @Override
+    public String whyNoRing() {
+        return node.rings().bootstrapStatus().text();
+    }
+
+    @Override
     public List<JoiningNode> unjoinedNodes() {
         return new JoinCandidates(node.membership()).live();
     }
@@ -153,6 +159,7 @@ final class NodeHttpSource implements HttpAssembly.Source {
                 new TokenRoutes(node.maps.tokens(), new SystemRandomness()),
                 new AuditRoutes(node.audit(), node.control(), node.clock()),
                 new PlanRoutes(node.moves().plans(), views()),
+                new BootstrapRoutes(node.rings()),
                 new UpgradeRoutes(node.moves().levels()),
                 new TransferRoutes(node.moves()),
                 new RepairRoutes(node.shards.repair(), views()),

@@ -24,6 +24,7 @@ import io.gramme.node.base.runtime.nio.ThreadExecutor;
 import io.gramme.node.base.runtime.vertx.EventLoop;
 import io.gramme.node.base.traces.Spans;
 import io.gramme.node.cluster.clocks.AgreedClock;
+import io.gramme.node.cluster.topology.BootstrapGuard.FormerMembership;
 import io.gramme.node.cluster.transport.ClusterSecret;
 import io.gramme.node.cluster.transport.HandshakePolicy;
 import io.gramme.node.cluster.transport.Hello;
@@ -51,6 +52,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
@@ -139,11 +141,13 @@ final class NodeProcess {
     /**
      * Runs a node until the process receives a stop signal.
      *
+     * @param file the configuration file, if there is one
      * @throws IOException if the node cannot start; the message is for the operator
      */
-    static void run(Loaded loaded, Consumer<Running> onStarted) throws IOException, InterruptedException {
+    static void run(Loaded loaded, Optional<Path> file, Consumer<Running> onStarted)
+            throws IOException, InterruptedException {
         loaded.warnings().forEach(warning -> LOG.warn("{}", warning));
-        Running running = start(loaded);
+        Running running = start(loaded, file, UnaryOperator.identity());
         CountDownLatch stopped = new CountDownLatch(1);
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(
@@ -167,14 +171,15 @@ final class NodeProcess {
      * @throws IOException if the node cannot start; the message is for the operator
      */
     static Running start(Loaded loaded) throws IOException, InterruptedException {
-        return start(loaded, UnaryOperator.identity());
+        return start(loaded, Optional.empty(), UnaryOperator.identity());
     }
 
     /** @param disk wraps the data directory, so that tests can delay its operations */
-    static Running start(Loaded loaded, UnaryOperator<Files> disk) throws IOException, InterruptedException {
+    static Running start(Loaded loaded, Optional<Path> file, UnaryOperator<Files> disk)
+            throws IOException, InterruptedException {
         NodeProcess process = new NodeProcess(loaded);
         try {
-            return process.open(disk);
+            return process.open(MemberFile.of(loaded.config(), file), disk);
         } catch (IOException | RuntimeException fault) {
             process.release();
             throw fault;
@@ -231,7 +236,8 @@ final class NodeProcess {
         }
     }
 
-    private Running open(UnaryOperator<Files> disk) throws IOException, InterruptedException {
+    private Running open(Optional<MemberFile> record, UnaryOperator<Files> disk)
+            throws IOException, InterruptedException {
         Path directory = Path.of(config.node().dataDir());
         ObsoleteFiles.clear(directory);
         shares = shares(directory);
@@ -260,8 +266,11 @@ final class NodeProcess {
                 CompletableFuture.runAsync(() -> parts.attach(front), loops.get(0)::execute));
         Address data = listen("data", config.listen().data(), servers::listenData);
         Address admin = early != null ? early : listen("admin", config.listen().admin(), servers::listenAdmin);
+        FormerMembership former = record.map(MemberFile::read).orElse(null);
+        loops.get(0).execute(() -> record.ifPresent(file -> file.follow(node, background::execute)));
         node.start(
-                new Addresses(advertised(data), advertised(admin), advertised(new Address(peer.host(), peer.port()))));
+                new Addresses(advertised(data), advertised(admin), advertised(new Address(peer.host(), peer.port()))),
+                former);
         node.onReady(() -> LOG.info("{} is ready", config.node().name()));
         String scheme = config.tls().isOn() ? "https://" : "http://";
         LOG.info(

@@ -3,7 +3,9 @@ package io.gramme.node.app;
 import io.gramme.node.api.http.admin.UnmetCondition;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.NodeProfile;
+import io.gramme.node.cluster.membership.OtherClusters.Caller;
 import io.gramme.node.cluster.membership.WriteBlock;
+import io.gramme.node.cluster.topology.BootstrapStatus;
 import io.gramme.ring.Member;
 import io.gramme.ring.ProvisionalNames;
 import io.gramme.ring.Ring;
@@ -26,7 +28,8 @@ final class Readiness {
         ClusterView view = node.views(0).current();
         Ring ring = view.ring();
         if (ring == null) {
-            waiting.add(new UnmetCondition("ring", "a ring: the node is bootstrapping or joining the cluster"));
+            BootstrapStatus status = node.rings().bootstrapStatus();
+            waiting.add(new UnmetCondition(status.held() ? "bootstrap" : "ring", "a ring: " + status.text()));
         } else {
             ofMembership(ring, view, node.membership().profile())
                     .or(() -> ofStartup(node, view))
@@ -68,6 +71,15 @@ final class Readiness {
                     "removed",
                     "an empty data directory: this node was removed from the ring; stop it, and empty its data"
                             + " directory if it should join again");
+        }
+        Caller caller = view.otherClusters().conflicting();
+        // A stray node must not take an established cluster out of service, so only a lone, newer node gives way.
+        if (caller != null && ring.members().all().size() == 1 && caller.epoch().isAfter(ring.epoch())) {
+            return unmet(
+                    "other-cluster",
+                    "an operator: a node of an older cluster, at " + caller.address() + ", expects a member at this"
+                            + " address, so this node has probably lost its data and bootstrapped a second cluster;"
+                            + " gramme cluster status shows the remedy");
         }
         int self = view.selfIndex();
         for (Member other : ring.members().all()) {

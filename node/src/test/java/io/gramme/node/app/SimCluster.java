@@ -11,6 +11,7 @@ import io.gramme.node.base.runtime.sim.SimExecutor;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.base.traces.Spans;
+import io.gramme.node.cluster.topology.BootstrapGuard.FormerMembership;
 import io.gramme.node.cluster.transport.MessageCodec;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.cluster.transport.kryo.KryoCodec;
@@ -62,6 +63,10 @@ public final class SimCluster {
         /** The host name that the node advertises instead of its address. */
         @Nullable
         String host;
+
+        /** The membership that is recorded outside the data directory. */
+        @Nullable
+        FormerMembership former;
 
         SimFiles files = SimFiles.empty();
         Supplier<MessageCodec> codec = KryoCodec::new;
@@ -120,7 +125,8 @@ public final class SimCluster {
                     new SimProcess.Machine(spec.at.host(), clock, spec.files),
                     seed.fork(spec.name + "-" + starts++),
                     (message, cause) -> fatal.add(message));
-            launched = process.start(launcher(spec, process.randomness()));
+            launched = process.start(
+                    started -> launcher(spec, started.randomness()).start(started, spec.former));
             node = launched.node();
             ports = launched.ports();
         }

@@ -39,11 +39,12 @@ class SlowStartIT {
                 ConfigLoader.load(new ConfigSources(Optional.empty(), Map.of(), flags, Main::text));
         CompletableFuture<Void> opening = new CompletableFuture<>();
         CompletableFuture<Void> mayOpen = new CompletableFuture<>();
-        FutureTask<NodeProcess.Running> start = new FutureTask<>(() -> NodeProcess.start(loaded, disk -> {
-            opening.complete(null);
-            mayOpen.join();
-            return disk;
-        }));
+        FutureTask<NodeProcess.Running> start =
+                new FutureTask<>(() -> NodeProcess.start(loaded, Optional.empty(), disk -> {
+                    opening.complete(null);
+                    mayOpen.join();
+                    return disk;
+                }));
         new Thread(start, "start").start();
         try {
             opening.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);

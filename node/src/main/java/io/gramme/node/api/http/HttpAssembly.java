@@ -83,6 +83,9 @@ public final class HttpAssembly {
         /** Returns the reasons why the node is not ready; empty if it is ready. Control loop only. */
         List<UnmetCondition> notReady();
 
+        /** Explains why the node has no ring yet. Thread-safe. */
+        String whyNoRing();
+
         /** Returns the pending hints by target node. Control loop only. */
         List<HintTarget> hints();
 
@@ -213,7 +216,7 @@ public final class HttpAssembly {
 
     private void starting(HttpServerRequest request, HttpMetrics metrics, Randomness randomness) {
         HttpExchange exchange = new HttpExchange(request, new RequestIds(randomness).next(), metrics, offers.clock());
-        exchange.problem(Problem.noRing());
+        exchange.problem(Problem.noRing(source.whyNoRing()));
     }
 
     private @Nullable Coordinator coordinator() {

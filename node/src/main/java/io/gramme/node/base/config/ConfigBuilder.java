@@ -31,6 +31,8 @@ final class ConfigBuilder {
     GrammeConfig config(Optional<Secret> secret, Optional<Secret> previous, List<Token> tokens) {
         return new GrammeConfig(
                 cluster(secret, previous),
+                new GrammeConfig.Bootstrap(
+                        values.get(Schema.BOOTSTRAP_AUTO), values.get(Schema.CONTACTS), values.get(Schema.MEMBER_FILE)),
                 node(),
                 listen(),
                 tls(),

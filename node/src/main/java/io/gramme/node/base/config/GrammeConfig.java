@@ -10,6 +10,7 @@ import java.util.OptionalInt;
 /** A validated configuration. {@link Schema} and the generated reference describe each setting and its range. */
 public record GrammeConfig(
         Cluster cluster,
+        Bootstrap bootstrap,
         Node node,
         Listen listen,
         Tls tls,
@@ -40,6 +41,15 @@ public record GrammeConfig(
             int bootstrapExpect,
             Optional<Secret> secret,
             Optional<Secret> previousSecret) {}
+
+    /**
+     * The settings that keep a node with an empty data directory from creating a second cluster.
+     *
+     * @param auto whether an initial member that finds no trace of a cluster bootstraps one without a command
+     * @param contacts further peer addresses at which to look for the cluster
+     * @param memberFile where the node records its membership; empty for the directory of the configuration file
+     */
+    public record Bootstrap(boolean auto, List<Address> contacts, Optional<String> memberFile) {}
 
     /**
      * The settings of this node.

@@ -56,6 +56,26 @@ final class Schema {
             "File that contains the previous secret, as an alternative to `previousSecret`. An empty"
                     + " file means none.");
 
+    static final Setting<Boolean> BOOTSTRAP_AUTO = add(
+            "bootstrap.auto",
+            ValueTypes.truth(),
+            "true",
+            "Whether initial members that find no trace of an existing cluster bootstrap a new one. If `false`,"
+                    + " they wait for `gramme cluster bootstrap`.");
+    static final Setting<List<Address>> CONTACTS = add(
+            "bootstrap.contacts",
+            ValueTypes.list(ValueTypes.address(), 16),
+            "",
+            "Further peer addresses at which a node with an empty data directory looks for its cluster. Unlike"
+                    + " seeds, they take no part in bootstrap and need not exist.");
+    static final Setting<Optional<String>> MEMBER_FILE = add(
+            "bootstrap.memberFile",
+            ValueTypes.optionalPath(),
+            "",
+            "File in which the node records that it belongs to a cluster, so that it does not bootstrap another"
+                    + " after losing its data. Keep it off the data disk. By default, `NAME.member` beside the"
+                    + " configuration file.");
+
     static final Setting<String> NODE_NAME =
             add("node.name", ValueTypes.name(63), "n1", "Name of this node, unique in its cluster.");
     static final Setting<String> ZONE = add(

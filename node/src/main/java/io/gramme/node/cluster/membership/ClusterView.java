@@ -31,11 +31,16 @@ public final class ClusterView {
      *     and its store accepts writes
      */
     public ClusterView(@Nullable Ring ring, NodeId self, Map<Integer, PeerView> peers, boolean mayCoordinate) {
-        this(ring, self, peers, new Self(mayCoordinate, true, "", List.of()));
+        this(ring, self, peers, new Self(mayCoordinate, true, "", List.of(), OtherClusters.NONE));
     }
 
     /** This node's own state; see the methods of the same names. */
-    record Self(boolean mayCoordinate, boolean isDiskConfirmed, String lostMajority, List<String> unheard) {}
+    record Self(
+            boolean mayCoordinate,
+            boolean isDiskConfirmed,
+            String lostMajority,
+            List<String> unheard,
+            OtherClusters otherClusters) {}
 
     ClusterView(@Nullable Ring ring, NodeId self, Map<Integer, PeerView> peers, Self itself) {
         this.itself = itself;
@@ -109,6 +114,11 @@ public final class ClusterView {
     /** The names of the unreachable members while there is no majority, so that operators need not query them. */
     public List<String> unheard() {
         return itself.unheard;
+    }
+
+    /** The recent evidence of a cluster that this node is not part of. */
+    public OtherClusters otherClusters() {
+        return itself.otherClusters;
     }
 
     /** Returns the state of another member, or {@link PeerView#UNKNOWN}. */

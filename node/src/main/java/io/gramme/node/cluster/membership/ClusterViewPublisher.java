@@ -48,6 +48,7 @@ public final class ClusterViewPublisher {
     private RingOffers onRingOffered = (epoch, delta, from) -> {};
     private Runnable onBars = () -> {};
     private @Nullable Ring ring;
+    private OtherClusters otherClusters = OtherClusters.NONE;
     private boolean diskConfirmed;
     private boolean publishing;
 
@@ -67,7 +68,8 @@ public final class ClusterViewPublisher {
         this.ports = ports;
         this.self = self;
         this.diskConfirmed = newDisk;
-        ClusterView first = new ClusterView(null, self, Map.of(), new ClusterView.Self(false, newDisk, "", List.of()));
+        ClusterView first = new ClusterView(
+                null, self, Map.of(), new ClusterView.Self(false, newDisk, "", List.of(), otherClusters));
         ports.loops().forEach(loop -> shards.add(new ShardViews(this, first)));
     }
 
@@ -123,6 +125,12 @@ public final class ClusterViewPublisher {
         publish();
     }
 
+    /** Publishes new evidence of another cluster. */
+    void otherClusters(OtherClusters evidence) {
+        otherClusters = evidence;
+        publish();
+    }
+
     /** Sets or clears a write block. */
     public void bar(WriteBlock bar, boolean set) {
         if (set ? bars.add(bar) : bars.remove(bar)) {
@@ -161,7 +169,8 @@ public final class ClusterViewPublisher {
         String lostMajority = troubles == null ? "" : troubles.lostMajority();
         List<String> unheard = troubles == null ? List.of() : troubles.unheard();
         boolean confirmed = (diskConfirmed || alone) && !bars.contains(WriteBlock.RESTORED);
-        ClusterView.Self itself = new ClusterView.Self(mayCoordinate(), confirmed, lostMajority, unheard);
+        ClusterView.Self itself =
+                new ClusterView.Self(mayCoordinate(), confirmed, lostMajority, unheard, otherClusters);
         ClusterView view = new ClusterView(ring, self, peers(), itself);
         for (int shard = 0; shard < shards.size(); shard++) {
             ShardViews views = shards.get(shard);

@@ -84,6 +84,6 @@ final class MajorityMonitor {
         String names = String.join(", ", unheard.subList(0, Math.min(NAMED, unheard.size())));
         String more = unheard.size() > NAMED ? " and " + (unheard.size() - NAMED) + " more" : "";
         return self + " cannot reach a majority of the nodes: no contact with " + names + more
-                + "; either they are down or the network has cut " + self + " off";
+                + "; either they are down or the network has cut " + self + " off, unless the machines are overloaded";
     }
 }

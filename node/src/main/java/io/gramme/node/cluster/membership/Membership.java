@@ -117,6 +117,9 @@ public final class Membership {
         this.raiser = new GenerationUpdater(parts, this::onRaised, ports.fatal());
         this.reconnection =
                 new ReconnectionCheck(ports, parts, parts.identity().current().bootCounter() > 1);
+        ports.transport()
+                .onOtherCluster(new OtherClusterMonitor(
+                        ports.view(), parts.board().controlViews(), parts.board()::otherClusters));
         parts.judge().knows(this);
         parts.board().livenessFrom(this::liveness);
         parts.board().membersFrom(this::member, driver::hearsNobody, parts.events());

@@ -13,21 +13,25 @@ public enum PeerProblem {
     UNCONNECTED(
             "unconnected",
             "is alive in gossip, but TCP connections to it fail; check its host name, its"
-                    + " listen.advertise and firewalls"),
+                    + " listen.advertise, firewalls, and whether its machine is overloaded"),
     /** The peer responds over TCP, but never over UDP. */
     NO_DATAGRAMS(
             "no-datagrams",
             "responds over TCP, but never over UDP; check for a firewall or a port that is forwarded"
-                    + " for TCP only"),
+                    + " for TCP only, and whether a machine is overloaded"),
     /** Some packets between the peer and this node are lost. */
-    LOSSY("lossy", "is alive, but packets between it and %s are being lost; check the network between them"),
+    LOSSY(
+            "lossy",
+            "is alive, but packets between it and %s are being lost; check the network between them, and whether a machine is overloaded"),
     /** The peer's packets reach other nodes, but not this node. */
     UNHEARD(
             "unheard",
             "reaches other nodes, but its packets do not reach %s; check the network and firewalls in"
-                    + " that direction"),
+                    + " that direction, and whether a machine is overloaded"),
     /** The peer's packets reach this node, but this node's packets do not reach the peer. */
-    DEAF("deaf", "is alive, but receives no packets from %s; check the network and firewalls in that direction");
+    DEAF(
+            "deaf",
+            "is alive, but receives no packets from %s; check the network and firewalls in that direction, and whether a machine is overloaded");
 
     private final String text;
     private final String meaning;

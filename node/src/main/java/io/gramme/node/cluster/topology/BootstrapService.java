@@ -1,8 +1,11 @@
 package io.gramme.node.cluster.topology;
 
 import io.gramme.node.base.runtime.CellWriter;
+import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.membership.ClusterEvents;
+import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.membership.NodeProfile;
+import io.gramme.node.cluster.membership.OtherClusters.Caller;
 import io.gramme.node.cluster.register.MessageCodec;
 import io.gramme.node.cluster.register.Outcome;
 import io.gramme.node.cluster.register.ProposalPlan;
@@ -38,6 +41,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,12 +89,14 @@ final class BootstrapService {
     private List<NodeId> lastInitialMembers = List.of();
     private String lastObstacle = "";
     private String lastStranger = "";
+    private @Nullable BootstrapGuard guard;
+    private volatile BootstrapStatus status = BootstrapStatus.STARTING;
     private int own = -1;
     private int unchangedPolls;
     private boolean stopped;
 
     /** The dependencies. */
-    record Ports(ProposalShell.Ports proposals, Transport control, ClusterEvents events) {}
+    record Ports(ProposalShell.Ports proposals, Transport control, ClusterEvents events, ClusterViews views) {}
 
     private record ReceivedProfile(InitialMemberProfile card, long atMillis) {}
 
@@ -111,8 +118,10 @@ final class BootstrapService {
     }
 
     /** Starts looking for a cluster to join or bootstrap. */
-    void start(SeedList seeds, RingStore.ConfiguredShape wish, NodeProfile node) {
+    void start(SeedList seeds, RingStore.ConfiguredShape wish, NodeProfile node, BootstrapGuard.Settings settings) {
         list = seeds;
+        guard = new BootstrapGuard(
+                settings, seeds, PeerAddress.parse(node.addresses().peer()), now());
         cluster = node.cluster();
         own = seeds.seeds().indexOf(PeerAddress.parse(node.addresses().peer()));
         JoiningNode joiningNode = new JoiningNode(self, node.name(), node.zone(), node.weight(), node.addresses());
@@ -150,9 +159,26 @@ final class BootstrapService {
         }
     }
 
+    /** Explains why there is no ring yet. Thread-safe. */
+    BootstrapStatus status() {
+        return status;
+    }
+
+    /** Lets this node bootstrap despite evidence of an earlier cluster. Returns whether it is an initial member. */
+    boolean allow() {
+        if (guard != null && card != null) {
+            guard.allow();
+        }
+        return card != null;
+    }
+
+    private boolean mayBootstrap(SeedList seeds) {
+        return guard != null && guard.hold().isEmpty() && guard.hasListened(now()) && isSelfSound(seeds);
+    }
+
     /** The reply to a ring request while there is no ring: the profile of an initial member, otherwise empty. */
     byte[] cardBytes() {
-        return card == null ? new byte[0] : card.encode();
+        return card == null || guard == null || !guard.hold().isEmpty() ? new byte[0] : card.encode();
     }
 
     /** Whether a register request concerns this node's bootstrap. */
@@ -163,7 +189,7 @@ final class BootstrapService {
     /** Handles an initial member's request. A node with a ring does not vote, but reports the register's decision. */
     void handle(Request request, Consumer<Reply> answer) {
         SeedList seeds = list;
-        acceptor.handle(request, keeper.known() == null && seeds != null && isSelfSound(seeds), answer);
+        acceptor.handle(request, keeper.known() == null && seeds != null && mayBootstrap(seeds), answer);
         if (acceptor.newest() != null && keeper.known() == null) {
             keeper.offer(acceptor.newest().value().bytes());
         }
@@ -174,14 +200,39 @@ final class BootstrapService {
             stop();
             return;
         }
-        for (int i = 0; i < seeds.seeds().size(); i++) {
-            PeerAddress seed = seeds.seeds().get(i);
-            if (i != own && foreign.getOrDefault(seed, Long.MIN_VALUE) <= now()) {
-                ask(seed);
-            }
+        BootstrapGuard rules = Invariants.present(guard, "polled before the start");
+        Caller caller = ports.views().current().otherClusters().caller();
+        if (caller != null) {
+            rules.onCalled(caller);
         }
+        List<PeerAddress> others = new ArrayList<>(seeds.seeds());
+        if (own >= 0) {
+            others.remove(own);
+        }
+        Stream.concat(others.stream(), rules.contacts().stream())
+                .filter(address -> foreign.getOrDefault(address, Long.MIN_VALUE) <= now())
+                .forEach(this::ask);
         consider(seeds, true);
+        String hold = own < 0 ? "" : rules.hold();
+        if (!hold.isEmpty() && !status.held()) {
+            ports.events().alarm(hold);
+        }
+        status = new BootstrapStatus(!hold.isEmpty(), hold.isEmpty() ? progress(others) : hold);
         ports.proposals().timers().schedule(POLL_MILLIS, () -> poll(seeds));
+    }
+
+    private String progress(List<PeerAddress> otherSeeds) {
+        String silent = otherSeeds.stream()
+                .filter(seed -> own < 0 || !heard.containsKey(seed))
+                .map(PeerAddress::toString)
+                .collect(Collectors.joining(", "));
+        if (!lastObstacle.isEmpty()) {
+            return lastObstacle;
+        } else if (silent.isEmpty()) {
+            return BootstrapStatus.STARTING.text();
+        }
+        return (own < 0 ? "it has found no cluster at " : "it is waiting for the initial members at ") + silent
+                + "; start them, or check their logs, cluster.seeds and cluster.secret";
     }
 
     private void ask(PeerAddress seed) {
@@ -191,7 +242,7 @@ final class BootstrapService {
             }
             if (!body.epoch().equals(Epoch.NONE)) {
                 join(seed, body.body());
-            } else {
+            } else if (seedsOfList().contains(seed)) {
                 InitialMemberProfile theirs = InitialMemberProfile.decode(body.body());
                 if (theirs != null && !theirs.joiningNode().id().equals(self)) {
                     hear(seed, theirs);
@@ -291,7 +342,7 @@ final class BootstrapService {
      */
     private void consider(SeedList seeds, boolean polled) {
         InitialMemberProfile mine = card;
-        if (mine == null || proposal != null || keeper.known() != null || !isSelfSound(seeds)) {
+        if (mine == null || proposal != null || keeper.known() != null || !mayBootstrap(seeds)) {
             return;
         }
         List<JoiningNode> initialMembers = initialMembers(mine);

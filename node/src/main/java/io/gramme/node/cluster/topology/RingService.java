@@ -6,6 +6,7 @@ import io.gramme.node.base.runtime.DurableCell;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.ClusterEvents;
+import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.membership.KnownRing;
 import io.gramme.node.cluster.membership.LocalIdentity;
 import io.gramme.node.cluster.membership.Membership;
@@ -40,7 +41,7 @@ public final class RingService {
     private final RestoredCluster returned;
 
     /** The external dependencies. */
-    public record Ports(Clock clock, Timers timers, Randomness randomness, Transport control) {}
+    public record Ports(Clock clock, Timers timers, Randomness randomness, Transport control, ClusterViews views) {}
 
     /** The collaborating components. The writers belong to the cells from which {@link Stored} was read. */
     public record Parts(
@@ -83,7 +84,7 @@ public final class RingService {
                 keeper,
                 new AcceptorShell(stored.acceptor(), parts.acceptor()));
         this.founding = new BootstrapService(
-                new BootstrapService.Ports(proposals, ports.control(), parts.events()),
+                new BootstrapService.Ports(proposals, ports.control(), parts.events(), ports.views()),
                 keeper,
                 new BootstrapService.Memory(
                         new AcceptorShell(stored.founding(), parts.bootstrapAcceptor()),
@@ -131,10 +132,20 @@ public final class RingService {
     }
 
     /** Joins or bootstraps a cluster unless a ring is already known, then keeps the ring up to date. */
-    public void start(SeedList seeds, RingStore.ConfiguredShape wish, NodeProfile own) {
-        founding.start(seeds, wish, own);
+    public void start(SeedList seeds, RingStore.ConfiguredShape wish, NodeProfile own, BootstrapGuard.Settings guard) {
+        founding.start(seeds, wish, own, guard);
         pulls.start();
         returned.start();
+    }
+
+    /** Explains why there is no ring yet. Thread-safe. */
+    public BootstrapStatus bootstrapStatus() {
+        return founding.status();
+    }
+
+    /** Lets this node bootstrap despite evidence of an earlier cluster. Returns whether it is an initial member. */
+    public boolean allowBootstrap() {
+        return founding.allow();
     }
 
     public void stop() {

@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.transport;
 
+import io.gramme.ring.Epoch;
 import io.gramme.ring.NodeId;
 import java.util.function.Consumer;
 
@@ -40,6 +41,23 @@ public interface NodeTransport {
 
     /** Sets the listener for each authenticated connection that a peer opens. Call before the node listens. */
     void onPeerConnected(Consumer<NodeId> listener);
+
+    /** Sets the listener for contacts with a cluster that this node is not part of. Call before the node listens. */
+    void onOtherCluster(OtherClusterListener listener);
+
+    /** Receives evidence of a cluster that this node is not part of. Called on the control loop. */
+    interface OtherClusterListener {
+        /**
+         * A node of such a cluster connected to this node and named the same secret. It has not proved the secret,
+         * because the handshake ends early if it expects another node or cluster.
+         *
+         * @param conflict whether this node belongs to a different cluster, rather than to none yet
+         */
+        void onCalled(String sourceAddress, Epoch callerEpoch, boolean conflict);
+
+        /** The node at an address refused a connection because it belongs to another cluster. */
+        void onRefused(PeerAddress address);
+    }
 
     /** Refuses new requests from peers with {@link Refusal.Reason#DRAINING}. Replies are still sent. */
     void drain();

@@ -971,6 +971,15 @@ paths:
         - {path: /v1/admin/recover, body: '{"lost":["n9"]}', status: 404, problem: unknown-node}
         - {path: /v1/admin/recover, body: '{"lost":["n3"]}', status: 409, problem: group-has-majority}
         - {path: /v1/admin/recover, repeat: 70000, status: 413, problem: value-too-large}
+  /v1/admin/bootstrap:
+    parameters: [{$ref: "#/components/parameters/node"}]
+    post:
+      tags: [operations]
+      operationId: allowBootstrap
+      summary: Lets an initial member without a ring bootstrap a new, empty cluster, although it has belonged to one before or `bootstrap.auto` is off. The permission lasts until the process ends.
+      responses: {"200": {description: The node bootstraps as soon as enough initial members may.}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}}
+      x-elsewhere: {statuses: ["200"], test: LostDataDirectoryIT}
+      x-examples: [{path: /v1/admin/bootstrap, status: 409, problem: cannot-bootstrap}]
   /v1/admin/upgrade:
     parameters: [{$ref: "#/components/parameters/node"}]
     get:

@@ -13,6 +13,7 @@ import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.sim.SimExecutor;
 import io.gramme.node.base.traces.Spans;
+import io.gramme.node.cluster.topology.BootstrapGuard.FormerMembership;
 import io.gramme.node.cluster.transport.MessageCodec;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.cluster.transport.sim.SimTransport;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Assembles a complete node on the ports of a simulated process, as {@code NodeProcess} does on real ones.
@@ -86,6 +88,11 @@ public record NodeLauncher(
 
     @Override
     public Launched start(SimProcess process) throws IOException {
+        return start(process, null);
+    }
+
+    /** @param former the membership that is recorded outside the data directory */
+    public Launched start(SimProcess process, @Nullable FormerMembership former) throws IOException {
         List<SimExecutor> loops = new ArrayList<>();
         for (int shard = 0; shard < shards; shard++) {
             loops.add(process.newExecutor("loop" + shard));
@@ -112,7 +119,7 @@ public record NodeLauncher(
             transport.playFirstRelease();
         }
         transport.listen();
-        node.start(new Addresses(advertised(-2), advertised(-1), advertised(0)));
+        node.start(new Addresses(advertised(-2), advertised(-1), advertised(0)), former);
         return new Launched(node, ports);
     }
 

@@ -232,7 +232,12 @@ public final class AdminApi {
         ClusterView view = services.views().current();
         Ring ring = view.ring();
         if (ring == null) {
-            exchange.problem(Problem.noRing());
+            // Without a ring, the first unmet condition explains why.
+            exchange.problem(Problem.of(
+                    503,
+                    "starting",
+                    "this node is waiting for "
+                            + services.notReady().get().get(0).text()));
             return;
         }
         exchange.epoch(ring.epoch());

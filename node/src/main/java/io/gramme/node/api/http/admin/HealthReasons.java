@@ -4,6 +4,7 @@ import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.ClusterView.PeerView;
 import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.Liveness;
+import io.gramme.node.cluster.membership.OtherClusters;
 import io.gramme.node.cluster.membership.PeerProblem;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
@@ -12,6 +13,9 @@ import java.util.List;
 
 /** Lists the problems of an unhealthy cluster by member, each with a remedy for the operator. */
 final class HealthReasons {
+    private static final String REJOIN = "export the keys that it has accepted, stop it, empty its data directory and"
+            + " start it with bootstrap.contacts set to a member's peer address";
+
     private HealthReasons() {}
 
     /** @param seatless the names of live nodes that hold keys but are not ring members */
@@ -19,12 +23,14 @@ final class HealthReasons {
         List<HealthReason> reasons = new ArrayList<>();
         String self = view.selfName();
         if (!view.lostMajority().isEmpty()) {
-            reasons.add(new HealthReason(
-                    self,
-                    "no-majority",
-                    view.lostMajority(),
-                    "run gramme cluster status against one of them to find the cause; start them, or fix the network"));
+            reasons.add(
+                    new HealthReason(
+                            self,
+                            "no-majority",
+                            view.lostMajority(),
+                            "run gramme cluster status against one of them to find the cause; start them, reduce the load, or fix the network"));
         }
+        addOtherClusters(reasons, view, ring);
         for (Member member : ring.members().all()) {
             PeerView peer = view.peer(member.index());
             if (member.index() != view.selfIndex()) {
@@ -55,6 +61,33 @@ final class HealthReasons {
         to.add(new HealthReason(member, reason, member + ' ' + text, next));
     }
 
+    private static void addOtherClusters(List<HealthReason> to, ClusterView view, Ring ring) {
+        OtherClusters.Caller caller = view.otherClusters().conflicting();
+        if (caller != null) {
+            add(
+                    to,
+                    view.selfName(),
+                    "other-cluster",
+                    "is contacted by a node of another cluster with the same secret, at " + caller.address()
+                            + ": one of the two clusters was probably bootstrapped by a node that had lost its data",
+                    "if that is " + view.selfName() + ", " + REJOIN + "; otherwise stop the node at " + caller.address()
+                            + " or correct its cluster.seeds");
+        }
+        for (Member member : ring.members().all()) {
+            String address = member.addresses().peer();
+            if (member.index() != view.selfIndex()
+                    && view.peer(member.index()).liveness() != Liveness.ALIVE
+                    && view.otherClusters().occupied().contains(address)) {
+                add(
+                        to,
+                        member.name(),
+                        "other-cluster",
+                        "is not at its address, " + address + ": the node there belongs to another cluster",
+                        "if " + member.name() + " lost its data and bootstrapped again, " + REJOIN);
+            }
+        }
+    }
+
     private static void addAbsence(List<HealthReason> to, String name, Liveness liveness) {
         switch (liveness) {
             case DEAD ->
@@ -62,8 +95,9 @@ final class HealthReasons {
                         to,
                         name,
                         "dead",
-                        "is dead: its writes are stored as hints until it returns",
-                        "gramme node start on its machine, or gramme plan replace " + name + " NEW if it is lost");
+                        "is dead or unresponsive (crashed, paused, overloaded or cut off): its writes are stored as hints until it returns",
+                        "on its machine, gramme node start if its process has ended, or gramme node restart if it"
+                                + " hangs; gramme plan replace " + name + " NEW if it is lost");
             case LEFT ->
                 add(
                         to,

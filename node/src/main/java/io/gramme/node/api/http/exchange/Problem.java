@@ -31,7 +31,11 @@ public record Problem(
 
     /** Returns the error for requests that arrive before the node has a ring. */
     public static Problem noRing() {
-        return of(503, "starting", "this node has no ring yet: it is still bootstrapping or joining the cluster");
+        return noRing("it is still bootstrapping or joining the cluster");
+    }
+
+    public static Problem noRing(String reason) {
+        return of(503, "starting", "this node has no ring yet: " + reason);
     }
 
     public static Problem invalidParameter(String detail) {

@@ -1,6 +1,7 @@
 package io.gramme.node.cluster.transport.wire;
 
 import io.gramme.node.cluster.transport.HandshakePolicy.Verdict;
+import io.gramme.node.cluster.transport.Hello;
 import io.gramme.node.cluster.transport.wire.FrameReader.BrokenStream;
 import io.gramme.node.cluster.transport.wire.PeerLog.Trouble;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +54,7 @@ final class Connection implements Pipe.Events {
     private int served;
     private boolean heard;
     private boolean wrongKind;
+    private boolean otherCluster;
 
     Connection(ShardTransport shard, Pipe pipe, Owner owner, Handshake handshake, boolean dialed) {
         this.shard = shard;
@@ -225,7 +227,15 @@ final class Connection implements Pipe.Events {
 
     private boolean onFrame(byte[] bytes, int offset, int length) throws BrokenStream {
         if (state == State.HELLO) {
-            follow(handshake.onFrame(pipe.binding(), bytes, offset, length));
+            Handshake.Step step = handshake.onFrame(pipe.binding(), bytes, offset, length);
+            Hello outsider = handshake.takeOutsider();
+            if (outsider != null) {
+                String source = remoteHost();
+                boolean conflict = handshake.ownCluster() != null;
+                shard.reportOtherCluster(
+                        listener -> listener.onCalled(source, outsider.ring().epoch(), conflict));
+            }
+            follow(step);
         } else if (state == State.OPEN) {
             onMessageFrame(bytes, offset, length);
         }
@@ -321,6 +331,7 @@ final class Connection implements Pipe.Events {
         Verdict verdict = failure.verdict();
         shard.metrics().helloRefused(verdict.text());
         wrongKind = verdict == Verdict.NOT_ENCRYPTED;
+        otherCluster = verdict == Verdict.OTHER_CLUSTER;
         if (!wrongKind || !dialed) {
             String who = failure.tell() ? "refused: " : "the peer refused the connection: ";
             String why = verdict == Verdict.WRONG_VERSION ? shard.tooOld() : verdict.meaning();
@@ -378,6 +389,11 @@ final class Connection implements Pipe.Events {
      */
     boolean wasWrongKind() {
         return wrongKind;
+    }
+
+    /** Whether the handshake failed because the peer belongs to another cluster. */
+    boolean metOtherCluster() {
+        return otherCluster;
     }
 
     private void end() {

@@ -67,6 +67,7 @@ final class Handshake {
     private int version;
     private byte @Nullable [] key;
     private @Nullable Hello peer;
+    private @Nullable Hello outsider;
 
     private Handshake(Side side, boolean dialer, @Nullable NodeId wanted) {
         this.secret = side.secret;
@@ -109,6 +110,17 @@ final class Handshake {
         Hello known = peer;
         Invariants.check(known != null, "no peer yet, state %s", state);
         return Objects.requireNonNull(known);
+    }
+
+    /**
+     * Returns, once, the hello of a dialer that names this node's secret but belongs to a cluster that this node is not
+     * part of.
+     */
+    @Nullable
+    Hello takeOutsider() {
+        Hello taken = outsider;
+        outsider = null;
+        return taken;
     }
 
     /** The newest protocol version that both sides support. Valid once the peer's hello has arrived. */
@@ -163,6 +175,7 @@ final class Handshake {
         HelloFrame hello = HelloFrame.decode(bytes, from, count, 0);
         transcriptHead = Arrays.copyOfRange(bytes, from, from + count);
         transcriptTail = ownBytes;
+        outsider = isOutsider(hello) ? hello.hello() : null;
         Step.Fail problem = problemWith(hello);
         if (problem != null) {
             return problem;
@@ -179,6 +192,16 @@ final class Handshake {
         byte[] body = Arrays.copyOf(ownBytes, ownBytes.length + PROOF_BYTES);
         System.arraycopy(proof(key, ACCEPTOR), 0, body, ownBytes.length, PROOF_BYTES);
         return new Step.Send(FrameKind.CHALLENGE, body, false);
+    }
+
+    private boolean isOutsider(HelloFrame hello) {
+        ClusterId theirs = hello.hello().cluster();
+        // Without a secret, any unrelated cluster on a reused port would match.
+        return secret.isSet()
+                && theirs != null
+                && !theirs.equals(own.hello().cluster())
+                && secret.helloKeys(null).stream()
+                        .anyMatch(known -> hello.keyIds().contains(HelloFrame.idOf(known)));
     }
 
     private Step onChallenge(byte[] bytes, int from, int count) throws BrokenStream {

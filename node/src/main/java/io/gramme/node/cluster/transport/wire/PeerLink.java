@@ -270,6 +270,9 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         shard.forget(closed);
         if (closed == connection) {
             connection = null;
+            if (closed.metOtherCluster()) {
+                shard.reportOtherCluster(listener -> listener.onRefused(address));
+            }
             if (closed.wasWrongKind() && shard.encrypts() && turns(closed)) {
                 dial();
                 return;

@@ -7,6 +7,7 @@ import io.gramme.node.cluster.transport.HandshakePolicy.Verdict;
 import io.gramme.node.cluster.transport.Hello;
 import io.gramme.node.cluster.transport.Message;
 import io.gramme.node.cluster.transport.MessageCodec.MalformedMessage;
+import io.gramme.node.cluster.transport.NodeTransport.OtherClusterListener;
 import io.gramme.node.cluster.transport.Outcome;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.cluster.transport.PeerDirectory;
@@ -112,6 +113,10 @@ final class ShardTransport implements Transport, Connection.Owner {
 
     long nowMillis() {
         return node.ports().clock().monotonicMillis();
+    }
+
+    void reportOtherCluster(Consumer<OtherClusterListener> report) {
+        node.reportOtherCluster(report);
     }
 
     /** Consults the policy on the control loop and delivers the verdict on this shard's event loop. */

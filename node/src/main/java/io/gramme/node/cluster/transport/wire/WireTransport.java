@@ -12,6 +12,7 @@ import io.gramme.ring.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A node's transport over the {@link Network} that its shards are given. */
 public final class WireTransport implements NodeTransport {
@@ -20,6 +21,7 @@ public final class WireTransport implements NodeTransport {
     private final Shards shards;
     private final List<ShardTransport> transports = new ArrayList<>();
     private Consumer<NodeId> onPeerConnected = peer -> {};
+    private @Nullable OtherClusterListener otherClusters;
 
     /** @param shards the ports of each shard; the first is the control loop's */
     public WireTransport(NodePorts ports, List<ShardPorts> shards, Datagrams datagrams, Hello hello) {
@@ -90,6 +92,20 @@ public final class WireTransport implements NodeTransport {
     @Override
     public void onPeerConnected(Consumer<NodeId> listener) {
         onPeerConnected = listener;
+    }
+
+    @Override
+    public void onOtherCluster(OtherClusterListener listener) {
+        otherClusters = listener;
+    }
+
+    /** Reports a contact with another cluster. May be called on any shard's event loop. */
+    void reportOtherCluster(Consumer<OtherClusterListener> report) {
+        control().execute(() -> {
+            if (otherClusters != null) {
+                report.accept(otherClusters);
+            }
+        });
     }
 
     /** Handles an authenticated inbound connection. May be called on any shard's event loop. */

@@ -1,0 +1,83 @@
+package io.gramme.node.cluster.membership;
+
+import io.gramme.node.cluster.membership.OtherClusters.Caller;
+import io.gramme.node.cluster.transport.NodeTransport.OtherClusterListener;
+import io.gramme.node.cluster.transport.PeerAddress;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.Member;
+import io.gramme.ring.Ring;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the evidence that two clusters claim the same address, which happens if a node has lost its data and
+ * bootstrapped again. Evidence expires when the contacts stop. Confined to the control loop.
+ */
+final class OtherClusterMonitor implements OtherClusterListener {
+    /** Members try to reach an absent seed at least twice a minute. */
+    static final long EXPIRY_MILLIS = 90_000;
+
+    private static final long CHECK_MILLIS = 5_000;
+
+    private final ClusterViewPublisher.Ports ports;
+    private final ClusterViews views;
+    private final Consumer<OtherClusters> onChange;
+    private final Map<String, Long> occupiedMillis = new TreeMap<>();
+    private @Nullable Caller caller;
+    private long calledMillis;
+    private OtherClusters published = OtherClusters.NONE;
+    private boolean checking;
+
+    OtherClusterMonitor(ClusterViewPublisher.Ports ports, ClusterViews views, Consumer<OtherClusters> onChange) {
+        this.ports = ports;
+        this.views = views;
+        this.onChange = onChange;
+    }
+
+    @Override
+    public void onCalled(String sourceAddress, Epoch callerEpoch, boolean conflict) {
+        if (!conflict && caller != null && caller.conflict()) {
+            return;
+        }
+        caller = new Caller(sourceAddress, callerEpoch, conflict);
+        calledMillis = ports.clock().monotonicMillis();
+        publish();
+    }
+
+    @Override
+    public void onRefused(PeerAddress address) {
+        Ring ring = views.current().ring();
+        if (ring == null) {
+            return;
+        }
+        for (Member member : ring.members().all()) {
+            if (PeerAddress.parse(member.addresses().peer()).equals(address)) {
+                occupiedMillis.put(member.addresses().peer(), ports.clock().monotonicMillis());
+                publish();
+            }
+        }
+    }
+
+    private void publish() {
+        OtherClusters now = new OtherClusters(caller, Set.copyOf(occupiedMillis.keySet()));
+        if (!now.equals(published)) {
+            published = now;
+            onChange.accept(now);
+        }
+        if (!checking && !now.equals(OtherClusters.NONE)) {
+            checking = true;
+            ports.timers().schedule(CHECK_MILLIS, this::expire);
+        }
+    }
+
+    private void expire() {
+        checking = false;
+        long oldest = ports.clock().monotonicMillis() - EXPIRY_MILLIS;
+        occupiedMillis.values().removeIf(millis -> millis < oldest);
+        caller = calledMillis < oldest ? null : caller;
+        publish();
+    }
+}

@@ -1,0 +1,115 @@
+package io.gramme.node.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.api.http.RawHttp;
+import io.gramme.node.base.config.ConfigResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A single node with a configuration file, whose data directory disappears between two starts. */
+class LostDataDirectoryIT {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    @TempDir
+    Path directory;
+
+    private Path configuration;
+    private Path memberFile;
+
+    @BeforeEach
+    void configure() throws IOException {
+        configuration = directory.resolve("gramme.yaml");
+        memberFile = directory.resolve("n1.member");
+        Files.writeString(configuration, """
+                node: {shards: 1, dataDir: '%s'}
+                listen: {data: "127.0.0.1:0", admin: "127.0.0.1:0", peer: "127.0.0.1:0"}
+                replication: {n: 1, partitions: 16}
+                """.formatted(directory.resolve("data")));
+    }
+
+    private ConfigResult.Loaded load(String... flags) {
+        List<String> arguments = new ArrayList<>(List.of("-c", configuration.toString()));
+        arguments.addAll(List.of(flags));
+        return (ConfigResult.Loaded) Main.load(arguments);
+    }
+
+    private NodeProcess.Running start() throws Exception {
+        return NodeProcess.start(load(), Optional.of(configuration), UnaryOperator.identity());
+    }
+
+    private static void awaitReadiness(NodeProcess.Running node, String expected) throws Exception {
+        Awaiting.until(
+                "readiness contains " + expected,
+                PATIENCE,
+                () -> RawHttp.get(node.admin().port(), "/health/ready").text(),
+                text -> text.contains(expected));
+    }
+
+    private void runUntilRecorded() throws Exception {
+        NodeProcess.Running node = start();
+        try {
+            awaitReadiness(node, "\"codes\":[]");
+            Awaiting.until("the membership is recorded", PATIENCE, () -> Files.exists(memberFile), exists -> exists);
+        } finally {
+            node.stop();
+        }
+    }
+
+    @Test
+    void bootstrapsAgainOnlyOnCommand() throws Exception {
+        runUntilRecorded();
+        // As after an upgrade from a release that kept no record.
+        Files.delete(memberFile);
+        runUntilRecorded();
+        Files.move(directory.resolve("data"), directory.resolve("lost"));
+
+        NodeProcess.Running node = start();
+        try {
+            awaitReadiness(node, "\"codes\":[\"bootstrap\"");
+            var read = RawHttp.get(node.data().port(), "/v1/kv/b/k");
+            assertThat(read.status()).isEqualTo(503);
+            assertThat(read.text()).contains("n1.member", "gramme cluster bootstrap --admin http://" + node.admin());
+
+            assertThat(RawHttp.send(node.admin().port(), "POST", "/v1/admin/bootstrap", "{}")
+                            .status())
+                    .isEqualTo(200);
+            awaitReadiness(node, "\"codes\":[]");
+        } finally {
+            node.stop();
+        }
+    }
+
+    private Object recorded(String... flags) {
+        return MemberFile.of(load(flags).config(), Optional.of(configuration))
+                .orElseThrow()
+                .read();
+    }
+
+    @Test
+    void theRecordAppliesToAnotherDataDirectoryOnlyIfTheClusterHadOtherMembers() throws Exception {
+        String single = "name gramme\r\ndata " + directory.resolve("data") + "\r\n";
+        Files.writeString(memberFile, single);
+        assertThat(recorded()).isNotNull();
+        assertThat(recorded("--node.dataDir", "/another/disk")).isNull();
+
+        Files.writeString(memberFile, single + "peer 10.0.0.2:7072\n");
+        assertThat(recorded("--node.dataDir", "/another/disk")).isNotNull();
+        assertThat(recorded("--cluster.name", "another")).isNull();
+    }
+
+    @Test
+    void aDamagedRecordStillCounts() throws Exception {
+        Files.writeString(memberFile, "peer nonsense");
+        assertThat(recorded()).isNotNull();
+    }
+}

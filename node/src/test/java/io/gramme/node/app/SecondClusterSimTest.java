@@ -1,0 +1,202 @@
+package io.gramme.node.app;
+
+import static io.gramme.node.app.ReadinessSimTest.codes;
+import static io.gramme.node.app.ReadinessSimTest.reason;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.api.http.admin.ClusterHealthGauges;
+import io.gramme.node.app.SimCluster.Process;
+import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.cluster.membership.JoinCandidates;
+import io.gramme.node.cluster.topology.BootstrapGuard.FormerMembership;
+import io.gramme.node.cluster.transport.PeerAddress;
+import io.gramme.ring.plan.Edit;
+import io.gramme.ring.plan.PlanRequest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An initial member that has lost its data must not bootstrap a second cluster. */
+class SecondClusterSimTest {
+    private static final String ONE_SEED = "10.0.0.1:7072";
+    private static final String THREE_SEEDS = "10.0.0.1:7072,10.0.0.2:7072,10.0.0.3:7072";
+    private static final FormerMembership RECORDED = new FormerMembership("n1.member", List.of(address(2), address(3)));
+
+    private final SimCluster cluster = new SimCluster(50);
+
+    private static PeerAddress address(int number) {
+        return new PeerAddress("10.0.0." + number, 7072);
+    }
+
+    /** Returns a node with an empty disk. */
+    private static Spec spec(int number, String seeds) {
+        Spec spec = new Spec("n" + number, 7072, List.of())
+                .with("cluster.seeds", seeds)
+                .with("cluster.secret", "the secret of the simulated cluster");
+        spec.at = address(number);
+        return spec;
+    }
+
+    /** Starts the initial members, then grows the cluster to the given size. */
+    private List<Process> grown(String seeds, int size) throws IOException {
+        List<Process> nodes = new ArrayList<>();
+        for (int number = 1; number <= size; number++) {
+            nodes.add(cluster.start(spec(number, seeds)));
+        }
+        Process first = nodes.get(0);
+        cluster.runUntil(
+                "all know each other", () -> first.node.membership().members().size() == size);
+        List<Edit> joins = new ArrayList<>();
+        new JoinCandidates(first.node.membership()).live().forEach(node -> joins.add(new Edit.Join(node)));
+        RingMoves.commit(cluster, first, new PlanRequest(joins, false));
+        RingMoves.untilBalanced(cluster, nodes);
+        return nodes;
+    }
+
+    private void assertAdmittedAsReplacement(Process empty, Process member) {
+        cluster.runUntil("it has a ring", () -> empty.ring() != null);
+        assertThat(empty.knownRing().shape().cluster())
+                .isEqualTo(member.knownRing().shape().cluster());
+        cluster.run(Duration.ofSeconds(5));
+        assertThat(codes(empty)).containsExactly("replacement");
+        assertThat(new JoinCandidates(member.node.membership()).live())
+                .anyMatch(node -> node.name().startsWith(empty.spec.name + "~"));
+    }
+
+    private static List<String> troubles(Process process) {
+        return ClusterHealthGauges.of(process.node.views(0).current(), List.of(), List.of()).troubles().stream()
+                .map(trouble -> trouble.member() + " " + trouble.reason())
+                .toList();
+    }
+
+    private void allow(Process process) {
+        process.node.control().execute(() -> process.node.rings().allowBootstrap());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 20, 150})
+    void theOnlySeedJoinsTheMembersThatStillContactItsAddress(int secondsDown) throws Exception {
+        List<Process> nodes = grown(ONE_SEED, 3);
+        nodes.get(0).kill();
+        cluster.run(Duration.ofSeconds(secondsDown));
+
+        assertAdmittedAsReplacement(cluster.start(spec(1, ONE_SEED)), nodes.get(1));
+    }
+
+    @Test
+    void theOnlySeedJoinsAfterACleanStop() throws Exception {
+        List<Process> nodes = grown(ONE_SEED, 3);
+        nodes.get(0).stop();
+        cluster.run(Duration.ofSeconds(10));
+
+        assertAdmittedAsReplacement(cluster.start(spec(1, ONE_SEED)), nodes.get(1));
+    }
+
+    @Test
+    void aRecordedMemberWaitsWhileItsPeersAreDownAndJoinsWhenTheyReturn() throws Exception {
+        List<Process> nodes = grown(ONE_SEED, 3);
+        nodes.forEach(Process::kill);
+        Spec wiped = spec(1, ONE_SEED);
+        wiped.former = RECORDED;
+        Process empty = cluster.start(wiped);
+        cluster.run(Duration.ofSeconds(30));
+
+        assertThat(codes(empty)).containsExactly("bootstrap");
+        assertThat(reason(empty)).contains("n1.member", "gramme cluster bootstrap --admin http://");
+        assertAdmittedAsReplacement(empty, cluster.start(nodes.get(1).spec));
+    }
+
+    /** The members cannot reach the node's new address, as when DNS is stale. */
+    @Test
+    void theOnlySeedFindsTheClusterAtAConfiguredContact() throws Exception {
+        List<Process> nodes = grown(ONE_SEED, 3);
+        nodes.get(0).kill();
+        Spec moved = spec(1, "10.0.0.9:7072").with("bootstrap.contacts", "10.0.0.2:7072,10.0.0.8:7072");
+        moved.at = address(9);
+
+        assertAdmittedAsReplacement(cluster.start(moved), nodes.get(1));
+    }
+
+    @Test
+    void threeEmptySeedsJoinTheMembersThatWereAddedLater() throws Exception {
+        List<Process> nodes = grown(THREE_SEEDS, 5);
+        nodes.subList(0, 3).forEach(Process::kill);
+        cluster.run(Duration.ofSeconds(10));
+        List<Process> empty = new ArrayList<>();
+        for (int number = 1; number <= 3; number++) {
+            empty.add(cluster.start(spec(number, THREE_SEEDS)));
+        }
+
+        empty.forEach(node -> assertAdmittedAsReplacement(node, nodes.get(3)));
+    }
+
+    @Test
+    void recordedMembersBootstrapAgainOnlyWhenEachIsAllowedTo() throws Exception {
+        List<Process> nodes = new ArrayList<>();
+        for (int number = 1; number <= 3; number++) {
+            Spec spec = spec(number, THREE_SEEDS);
+            spec.former = RECORDED;
+            nodes.add(cluster.start(spec));
+        }
+        for (Process node : nodes) {
+            cluster.run(Duration.ofSeconds(10));
+            assertThat(nodes).allMatch(each -> each.ring() == null);
+            allow(node);
+        }
+        RingMoves.untilServing(cluster, nodes);
+    }
+
+    @Test
+    void withoutAutomaticBootstrapANewNodeWaitsForTheCommand() throws Exception {
+        Process node = cluster.start(spec(1, ONE_SEED).with("bootstrap.auto", "false"));
+        cluster.run(Duration.ofSeconds(20));
+        assertThat(reason(node)).contains("bootstrap.auto is false");
+
+        allow(node);
+        cluster.runUntil("it is ready", () -> codes(node).isEmpty());
+    }
+
+    @Test
+    void bothSidesReportASecondClusterUntilTheContactsStop() throws Exception {
+        List<Process> nodes = grown(ONE_SEED, 3);
+        nodes.forEach(Process::kill);
+        Process second = cluster.start(spec(1, ONE_SEED));
+        cluster.runUntil("it has bootstrapped", () -> codes(second).isEmpty());
+        assertThat(troubles(second)).isEmpty();
+
+        Process member = cluster.start(nodes.get(1).spec);
+        for (int seconds : new int[] {5, 150}) {
+            cluster.run(Duration.ofSeconds(seconds));
+            assertThat(troubles(second)).containsExactly("n1 other-cluster");
+            assertThat(codes(second)).containsExactly("other-cluster");
+            assertThat(troubles(member)).contains("n1 other-cluster");
+        }
+
+        member.kill();
+        cluster.run(Duration.ofMinutes(2));
+        assertThat(troubles(second)).isEmpty();
+    }
+
+    @Test
+    void aClusterWithAnotherSecretDoesNotKeepANodeFromBootstrapping() throws Exception {
+        grown(ONE_SEED, 3).get(0).kill();
+        Process unrelated = cluster.start(spec(1, ONE_SEED).with("cluster.secret", "the secret of another cluster"));
+        cluster.run(Duration.ofSeconds(40));
+
+        assertThat(codes(unrelated)).isEmpty();
+        assertThat(troubles(unrelated)).isEmpty();
+    }
+
+    @Test
+    void anInitialMemberNamesTheOnesThatAreMissing() throws Exception {
+        Process first = cluster.start(spec(1, THREE_SEEDS));
+        cluster.start(spec(2, THREE_SEEDS));
+        cluster.run(Duration.ofSeconds(5));
+
+        assertThat(reason(first)).contains("waiting for the initial members at 10.0.0.3:7072;");
+    }
+}
