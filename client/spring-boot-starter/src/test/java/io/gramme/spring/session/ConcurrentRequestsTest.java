@@ -133,6 +133,18 @@ class ConcurrentRequestsTest {
     }
 
     @Test
+    void aLogoutOutlastsAnAccessTimeInTheFuture() {
+        String id = begun(Map.of("user", "alice"));
+        GrammeSession late = request(id);
+        sessions.deleteById(id);
+        pass(Duration.ofSeconds(30));
+        late.setLastAccessedTime(clock.instant().plus(Duration.ofDays(1)));
+        sessions.save(late);
+        pass(Duration.ofSeconds(70 * 60 - 15));
+        assertThat(sessions.findById(id)).isNull();
+    }
+
+    @Test
     void aReadReplacesALateWriteOfAnOlderRelease() {
         String id = begun(Map.of("user", "alice"));
         GrammeSession late = request(id);
