@@ -2,9 +2,6 @@ package io.gramme.spring.cache;
 
 import io.gramme.ring.Key;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.Base64;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +28,7 @@ final class CacheKeys {
         String plain = plain(key);
         String text = plain != null ? plain : ESCAPE + "=" + KeyEncoder.encode(key);
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        return bytes.length <= Key.MAX_KEY_BYTES ? text : ESCAPE + "sha256 " + hash(bytes);
+        return bytes.length <= Key.MAX_KEY_BYTES ? text : ESCAPE + "sha256 " + KeyEncoder.hash(text);
     }
 
     private static @Nullable String plain(Object key) {
@@ -66,15 +63,5 @@ final class CacheKeys {
     /** Whether a string differs from every {@code Long} and survives the conversion to UTF-8. */
     private static boolean isPlain(String text) {
         return !WHOLE_NUMBER.matcher(text).matches() && text.codePoints().noneMatch(KeyEncoder::isLoneSurrogate);
-    }
-
-    private static String hash(byte[] bytes) {
-        try {
-            return Base64.getUrlEncoder()
-                    .withoutPadding()
-                    .encodeToString(MessageDigest.getInstance("SHA-256").digest(bytes));
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible);
-        }
     }
 }

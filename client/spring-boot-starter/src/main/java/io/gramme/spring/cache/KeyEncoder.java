@@ -5,7 +5,11 @@ import java.io.ObjectOutputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Array;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -101,10 +105,21 @@ final class KeyEncoder {
             return group("Optional", each(optional.stream(), false, depth));
         }
         KeyFields.Compared compared = KeyFields.of(part, reason -> refused(part, reason));
-        return group(
-                quoted(compared.type().getName()),
-                compared.fields().stream()
-                        .map(field -> field.name() + "=" + encode(field.value(), field.byContent(), depth)));
+        String fields = compared.fields().stream()
+                .map(field -> field.name() + "=" + encode(field.value(), field.byContent(), depth))
+                .collect(Collectors.joining(","));
+        // Hashed, because a class may keep a field such as a password out of its toString().
+        return group(quoted(compared.type().getName()), Stream.of(hash(fields)));
+    }
+
+    /** Returns the SHA-256 hash of a text in URL-safe Base64. */
+    static String hash(String text) {
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+            return Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException(impossible);
+        }
     }
 
     private Stream<String> each(Stream<?> parts, boolean byContent, int depth) {

@@ -81,7 +81,14 @@ class CacheKeysTest {
         assertThat(CacheKeys.text(Map.of(DayOfWeek.MONDAY, Set.of("b", "a"))))
                 .isEqualTo("\\=Map(Enum(\"java.time.DayOfWeek\",\"MONDAY\")=Set(\"a\",\"b\"))");
         assertThat(CacheKeys.text(new SampleKeys.Entity(new Date(5), null, "ignored")))
-                .isEqualTo("\\=\"io.gramme.spring.cache.SampleKeys$Entity\"(id=Date(\"5\"))");
+                .isEqualTo(
+                        "\\=\"io.gramme.spring.cache.SampleKeys$Entity\"(K-IzZPP7esJD77hZyFaeHe-eTnVfLSWjWEQmUffyx1c)");
+    }
+
+    @Test
+    void doesNotRevealTheFieldsOfApplicationClasses() {
+        assertThat(CacheKeys.text(new SampleKeys.Entity("alice", "her password", null)))
+                .doesNotContain("password");
     }
 
     @Test
