@@ -7,10 +7,14 @@ import io.gramme.node.base.runtime.nio.ThreadExecutor;
 import io.gramme.node.base.traces.SpanQueue;
 import io.gramme.node.base.traces.SpanSender;
 import io.gramme.node.base.traces.Spans;
+import io.gramme.node.base.traces.http.CollectorClient;
 import io.gramme.node.base.traces.otlp.OtlpSender;
 import io.gramme.node.base.traces.zipkin.ZipkinSender;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -43,11 +47,16 @@ final class TraceExport {
 
     private static SpanSender sender(GrammeConfig config, URI endpoint) {
         String node = config.node().name();
+        Map<String, String> headers = new TreeMap<>();
+        config.traces()
+                .headers()
+                .forEach((name, value) -> headers.put(name, new String(value.bytes(), StandardCharsets.UTF_8)));
+        CollectorClient collector = new CollectorClient(endpoint, headers);
         return config.traces().exporter() == GrammeConfig.TraceExporter.OTLP
                 ? new OtlpSender(
-                        endpoint,
+                        collector,
                         new OtlpSender.Origin(SERVICE, config.cluster().name(), node, Version.TEXT))
-                : new ZipkinSender(endpoint, SERVICE, node);
+                : new ZipkinSender(collector, SERVICE, node);
     }
 
     Spans spans() {

@@ -67,7 +67,7 @@ class TraceSimTest {
         List<WriteResult> results = new ArrayList<>();
         at.node.control().execute(() -> {
             long now = at.clock.monotonicNanos();
-            OpenSpan span = at.node.shards.get(0).tracer().begin(traceparent);
+            OpenSpan span = at.node.shards.get(0).tracer().begin(traceparent, null);
             Content content = Content.value(ValueBytes.of("v"), "", at.clock.wallMillis());
             WriteRequest request = new WriteRequest(
                     key,

@@ -50,6 +50,7 @@ final class ConfigBuilder {
                 new Traces(
                         values.get(Schema.TRACES_EXPORTER),
                         values.get(Schema.TRACES_ENDPOINT),
+                        values.get(Schema.TRACES_HEADERS),
                         values.get(Schema.TRACES_RATIO)));
     }
 

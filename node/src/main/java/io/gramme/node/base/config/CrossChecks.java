@@ -42,7 +42,9 @@ final class CrossChecks {
         if (values.readable(Schema.TRACES_EXPORTER)
                 && values.get(Schema.TRACES_EXPORTER) == TraceExporter.NONE
                 && !values.isSet(Schema.TRACES_EXPORTER)
-                && (values.isSet(Schema.TRACES_ENDPOINT) || values.isSet(Schema.TRACES_RATIO))) {
+                && (values.isSet(Schema.TRACES_ENDPOINT)
+                        || values.isSet(Schema.TRACES_HEADERS)
+                        || values.isSet(Schema.TRACES_RATIO))) {
             warnings.add("traces.exporter is not set, so nothing is traced; set it to otlp or zipkin");
         }
     }

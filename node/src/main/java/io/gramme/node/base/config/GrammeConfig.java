@@ -4,6 +4,7 @@ import io.gramme.common.text.Units;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -249,9 +250,10 @@ public record GrammeConfig(
      * The settings for request tracing.
      *
      * @param endpoint the collector's URL; empty for the exporter's default on localhost
+     * @param headers the HTTP headers for the collector, by lower-case name
      * @param ratio the sampling ratio for requests without a {@code traceparent} header, 0 to 1
      */
-    public record Traces(TraceExporter exporter, Optional<URI> endpoint, double ratio) {
+    public record Traces(TraceExporter exporter, Optional<URI> endpoint, Map<String, Secret> headers, double ratio) {
         /** Whether tracing is enabled. */
         public boolean isOn() {
             return exporter != TraceExporter.NONE;

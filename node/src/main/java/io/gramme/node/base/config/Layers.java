@@ -6,11 +6,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 
@@ -68,6 +71,12 @@ final class Layers {
     private void entry(YamlFile file, String key, Node node) {
         if (key.equals(Schema.TOKENS)) {
             tokens = node;
+        } else if (key.equals(Schema.TRACES_HEADERS.key()) && node instanceof MappingNode) {
+            StringJoiner entries = new StringJoiner(",");
+            file.mapping(key, node)
+                    .forEach((name, value) -> entries.add(
+                            TraceHeaders.entry(name, Objects.requireNonNullElse(file.text(key, value), ""))));
+            values.put(key, new RawValue(entries.toString(), file.at(node)));
         } else if (!accepted.contains(key)) {
             faults.add(unknown(key, file.at(node), known));
         } else {

@@ -329,6 +329,11 @@ final class Schema {
             "URL of the collector. If empty, the exporter's default is used:"
                     + " `http://localhost:4318/v1/traces` or"
                     + " `http://localhost:9411/api/v2/spans`.");
+    static final Setting<Map<String, Secret>> TRACES_HEADERS = addSecret(
+            "traces.headers",
+            TraceHeaders.type(),
+            "HTTP headers for the collector, such as an API key. Values are percent-decoded, unless the file gives"
+                    + " them as a mapping.");
     static final Setting<Double> TRACES_RATIO = add(
             "traces.ratio",
             ValueTypes.decimal("0", "1"),
@@ -355,7 +360,11 @@ final class Schema {
     }
 
     private static Setting<Optional<Secret>> addSecret(String key, String meaning) {
-        Setting<Optional<Secret>> setting = new Setting<>(key, ValueTypes.secret(16), "", true, meaning);
+        return addSecret(key, ValueTypes.secret(16), meaning);
+    }
+
+    private static <T> Setting<T> addSecret(String key, ValueType<T> type, String meaning) {
+        Setting<T> setting = new Setting<>(key, type, "", true, meaning);
         ALL_MUTABLE.add(setting);
         return setting;
     }

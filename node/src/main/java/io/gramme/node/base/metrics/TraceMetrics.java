@@ -5,6 +5,6 @@ public interface TraceMetrics {
     /** The collector accepted spans. */
     default void sent(int spans) {}
 
-    /** Spans were dropped, because the queue was full or the export failed. */
+    /** Spans were dropped, because the queue was full, the export failed or the collector rejected them. */
     default void dropped(int spans) {}
 }

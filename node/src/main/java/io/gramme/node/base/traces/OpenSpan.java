@@ -15,17 +15,24 @@ public final class OpenSpan {
     private final TraceContext context;
     private final long parent;
     private final Kind kind;
-    /** The offset from the monotonic to the wall clock, fixed per request so that its spans stay in order. */
-    private final long epochNanos;
+    private final Origin origin;
 
     private int children;
 
-    OpenSpan(Tracer tracer, TraceContext context, long parent, Kind kind, long epochNanos) {
+    /**
+     * The values that all spans of a request on this node share.
+     *
+     * @param epochNanos the offset from the monotonic to the wall clock, fixed so that the spans stay in order
+     * @param traceState see {@link Span#traceState}
+     */
+    record Origin(long epochNanos, String traceState) {}
+
+    OpenSpan(Tracer tracer, TraceContext context, long parent, Kind kind, Origin origin) {
         this.tracer = tracer;
         this.context = context;
         this.parent = parent;
         this.kind = kind;
-        this.epochNanos = epochNanos;
+        this.origin = origin;
     }
 
     /** Returns the trace context, which is propagated to other nodes. */
@@ -50,7 +57,7 @@ public final class OpenSpan {
         id = (id ^ (id >>> 27)) * 0x94d049bb133111ebL;
         id ^= id >>> 31;
         TraceContext at = new TraceContext(context.high(), context.low(), id == 0 ? 1 : id, true);
-        return new OpenSpan(tracer, at, context.span(), its, epochNanos);
+        return new OpenSpan(tracer, at, context.span(), its, origin);
     }
 
     /**
@@ -60,8 +67,8 @@ public final class OpenSpan {
      * @param error the reason for a failure, or {@code null}
      */
     public void end(String name, long fromNanos, long toNanos, Map<String, Object> attributes, @Nullable String error) {
-        long start = epochNanos + fromNanos;
-        tracer.ended(
-                new Span(context, parent, kind, name, start, Math.max(start, epochNanos + toNanos), attributes, error));
+        long start = origin.epochNanos + fromNanos;
+        long end = Math.max(start, origin.epochNanos + toNanos);
+        tracer.ended(new Span(context, parent, kind, name, start, end, attributes, error, origin.traceState));
     }
 }

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param endNanos the end, since the Unix epoch; not before the start
  * @param attributes strings and {@link Long} values, named by OpenTelemetry's conventions if these apply
  * @param error the reason for a failure, or {@code null}
+ * @param traceState the caller's {@code tracestate} header, unparsed; empty if there is none
  */
 public record Span(
         TraceContext context,
@@ -20,7 +21,8 @@ public record Span(
         long startNanos,
         long endNanos,
         Map<String, Object> attributes,
-        @Nullable String error) {
+        @Nullable String error,
+        String traceState) {
     /** The span's role in a remote call. */
     public enum Kind {
         /** Serves another process. */

@@ -7,12 +7,14 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exports spans in batches. Spans that the collector does not accept are dropped and counted. Requests never wait for
- * the collector, and an outage is logged only once. Thread-safe.
+ * Exports spans in batches. If the collector is busy, the queue pauses and then repeats the batch a few times. Spans
+ * that the collector does not accept are dropped and counted. Requests never wait for the collector, and an outage is
+ * logged only once. Thread-safe.
  */
 public final class SpanQueue implements Spans {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.traces");
@@ -22,10 +24,23 @@ public final class SpanQueue implements Spans {
     static final int BATCH = 512;
     static final long EVERY_MILLIS = 1_000;
 
+    /** How often one batch is sent to a busy collector. The pause doubles each time. */
+    static final int MOST_ATTEMPTS = 4;
+    /** The limit on a pause that the collector requests. */
+    static final long LONGEST_PAUSE_MILLIS = 300_000;
+
+    static final long REJECTIONS_LOGGED_EVERY_MILLIS = 60_000;
+
     private final Ports ports;
     private final String endpoint;
     private final AtomicInteger waiting = new AtomicInteger();
-    private List<Span> gathered = new ArrayList<>();
+    private final List<Span> gathered = new ArrayList<>();
+    /** The batch that is being sent; between sends, the batch to repeat, if any. */
+    private List<Span> batch = List.of();
+
+    private int attempts;
+    private boolean paused;
+    private boolean rejectionLogged;
     private boolean timed;
     private boolean failing;
     private long lost;
@@ -67,29 +82,77 @@ public final class SpanQueue implements Spans {
         }
     }
 
-    /** Sends the queued spans, then runs a task. Used on shutdown. */
+    /** Sends the queued spans, then runs a task. Used on shutdown, so it drops them rather than wait for a retry. */
     public void flush(Runnable then) {
         ports.executor.execute(() -> {
             send();
+            int left = batch.size() + gathered.size();
+            if (left > 0) {
+                LOG.warn("dropping the last {} spans, because {} is busy", left, endpoint);
+                batch = Stream.concat(batch.stream(), gathered.stream()).toList();
+                gathered.clear();
+                finishBatch(0);
+            }
             then.run();
         });
     }
 
     private void send() {
-        List<Span> batch = gathered;
-        if (batch.isEmpty()) {
-            return;
+        while (!paused && !(batch.isEmpty() && gathered.isEmpty())) {
+            if (batch.isEmpty()) {
+                List<Span> next = gathered.subList(0, Math.min(BATCH, gathered.size()));
+                batch = List.copyOf(next);
+                next.clear();
+            }
+            attempt();
         }
-        gathered = new ArrayList<>();
+    }
+
+    private void attempt() {
+        attempts++;
         try {
-            ports.sender.send(batch);
-            ports.metrics.sent(batch.size());
+            SpanSender.Receipt receipt = ports.sender.send(batch);
             onSent();
+            logRejection(receipt);
+            finishBatch(batch.size() - receipt.rejected());
+        } catch (SpanSender.Busy busy) {
+            pause(Math.max(EVERY_MILLIS << (attempts - 1), Math.min(busy.retryAfterMillis(), LONGEST_PAUSE_MILLIS)));
+            if (attempts == MOST_ATTEMPTS) {
+                onFailed(batch.size(), busy);
+                finishBatch(0);
+            }
         } catch (IOException | RuntimeException fault) {
-            ports.metrics.dropped(batch.size());
             onFailed(batch.size(), fault);
-        } finally {
-            waiting.addAndGet(-batch.size());
+            finishBatch(0);
+        }
+    }
+
+    private void pause(long millis) {
+        paused = true;
+        ports.timers.schedule(millis, () -> {
+            paused = false;
+            send();
+        });
+    }
+
+    private void finishBatch(int accepted) {
+        ports.metrics.sent(accepted);
+        ports.metrics.dropped(batch.size() - accepted);
+        waiting.addAndGet(-batch.size());
+        batch = List.of();
+        attempts = 0;
+    }
+
+    private void logRejection(SpanSender.Receipt receipt) {
+        if (!receipt.equals(SpanSender.Receipt.ACCEPTED) && !rejectionLogged) {
+            rejectionLogged = true;
+            ports.timers.schedule(REJECTIONS_LOGGED_EVERY_MILLIS, () -> rejectionLogged = false);
+            LOG.warn(
+                    "the collector at {} rejected {} of {} spans: {}",
+                    endpoint,
+                    receipt.rejected(),
+                    batch.size(),
+                    receipt.message().isEmpty() ? "it gave no reason" : receipt.message());
         }
     }
 

@@ -13,6 +13,9 @@ public final class Tracer {
     /** Traces nothing. */
     public static final Tracer OFF = new Tracer(null, "", 0);
 
+    /** The length of {@code tracestate} that W3C Trace Context asks every system to keep. */
+    private static final int LONGEST_STATE = 512;
+
     private final @Nullable Ports ports;
     private final String node;
     private final double ratio;
@@ -43,32 +46,38 @@ public final class Tracer {
      * Starts the span of a client request.
      *
      * @param traceparent the raw header; an invalid one is treated as absent
+     * @param tracestate the raw header, which is kept only with a valid {@code traceparent}
      * @return {@code null} if the request is not traced
      */
-    public @Nullable OpenSpan begin(@Nullable String traceparent) {
+    public @Nullable OpenSpan begin(@Nullable String traceparent, @Nullable String tracestate) {
         Ports on = ports;
         if (on == null) {
             return null;
         }
         TraceContext given = TraceContext.of(traceparent);
         if (given != null) {
-            return given.sampled() ? goOn(given) : null;
+            String state = tracestate == null || tracestate.length() > LONGEST_STATE ? "" : tracestate;
+            return given.sampled() ? goOn(on, given, state) : null;
         }
         if (on.randomness.nextDouble() >= ratio) {
             return null;
         }
-        return open(on, new TraceContext(id(on), id(on), id(on), true), 0);
+        return open(on, new TraceContext(id(on), id(on), id(on), true), 0, "");
     }
 
     /** Continues the trace of a client or another node; returns {@code null} if tracing is off. */
     public @Nullable OpenSpan goOn(TraceContext caller) {
         Ports on = ports;
-        return on == null ? null : open(on, new TraceContext(caller.high(), caller.low(), id(on), true), caller.span());
+        return on == null ? null : goOn(on, caller, "");
     }
 
-    private OpenSpan open(Ports on, TraceContext context, long parent) {
+    private OpenSpan goOn(Ports on, TraceContext caller, String state) {
+        return open(on, new TraceContext(caller.high(), caller.low(), id(on), true), caller.span(), state);
+    }
+
+    private OpenSpan open(Ports on, TraceContext context, long parent, String state) {
         long epochNanos = on.clock.wallMicros() * 1_000 - on.clock.monotonicNanos();
-        return new OpenSpan(this, context, parent, Kind.SERVER, epochNanos);
+        return new OpenSpan(this, context, parent, Kind.SERVER, new OpenSpan.Origin(epochNanos, state));
     }
 
     private static long id(Ports on) {

@@ -45,7 +45,7 @@ class PhasesTest {
     void aTracedRequestTellsAlsoWhatCameAfterItsResult() {
         List<Span> spans = new ArrayList<>();
         Tracer.Ports ports = new Tracer.Ports(spans::add, new SimClock(new SimLoop()), new SeededRandomness(1));
-        OpenSpan request = new Tracer(ports, "n1", 1).begin(null);
+        OpenSpan request = new Tracer(ports, "n1", 1).begin(null, null);
         Phases phases = new Phases(0, 1, request.step());
         phases.begun(2);
         Phases.PendingReplicaRequest slow = phases.ask(ReplicaAction.READ, "n3", 3);

@@ -1,5 +1,6 @@
 package io.gramme.node.base.traces;
 
+import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Stands in for what takes spans. */
@@ -15,6 +17,10 @@ public final class Collector implements AutoCloseable {
     private final HttpServer server;
     private final List<String> bodies = new CopyOnWriteArrayList<>();
     public volatile int status = 202;
+    public volatile Map<String, String> responseHeaders = Map.of();
+    public volatile byte[] response = new byte[0];
+    /** The headers of the latest request. */
+    public volatile Headers requestHeaders = new Headers();
 
     public Collector() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -26,7 +32,12 @@ public final class Collector implements AutoCloseable {
         byte[] body = exchange.getRequestBody().readAllBytes();
         bodies.add(exchange.getRequestMethod() + " " + exchange.getRequestURI() + "\n"
                 + new String(body, StandardCharsets.ISO_8859_1));
-        exchange.sendResponseHeaders(status, -1);
+        requestHeaders = exchange.getRequestHeaders();
+        responseHeaders.forEach(exchange.getResponseHeaders()::set);
+        exchange.sendResponseHeaders(status, response.length == 0 ? -1 : response.length);
+        if (response.length > 0) {
+            exchange.getResponseBody().write(response);
+        }
         exchange.close();
     }
 

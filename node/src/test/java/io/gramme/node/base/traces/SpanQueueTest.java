@@ -28,6 +28,11 @@ class SpanQueueTest {
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.gramme.traces");
     private boolean away;
+    /** The delay that the collector requests; negative while it is not busy. */
+    private long busyMillis = -1;
+
+    private SpanSender.Receipt receipt = SpanSender.Receipt.ACCEPTED;
+    private int attempts;
     private int sent;
     private int dropped;
     private final SpanQueue queue = new SpanQueue(
@@ -45,11 +50,16 @@ class SpanQueueTest {
                     }),
             "http://collector");
 
-    private void send(List<Span> spans) throws IOException {
+    private SpanSender.Receipt send(List<Span> spans) throws IOException {
+        attempts++;
+        if (busyMillis >= 0) {
+            throw new SpanSender.Busy("it responded with status 503", busyMillis);
+        }
         if (away) {
             throw new IOException("could not connect");
         }
         batches.add(spans.size());
+        return receipt;
     }
 
     @BeforeEach
@@ -67,7 +77,7 @@ class SpanQueueTest {
 
     private void add(int spans) {
         for (int i = 0; i < spans; i++) {
-            queue.add(new Span(new TraceContext(1, 2, 3, true), 0, Span.Kind.SERVER, "GET", 0, 1, Map.of(), null));
+            queue.add(new Span(new TraceContext(1, 2, 3, true), 0, Span.Kind.SERVER, "GET", 0, 1, Map.of(), null, ""));
         }
     }
 
@@ -119,5 +129,67 @@ class SpanQueueTest {
         queue.flush(() -> batches.add(-1));
         loop.runFor(Duration.ofMillis(1));
         assertThat(batches).containsExactly(4, -1);
+    }
+
+    @Test
+    void repeatsABatchAfterTheRequestedDelayAndSendsNothingBefore() {
+        busyMillis = 10_000;
+        add(SpanQueue.BATCH);
+        loop.runFor(Duration.ofMillis(1));
+        busyMillis = -1;
+        add(SpanQueue.BATCH + 3);
+        loop.runFor(Duration.ofMillis(9_900));
+        assertThat(attempts).isEqualTo(1);
+        loop.runFor(Duration.ofMillis(200));
+        assertThat(batches).containsExactly(SpanQueue.BATCH, SpanQueue.BATCH, 3);
+        assertThat(dropped).isZero();
+        assertThat(log.list).isEmpty();
+    }
+
+    @Test
+    void backsOffAndDropsABatchAfterItsLastAttempt() {
+        busyMillis = 0;
+        add(SpanQueue.BATCH);
+        loop.runFor(Duration.ofMillis(6_900));
+        assertThat(attempts).isEqualTo(SpanQueue.MOST_ATTEMPTS - 1);
+        loop.runFor(Duration.ofMinutes(1));
+        assertThat(attempts).isEqualTo(SpanQueue.MOST_ATTEMPTS);
+        assertThat(dropped).isEqualTo(SpanQueue.BATCH);
+        assertThat(log.list).singleElement().asString().contains("status 503");
+    }
+
+    @Test
+    void boundsThePauseAndTheSpansThatWaitDuringIt() {
+        busyMillis = Long.MAX_VALUE;
+        add(SpanQueue.BATCH);
+        loop.runFor(Duration.ofMillis(1));
+        add(SpanQueue.MOST_WAITING);
+        assertThat(dropped).isEqualTo(SpanQueue.BATCH);
+        busyMillis = -1;
+        loop.runFor(Duration.ofMillis(SpanQueue.LONGEST_PAUSE_MILLIS + 100));
+        assertThat(sent).isEqualTo(SpanQueue.MOST_WAITING);
+    }
+
+    @Test
+    void doesNotWaitForABusyCollectorAtTheEnd() {
+        busyMillis = 10_000;
+        add(SpanQueue.BATCH + 4);
+        queue.flush(() -> batches.add(-1));
+        loop.runFor(Duration.ofMillis(1));
+        assertThat(batches).containsExactly(-1);
+        assertThat(dropped).isEqualTo(SpanQueue.BATCH + 4);
+    }
+
+    @Test
+    void countsRejectedSpansAsDroppedAndLogsThemOncePerMinute() {
+        receipt = new SpanSender.Receipt(2, "too old");
+        for (int i = 0; i < 3; i++) {
+            add(5);
+            loop.runFor(Duration.ofSeconds(40));
+        }
+        assertThat(List.of(attempts, sent, dropped)).containsExactly(3, 9, 6);
+        assertThat(log.list)
+                .hasSize(2)
+                .allMatch(line -> line.getFormattedMessage().endsWith("rejected 2 of 5 spans: too old"));
     }
 }

@@ -33,9 +33,9 @@ class TracerTest {
 
     @Test
     void doesAsTheFlagOfTheCallerSays() {
-        assertThat(tracer(0).begin(SAMPLED)).isNotNull();
-        assertThat(tracer(1).begin(SAMPLED.replaceFirst("1$", "0"))).isNull();
-        assertThat(Tracer.OFF.begin(SAMPLED)).isNull();
+        assertThat(tracer(0).begin(SAMPLED, null)).isNotNull();
+        assertThat(tracer(1).begin(SAMPLED.replaceFirst("1$", "0"), null)).isNull();
+        assertThat(Tracer.OFF.begin(SAMPLED, null)).isNull();
         assertThat(Tracer.OFF.isOn()).isFalse();
     }
 
@@ -44,18 +44,18 @@ class TracerTest {
         Tracer tracer = tracer(0.1);
         int taken = 0;
         for (int i = 0; i < 10_000; i++) {
-            taken += tracer.begin(i % 2 == 0 ? null : "nonsense") == null ? 0 : 1;
+            taken += tracer.begin(i % 2 == 0 ? null : "nonsense", null) == null ? 0 : 1;
         }
         assertThat(taken).isBetween(900, 1_100);
-        assertThat(tracer(0).begin(null)).isNull();
-        assertThat(tracer(1).begin(null)).isNotNull();
+        assertThat(tracer(0).begin(null, null)).isNull();
+        assertThat(tracer(1).begin(null, null)).isNotNull();
     }
 
     @Test
     void goesOnWithTheCallersTraceAndBeginsAnewWithoutOne() {
         Tracer tracer = tracer(1);
-        tracer.begin(SAMPLED).end("GET", 0, 1, Map.of(), null);
-        tracer.begin("00-" + "0".repeat(32) + "-00f067aa0ba902b7-01").end("GET", 0, 1, Map.of(), null);
+        tracer.begin(SAMPLED, null).end("GET", 0, 1, Map.of(), null);
+        tracer.begin("00-" + "0".repeat(32) + "-00f067aa0ba902b7-01", null).end("GET", 0, 1, Map.of(), null);
         assertThat(spans.get(0).context().trace()).isEqualTo("4bf92f3577b34da6a3ce929d0e0e4736");
         assertThat(spans.get(0).parent()).isEqualTo(0xf067aa0ba902b7L);
         assertThat(spans.get(1).context().trace())
@@ -65,7 +65,7 @@ class TracerTest {
 
     @Test
     void tellsStepsFromCallsAndKeepsTheirTimes() {
-        OpenSpan request = tracer(1).begin(null);
+        OpenSpan request = tracer(1).begin(null, null);
         request.ask("n2").end("write n2", 500, 900, Map.of(), "unreachable");
         request.ask("n1").end("write n1", 500, 400, Map.of(), null);
         request.end("PUT", -500, 1_500, Map.of(), null);
@@ -84,7 +84,7 @@ class TracerTest {
 
     @Test
     void spansOfATraceHaveDistinctIds() {
-        OpenSpan request = tracer(1).begin(null);
+        OpenSpan request = tracer(1).begin(null, null);
         Set<Long> ids = new HashSet<>();
         ids.add(request.context().span());
         for (int i = 0; i < 1_000; i++) {
@@ -93,5 +93,13 @@ class TracerTest {
             ids.add(step.step().context().span());
         }
         assertThat(ids).hasSize(2_001);
+    }
+
+    @Test
+    void keepsTheCallersTraceStateInTheSpansOfTheRequest() {
+        tracer(1).begin(SAMPLED, "ot=th:8").step().end("child", 0, 1, Map.of(), null);
+        tracer(1).begin(null, "ot=th:8").end("without a traceparent", 0, 1, Map.of(), null);
+        tracer(1).begin(SAMPLED, "a=" + "x".repeat(511)).end("too long", 0, 1, Map.of(), null);
+        assertThat(spans).extracting(Span::traceState).containsExactly("ot=th:8", "", "");
     }
 }

@@ -57,7 +57,9 @@ public final class DataApi {
         exchange.epoch(services.views().current().epoch());
         exchange.timed().remember(services.recent());
         if (services.tracer().isOn()) {
-            exchange.timed().trace(services.tracer().begin(exchange.header(Headers.TRACEPARENT)));
+            exchange.timed()
+                    .trace(services.tracer()
+                            .begin(exchange.header(Headers.TRACEPARENT), exchange.header(Headers.TRACESTATE)));
         }
         return exchange;
     }

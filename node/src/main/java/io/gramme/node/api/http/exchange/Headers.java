@@ -22,6 +22,8 @@ public final class Headers {
     /** W3C Trace Context. */
     public static final CharSequence TRACEPARENT = HttpHeaders.createOptimized("traceparent");
 
+    public static final CharSequence TRACESTATE = HttpHeaders.createOptimized("tracestate");
+
     static final CharSequence SERVER_TIMING = HttpHeaders.createOptimized("Server-Timing");
     public static final CharSequence IDEMPOTENCY_KEY = HttpHeaders.createOptimized("Idempotency-Key");
     public static final String META_PREFIX = "gramme-meta-";

@@ -102,7 +102,8 @@ final class Families {
     static final Family SPANS_SENT =
             Family.counter("gramme_trace_spans_sent_total", "Spans accepted by the trace collector.");
     static final Family SPANS_DROPPED = Family.counter(
-            "gramme_trace_spans_dropped_total", "Spans dropped because the export failed or the queue was full.");
+            "gramme_trace_spans_dropped_total",
+            "Spans dropped because the export failed, the collector rejected them or the queue was full.");
 
     static final Family EXCHANGE_SECONDS =
             Family.seconds("gramme_antientropy_exchange_seconds", "Duration of an exchange with a peer.", "outcome");

@@ -2,42 +2,36 @@ package io.gramme.node.base.traces.otlp;
 
 import io.gramme.node.base.traces.Span;
 import io.gramme.node.base.traces.SpanSender;
+import io.gramme.node.base.traces.http.CollectorClient;
 import io.opentelemetry.api.common.Attributes;
-import io.opentelemetry.exporter.internal.FailedExportException.HttpExportException;
-import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
-import io.opentelemetry.sdk.common.CompletableResultCode;
+import io.opentelemetry.exporter.internal.marshal.CodedInputStream;
+import io.opentelemetry.exporter.internal.otlp.traces.TraceRequestMarshaler;
 import io.opentelemetry.sdk.resources.Resource;
 import io.opentelemetry.sdk.trace.data.SpanData;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.URI;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.logging.Level;
-import java.util.logging.Logger;
-import org.jspecify.annotations.Nullable;
 
-/** Sends spans to an OpenTelemetry collector or any other receiver of OTLP over HTTP. */
+/**
+ * Sends spans to an OpenTelemetry collector or any other receiver of OTLP over HTTP. The SDK only encodes them, because
+ * its exporter discards the body of a successful response, which reports rejected spans.
+ */
 public final class OtlpSender implements SpanSender {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
-    /** Silenced, because the queue already logs failures. An unreferenced logger would lose its level. */
-    private static final Logger EXPORTERS = Logger.getLogger("io.opentelemetry.exporter");
+    /** The Protocol Buffers tag of {@code ExportTraceServiceResponse.partial_success}. */
+    private static final int PARTIAL_SUCCESS = 1 << 3 | 2;
+    /** The tag of {@code ExportTracePartialSuccess.rejected_spans}. */
+    private static final int REJECTED_SPANS = 1 << 3;
+    /** The tag of {@code ExportTracePartialSuccess.error_message}. */
+    private static final int ERROR_MESSAGE = 2 << 3 | 2;
 
-    private final OtlpHttpSpanExporter exporter;
+    private final CollectorClient collector;
     private final Resource resource;
 
     /** The resource attributes that identify the source of the spans. */
     public record Origin(String service, String cluster, String node, String version) {}
 
-    public OtlpSender(URI endpoint, Origin origin) {
-        EXPORTERS.setLevel(Level.OFF);
-        this.exporter = OtlpHttpSpanExporter.builder()
-                .setEndpoint(endpoint.toString())
-                .setTimeout(PATIENCE)
-                .setConnectTimeout(PATIENCE)
-                .setRetryPolicy(null)
-                .build();
+    public OtlpSender(CollectorClient collector, Origin origin) {
+        this.collector = collector;
         this.resource = Resource.create(Attributes.builder()
                 .put("service.name", origin.service)
                 .put("service.namespace", origin.cluster)
@@ -47,26 +41,35 @@ public final class OtlpSender implements SpanSender {
     }
 
     @Override
-    public void send(List<Span> spans) throws IOException {
+    public Receipt send(List<Span> spans) throws IOException {
         List<SpanData> batch = spans.stream()
                 .<SpanData>map(span -> new OtlpSpan(span, resource))
                 .toList();
-        CompletableResultCode result = exporter.export(batch).join(2 * PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-        if (!result.isSuccess()) {
-            throw new IOException(reason(result.getFailureThrowable()), result.getFailureThrowable());
-        }
+        ByteArrayOutputStream request = new ByteArrayOutputStream();
+        TraceRequestMarshaler.create(batch).writeBinaryTo(request);
+        return receipt(collector.post("application/x-protobuf", request.toByteArray()), spans.size());
     }
 
-    private static String reason(@Nullable Throwable failure) {
-        Throwable cause = failure;
-        while (cause != null && cause.getCause() != null && !(cause instanceof ConnectException)) {
-            cause = cause.getCause();
+    /** Reads the partial success, which is the response's only field. Any other body means full acceptance. */
+    private Receipt receipt(byte[] response, int sent) {
+        int rejected = 0;
+        String message = "";
+        try {
+            CodedInputStream in = CodedInputStream.newInstance(response);
+            if (in.readTag() != PARTIAL_SUCCESS) {
+                return Receipt.ACCEPTED;
+            }
+            in.readRawVarint32();
+            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+                switch (tag) {
+                    case REJECTED_SPANS -> rejected = in.readRawVarint32();
+                    case ERROR_MESSAGE -> message = in.readStringRequireUtf8();
+                    default -> in.skipField(tag);
+                }
+            }
+        } catch (IOException | RuntimeException malformed) {
+            // The status reported success, so the fields that were readable apply.
         }
-        if (cause instanceof HttpExportException answered && answered.getResponse() != null) {
-            return "it responded with status " + answered.getResponse().getStatusCode();
-        } else if (cause instanceof ConnectException) {
-            return "could not connect";
-        }
-        return cause == null ? "no response" : cause.getMessage() == null ? cause.toString() : cause.getMessage();
+        return new Receipt(Math.max(0, Math.min(sent, rejected)), collector.printable(message));
     }
 }

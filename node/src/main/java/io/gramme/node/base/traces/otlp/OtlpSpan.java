@@ -9,6 +9,7 @@ import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.api.trace.TraceFlags;
 import io.opentelemetry.api.trace.TraceState;
+import io.opentelemetry.api.trace.TraceStateBuilder;
 import io.opentelemetry.sdk.common.InstrumentationLibraryInfo;
 import io.opentelemetry.sdk.common.InstrumentationScopeInfo;
 import io.opentelemetry.sdk.resources.Resource;
@@ -26,10 +27,12 @@ final class OtlpSpan implements SpanData {
     private final Span span;
     private final Resource resource;
     private final Attributes attributes;
+    private final TraceState state;
 
     OtlpSpan(Span span, Resource resource) {
         this.span = span;
         this.resource = resource;
+        this.state = state(span.traceState());
         AttributesBuilder builder = Attributes.builder();
         for (Map.Entry<String, Object> attribute : span.attributes().entrySet()) {
             if (attribute.getValue() instanceof Long number) {
@@ -42,8 +45,20 @@ final class OtlpSpan implements SpanData {
     }
 
     private SpanContext context(long id) {
-        return SpanContext.create(
-                span.context().trace(), TraceContext.hex(id), TraceFlags.getSampled(), TraceState.getDefault());
+        return SpanContext.create(span.context().trace(), TraceContext.hex(id), TraceFlags.getSampled(), state);
+    }
+
+    /** Omits invalid members. The builder puts each member first, so they are added in reverse order. */
+    private static TraceState state(String header) {
+        TraceStateBuilder builder = TraceState.builder();
+        String[] members = header.split(",", -1);
+        for (int i = members.length - 1; i >= 0; i--) {
+            String[] member = members[i].strip().split("=", 2);
+            if (member.length == 2) {
+                builder.put(member[0], member[1]);
+            }
+        }
+        return builder.build();
     }
 
     @Override

@@ -2,28 +2,14 @@ package io.gramme.node.base.traces.zipkin;
 
 import io.gramme.node.base.traces.Span;
 import io.gramme.node.base.traces.SpanSender;
+import io.gramme.node.base.traces.http.CollectorClient;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.InterruptedIOException;
-import java.net.ConnectException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.time.Duration;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Sends spans to Zipkin or a compatible collector. */
 public final class ZipkinSender implements SpanSender {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
-    private static final int OK = 200;
-    private static final int REDIRECTED = 300;
-
-    private final HttpClient client = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(PATIENCE)
-            .build();
-    private final URI endpoint;
+    private final CollectorClient collector;
     private final String service;
     private final String node;
 
@@ -31,30 +17,15 @@ public final class ZipkinSender implements SpanSender {
      * @param service the service name that all nodes share
      * @param node this node's name
      */
-    public ZipkinSender(URI endpoint, String service, String node) {
-        this.endpoint = endpoint;
+    public ZipkinSender(CollectorClient collector, String service, String node) {
+        this.collector = collector;
         this.service = service;
         this.node = node;
     }
 
     @Override
-    public void send(List<Span> spans) throws IOException {
-        HttpRequest request = HttpRequest.newBuilder(endpoint)
-                .timeout(PATIENCE)
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(ZipkinJson.of(spans, service, node)))
-                .build();
-        try {
-            HttpResponse<InputStream> answer = client.send(request, HttpResponse.BodyHandlers.ofInputStream());
-            // The client's timeout covers only the headers, so do not wait for the body.
-            answer.body().close();
-            if (answer.statusCode() < OK || answer.statusCode() >= REDIRECTED) {
-                throw new IOException("it responded with status " + answer.statusCode());
-            }
-        } catch (ConnectException unreachable) {
-            throw new IOException("could not connect", unreachable);
-        } catch (InterruptedException stopped) {
-            throw new InterruptedIOException("interrupted");
-        }
+    public Receipt send(List<Span> spans) throws IOException {
+        collector.post("application/json", ZipkinJson.of(spans, service, node).getBytes(StandardCharsets.UTF_8));
+        return Receipt.ACCEPTED;
     }
 }

@@ -30,7 +30,7 @@ class TimedRequestTest {
         HttpExchange none = exchange("anything");
         assertThat(none.timed().trace(none)).isNull();
         Tracer tracer = new Tracer(new Tracer.Ports(span -> {}, clock, new SeededRandomness(1)), "n1", 1);
-        none.timed().trace(tracer.begin(null));
+        none.timed().trace(tracer.begin(null, null));
         assertThat(none.timed().trace(none)).hasSize(32);
         assertThat(none.timed().text())
                 .contains("traceparent;desc=\"00-" + none.timed().trace(none));

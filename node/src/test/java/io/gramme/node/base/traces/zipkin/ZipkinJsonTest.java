@@ -21,7 +21,8 @@ class ZipkinJsonTest {
                 1_700_000_000_000_001_999L,
                 1_700_000_000_000_002_100L,
                 Map.of("http.response.status_code", 200L),
-                null);
+                null,
+                "");
         String hostile = "a \"bucket\\\" \n\u0000 \ud83d\ude00 \ud800 <ü>";
         Span step = new Span(
                 new TraceContext(1, 2, -4, true),
@@ -31,7 +32,8 @@ class ZipkinJsonTest {
                 1_700_000_000_000_000_000L,
                 1_700_000_000_000_500_000L,
                 Map.of(),
-                "1 of 2 answered");
+                "1 of 2 answered",
+                "");
         JsonNode json = new ObjectMapper().readTree(ZipkinJson.of(List.of(whole, step), "gramme", "n1"));
         assertThat(json.get(0))
                 .isEqualTo(
