@@ -46,6 +46,13 @@ class HttpSemanticsIT {
     }
 
     @Test
+    void doesNotRepeatTheTokenOfAMalformedHeader() throws Exception {
+        Response refused = raw("GET /v1/ring HTTP/1.1", "Host: a", "Authorization Bearer canary: x");
+        assertRefused(refused, 400, "malformed-request", "Authorization");
+        assertThat(refused.text()).doesNotContain("canary");
+    }
+
+    @Test
     void requiresExactlyOneHost() throws Exception {
         String line = "GET /v1/ring HTTP/1.1";
         assertRefused(raw(line, "Host: a", "Host: b"), 400, "malformed-request", "Host is given twice");

@@ -327,4 +327,11 @@ class TokenRouteTest {
         assertThat(refused.json().path("detail").asText()).isEqualTo("there is no token ***");
         assertThat(audit(0).toString()).contains("no-such-token").doesNotContain(root);
     }
+
+    @Test
+    void aTokenInAQueryIsNotRecorded() {
+        createRoot();
+        admin(0, "", "DELETE", "/v1/admin/plan?access_token=canary&cancel=true", "");
+        assertThat(audit(0).toString()).contains("access_token=*** cancel=true").doesNotContain("canary");
+    }
 }

@@ -9,10 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Describes an audited request as the equivalent CLI command, or by method and path if the route is not listed. */
 final class AuditActions {
+    /** No route takes a credential in its query, but clients try, and rejected requests are recorded too. */
+    private static final Pattern CREDENTIAL = Pattern.compile("(?i)(token|secret|password|api.?key|auth\\w*)=[^&]*");
+
     private static final Map<String, Function<AuditedRequest, String>> WORDS = new TreeMap<>();
     /** Only these fields are logged, because a client might put a secret in another one. */
     private static final List<String> OF_TOKENS = List.of("allow", "buckets", "expires", "requests", "bytes");
@@ -100,7 +104,9 @@ final class AuditActions {
         }
 
         String query() {
-            return rawQuery.isEmpty() ? "" : " " + rawQuery.replace('&', ' ');
+            return rawQuery.isEmpty()
+                    ? ""
+                    : " " + CREDENTIAL.matcher(rawQuery).replaceAll("$1=***").replace('&', ' ');
         }
 
         String rest() {

@@ -123,7 +123,9 @@ public final class DataApi {
 
     /** Returns the decoder's error message, if it is short and safe to show. */
     private static String reason(@Nullable Throwable cause) {
-        String message = cause == null ? null : cause.getMessage();
+        String quoted = cause == null ? null : cause.getMessage();
+        // The decoder quotes a malformed header, which may contain the access token.
+        String message = quoted == null ? null : quoted.replaceFirst("(?is)(authorization|bearer).+", "$1 ***");
         if (message == null || message.length() > 200 || message.contains("Exception")) {
             return "";
         }
