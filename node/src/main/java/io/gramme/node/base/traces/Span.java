@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param endNanos the end, since the Unix epoch; not before the start
  * @param attributes strings and {@link Long} values, named by OpenTelemetry's conventions if these apply
  * @param error the reason for a failure, or {@code null}
- * @param traceState the caller's {@code tracestate} header, unparsed; empty if there is none
+ * @param traceState the caller's W3C trace state, unparsed; empty if there is none
  */
 public record Span(
         TraceContext context,
