@@ -22,6 +22,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -164,6 +165,39 @@ class IgnoredArgumentsIT {
         node.on("GET /v1/kv/b", 200, Map.of(), "{\"keys\":[\"a&b\"],\"cursor\":\"C\"}");
         assertThat(runAtNode("list b --prefix a& --limit 1 --values").err())
                 .contains("gramme list b --prefix 'a&' --values --cursor C");
+    }
+
+    @Test
+    void aCommandForOneNodeAlsoReachesANodeThatHasNotJoined() {
+        String unjoined = "{\"members\":[],\"withoutSeat\":[{\"id\":\"4\",\"name\":\"n4\"}]}";
+        node.on("GET /v1/admin/cluster", 200, Map.of(), unjoined).on("GET /v1/admin/members", 200, Map.of(), unjoined);
+        runAtNode("snapshot create --node n4");
+        assertThat(changes()).containsExactly("POST /v1/admin/snapshot");
+    }
+
+    @Test
+    void waitAndRingUseTheClusterThatTheAdminOptionNames() {
+        run("profile set other endpoints=" + ClosedPort.ADDRESS);
+        run("profile use other");
+        node.on("GET /v1/admin/ring", 200, Map.of(), "{\"members\":[],\"targets\":[[1]]}");
+        assertThat(run("cluster ring --admin " + node.address()).out()).contains("1 moving");
+        assertThat(run("cluster wait --for no-transfers --timeout 1ms --admin " + node.address())
+                        .err())
+                .contains("1 partitions are moving");
+    }
+
+    @Test
+    @Timeout(60)
+    void followingEventsEndsWithTheTimeout() {
+        node.on("GET /v1/admin/events", 200, Map.of(), "{\"events\":[]}");
+        assertThat(runAtNode("cluster events --follow --timeout 200ms").code()).isZero();
+    }
+
+    @Test
+    void aContextMayEndWithALineBreakButNotContainOne() {
+        runAtNode("put b/k v --context CTX\r\n");
+        assertThat(node.requests.get(0).headers()).containsEntry("Gramme-Context", "CTX");
+        assertThat(runAtNode("put b/k v --context C\nTX").code()).isEqualTo(ExitCodes.USAGE);
     }
 
     private CliContext shell(String options) {

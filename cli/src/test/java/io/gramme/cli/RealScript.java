@@ -66,6 +66,8 @@ final class RealScript {
         if (!varies) {
             Masked.text(nodes.usual(ran.err()))
                     .lines()
+                    // This note depends on the user who runs the test.
+                    .filter(said -> !said.startsWith("user root"))
                     .forEach(said -> played.append("stderr: ").append(said).append('\n'));
         }
         played.append("exit: ").append(ran.code()).append("\n\n");

@@ -95,6 +95,16 @@ public record AdminClient(NodeHttp http, URI admin, List<URI> doors) {
         return peek.to(activeInRing == null ? peek.to(answering).named(String.valueOf(node)) : activeInRing);
     }
 
+    /** Fetches the ring from the data endpoints, or from {@code --admin} if only that option names the cluster. */
+    public static JsonNode ring(CliContext tool, NodeHttp http) {
+        URI admin =
+                tool.admin != null && tool.endpoints.isEmpty() ? tool.target().admin() : null;
+        CliResponse answer = admin == null
+                ? http.send(tool.bases(), CliRequest.get("/v1/ring"))
+                : http.send(admin, CliRequest.get("/v1/admin/ring"));
+        return answer.orFail().json();
+    }
+
     /** Returns a client for the same node that uses another HTTP client, typically with a different timeout. */
     public AdminClient with(NodeHttp other) {
         return new AdminClient(other, admin, doors);

@@ -258,7 +258,7 @@ public final class NodeHttp {
         if (connection instanceof HttpsURLConnection secured) {
             secured.setSSLSocketFactory(sockets());
         }
-        ask.headers().forEach(connection::setRequestProperty);
+        ask.headers().forEach((name, value) -> connection.setRequestProperty(name, headerValue(name, value)));
         byte[] body = ask.body();
         if (body != null || !ask.isSafe()) {
             body = body == null ? NOTHING : body;
@@ -270,6 +270,14 @@ public final class NodeHttp {
             }
         }
         return connection;
+    }
+
+    /** Drops the line end that a value keeps when a script reads it from a file. */
+    private static String headerValue(String name, String value) {
+        if (value.strip().lines().count() > 1) {
+            throw new CommandFailure(ExitCodes.USAGE, "the value for " + name + " contains a line break; remove it");
+        }
+        return value.strip();
     }
 
     private SSLSocketFactory sockets() {

@@ -237,10 +237,7 @@ public final class ClusterCommand {
             name = "ring",
             description = "Shows how many partitions each node owns; -o json includes every replica set.")
     int ring() {
-        JsonNode ring = tool.http()
-                .send(tool.bases(), CliRequest.get("/v1/ring"))
-                .orFail()
-                .json();
+        JsonNode ring = AdminClient.ring(tool, tool.http());
         tool.console().document(ring, () -> ringText(ring));
         return ExitCodes.OK;
     }

@@ -6,6 +6,7 @@ import io.gramme.cli.api.Await;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.ExitCodes;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -22,7 +23,7 @@ final class EventsCommand implements Callable<Integer> {
 
     @Option(
             names = {"-f", "--follow"},
-            description = "Prints new events until interrupted.")
+            description = "Prints new events until interrupted, or until --timeout has passed.")
     boolean follow;
 
     @Option(names = "--alarms", description = "Shows only the events that need an operator's attention.")
@@ -36,6 +37,7 @@ final class EventsCommand implements Callable<Integer> {
     public Integer call() {
         AdminClient peek = AdminClient.of(tool, node);
         long after = 0;
+        long begun = System.nanoTime();
         while (true) {
             JsonNode document = peek.http()
                     .send(peek.admin(), CliRequest.get("/v1/admin/events" + (after == 0 ? "" : "?after=" + after)))
@@ -47,7 +49,9 @@ final class EventsCommand implements Callable<Integer> {
                     tool.console().document(event, () -> line(event));
                 }
             }
-            if (!follow) {
+            boolean timeIsUp = tool.timeout != null
+                    && System.nanoTime() - begun > tool.timeoutOr(Duration.ZERO).toNanos();
+            if (!follow || timeIsUp) {
                 return ExitCodes.OK;
             }
             Await.pause();

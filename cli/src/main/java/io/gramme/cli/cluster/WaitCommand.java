@@ -61,8 +61,7 @@ final class WaitCommand implements Runnable {
 
     private String missing(NodeHttp http) {
         try {
-            JsonNode ring =
-                    http.send(tool.bases(), CliRequest.get("/v1/ring")).orFail().json();
+            JsonNode ring = AdminClient.ring(tool, http);
             return goal == Goal.ready ? notReady(http, ring.path("members")) : moving(ring);
         } catch (CommandFailure notYet) {
             if (notYet.exitCode() == ExitCodes.AUTH || notYet.exitCode() == ExitCodes.USAGE) {

@@ -6,6 +6,7 @@ import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.QueryStringBuilder;
+import io.gramme.cli.command.ShellQuoting;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
 import picocli.CommandLine.Command;
@@ -38,7 +39,8 @@ public final class ExplainCommand implements Runnable {
         tool.console().document(account, () -> text(account));
         if (account.path("agreement").asText().equals("different")) {
             tool.console()
-                    .next("gramme get " + name + " --r " + owners(account) + " reads all owners and repairs them");
+                    .next("gramme get " + ShellQuoting.quoted(key) + " --r " + owners(account)
+                            + " reads all owners and repairs them");
         }
     }
 

@@ -89,7 +89,7 @@ final class ImportRun {
                 }
                 line = next(in);
             }
-            if (!room.tryAcquire(settings.outstanding(), ImportWrites.WHOLE.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!room.tryAcquire(settings.outstanding(), writes.longestWrite().toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new CommandFailure(ExitCodes.TIMEOUT, "timed out waiting for the responses to the last writes");
             }
         } catch (InterruptedException stop) {

@@ -40,12 +40,10 @@ final class ImportWrites {
     private static final int NEEDS_CONTEXT = 428;
     private static final int SEVERAL = 300;
 
-    /** The timeout of one request. */
-    static final Duration PATIENCE = Duration.ofSeconds(10);
+    /** The default timeout of one request. */
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    /** The maximum duration of one write, including retries. */
-    static final Duration WHOLE = PATIENCE.multipliedBy(2L * TRIES);
-
+    private final Duration timeout;
     private final GrammeClient client;
     private final ImportRun.Settings settings;
     private final List<URI> nodes;
@@ -58,11 +56,17 @@ final class ImportWrites {
     ImportWrites(GrammeClient client, CliContext tool, ImportRun.Settings settings, JsonNode ring) {
         this.client = client;
         this.settings = settings;
+        this.timeout = tool.timeoutOr(PATIENCE);
         this.nodes = alive(tool, ring);
         String token = tool.target().token();
         if (token != null) {
             common.put("Authorization", "Bearer " + token);
         }
+    }
+
+    /** The maximum duration of one write, including retries and the pauses between them. */
+    Duration longestWrite() {
+        return timeout.plus(PATIENCE).multipliedBy(2L * TRIES);
     }
 
     private static List<URI> alive(CliContext tool, JsonNode ring) {
@@ -190,7 +194,7 @@ final class ImportWrites {
 
     private CompletableFuture<RawAnswer> attempt(RawRequest request, int number) {
         URI node = nodes.get((int) (turn.getAndIncrement() % nodes.size()));
-        return client.exchange(node, request, PATIENCE)
+        return client.exchange(node, request, timeout)
                 .handle((answer, failure) -> {
                     boolean mayPass = failure != null || answer.status() >= 503;
                     return mayPass && number < TRIES ? later(request, number) : given(node, request, answer, failure);

@@ -125,6 +125,15 @@ public record ManagedNodeDirectory(Path directory) {
      * @throws CommandFailure if the CLI did not start the process
      */
     public boolean stop(String name, boolean atOnce) throws IOException {
+        return stop(name, atOnce, STOPPING);
+    }
+
+    /** Stops the process gracefully. A timeout can extend the time until it is killed, but not shorten it. */
+    public boolean stop(String name, Duration timeout) throws IOException {
+        return stop(name, false, timeout.compareTo(STOPPING) > 0 ? timeout : STOPPING);
+    }
+
+    private boolean stop(String name, boolean atOnce, Duration timeout) throws IOException {
         requireOwnProcess(name, "stop");
         Optional<ProcessHandle> process = ownProcess();
         if (process.isPresent()) {
@@ -137,7 +146,7 @@ public record ManagedNodeDirectory(Path directory) {
                                 + process.get().pid(),
                         "run the command as the user who started the node");
             }
-            awaitEnd(name, process.get());
+            awaitEnd(name, process.get(), timeout);
         }
         Files.deleteIfExists(pidFile());
         return process.isPresent();
@@ -165,13 +174,13 @@ public record ManagedNodeDirectory(Path directory) {
                         "sudo systemctl " + action + " " + service);
     }
 
-    private static void awaitEnd(String name, ProcessHandle process) {
+    private static void awaitEnd(String name, ProcessHandle process, Duration timeout) {
         try {
-            process.onExit().get(STOPPING.toMillis(), TimeUnit.MILLISECONDS);
+            process.onExit().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException slow) {
             process.destroyForcibly();
             throw new CommandFailure(
-                    ExitCodes.ERROR, name + " did not stop within " + STOPPING.toSeconds() + " s and was killed");
+                    ExitCodes.ERROR, name + " did not stop within " + timeout.toSeconds() + " s and was killed");
         } catch (InterruptedException | ExecutionException stop) {
             throw new CommandFailure(ExitCodes.ERROR, "interrupted while " + name + " was stopping");
         }

@@ -13,6 +13,7 @@ import io.gramme.cli.command.PrivateFiles;
 import io.gramme.cli.output.Json;
 import io.gramme.client.tls.PemFile;
 import io.gramme.common.pem.Pem;
+import io.gramme.common.text.TextDecoding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -143,13 +144,15 @@ public final class CertCommand {
             @Option(names = "--new-key", description = "Also generates a new key, in the .key file of the same name.")
                     boolean newKey)
             throws IOException {
-        X509Certificate old = PemFile.read(file).certificates().get(0);
-        int before = CertificateAuthority.daysOf(old);
+        List<X509Certificate> all = PemFile.read(file).certificates();
         CertificateAuthority opened = opened();
-        CertificateAuthority authority = old.equals(opened.own().certificate()) ? opened : signer(daysOr(before));
+        X509Certificate own = opened.own().certificate();
+        X509Certificate old = Kind.of(all.get(0)) == Kind.AUTHORITY && all.contains(own) ? own : all.get(0);
+        int before = CertificateAuthority.daysOf(old);
+        CertificateAuthority authority = old.equals(own) ? opened : signer(daysOr(before));
         if (!newKey) {
             X509Certificate renewed = authority.renew(old, daysOr(before));
-            PrivateFiles.publish(file, Pem.text(renewed));
+            replace(file, all, old, renewed);
             tool.console().done(file + " is valid until " + end(renewed));
         } else if (Kind.of(old) == Kind.AUTHORITY) {
             throw new CommandFailure(
@@ -161,6 +164,21 @@ public final class CertCommand {
             write(authority.renewWithNewKey(old, daysOr(before)), file, file.resolveSibling(name + ".key"));
         }
         return ExitCodes.OK;
+    }
+
+    /** Keeps the rest of the file: a private key, other trusted CAs, and the chain unless the issuer has changed. */
+    private static void replace(Path file, List<X509Certificate> all, X509Certificate old, X509Certificate renewed)
+            throws IOException {
+        boolean sameIssuer = old.getIssuerX500Principal().equals(renewed.getIssuerX500Principal());
+        StringBuilder text = new StringBuilder();
+        for (X509Certificate each : sameIssuer ? all : List.of(old)) {
+            text.append(Pem.text(each.equals(old) ? renewed : each));
+        }
+        if (TextDecoding.of(Files.readAllBytes(file)).contains("PRIVATE KEY-----")) {
+            PrivateFiles.write(file, text + Pem.text(PemFile.read(file).key()));
+        } else {
+            PrivateFiles.publish(file, text.toString());
+        }
     }
 
     @Command(name = "show", description = "Shows the purpose and validity of the certificates in a file.")

@@ -77,7 +77,10 @@ public final class InitCommand implements Callable<Integer> {
             requireSameArguments(known);
             here.resume(known, false);
             tool.console().document(NodeInstaller.document(known), () -> "");
-            tool.console().next("gramme init --add HOST prints a join command; gramme init --force starts over");
+            String where = ClusterInventory.machinesIn(place.directory).isEmpty()
+                    ? " on the first machine"
+                    : NodeInstaller.directoryOption(place.directory);
+            tool.console().next("gramme init --add HOST" + where + " prints a join command; --force starts over");
             return ExitCodes.OK;
         }
         return create(

@@ -7,6 +7,7 @@ import io.gramme.cli.local.ThisMachine;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -71,7 +72,7 @@ public final class NodeLifecycleCommand implements Callable<Integer> {
             new InstalledNodeStarter(tool, node).start();
             tool.console().done(node.name() + (runs ? " is already running" : " is running") + " at " + node.data());
         } else {
-            boolean wasRunning = node.folder().stop(node.name(), false);
+            boolean wasRunning = node.folder().stop(node.name(), tool.timeoutOr(Duration.ZERO));
             tool.console().done(node.name() + (wasRunning ? " has stopped" : " is not running"));
         }
         return ExitCodes.OK;
@@ -109,7 +110,7 @@ public final class NodeLifecycleCommand implements Callable<Integer> {
                             + ", or under systemd: sudo systemctl start gramme");
         }
         InstalledNodeStarter start = new InstalledNodeStarter(tool, node);
-        node.folder().stop(node.name(), false);
+        node.folder().stop(node.name(), tool.timeoutOr(Duration.ZERO));
         start.start();
         InstalledNodeStarter.Standing standing = start.awaitCluster(false);
         tool.console().done(node.name() + " has restarted at " + node.data());

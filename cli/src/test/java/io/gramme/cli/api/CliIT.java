@@ -276,9 +276,10 @@ class CliIT {
     void whatShouldNotHappenHasItsTraceOnlyForWhoAsks() {
         CommandFailure quiet = UnexpectedErrors.failure(new IllegalStateException("odd"));
         assertThat(quiet).hasMessageContaining("internal error").hasMessageContaining("odd");
-        assertThat(run("get", "b/k", "--token", "two\nlines")).isEqualTo(ExitCodes.ERROR);
+        node.on("GET /v1/kv/b", 200, Map.of(), "[\"no node returns an array here\"]");
+        assertThat(run("list", "b")).isEqualTo(ExitCodes.ERROR);
         assertThat(said()).contains("internal error").doesNotContain("\tat ");
-        run("get", "b/k", "--token", "two\nlines", "-v");
+        run("list", "b", "-v");
         assertThat(said()).contains("\tat ");
     }
 

@@ -8,10 +8,12 @@ import io.gramme.cli.api.CliContext;
 import io.gramme.cli.certificates.CertificateAuthority;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.client.tls.PemFile;
+import io.gramme.common.pem.Pem;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -81,6 +83,27 @@ class CertTest {
         Instant first = end("ca.crt");
         run("cert", "renew", dir + "/ca.crt", "--dir", dir);
         assertThat(Duration.between(first, end("ca.crt")).toHours()).isZero();
+    }
+
+    @Test
+    void aRenewalKeepsTheRestOfTheFile() throws IOException {
+        String dir = folder.toString();
+        run("cert", "authority", "--dir", dir);
+        run("cert", "client", "app", "--dir", dir, "--to", dir);
+        Path ca = folder.resolve("ca.crt");
+        String key = Files.readString(folder.resolve("app.key"));
+        Path combined = Files.writeString(
+                folder.resolve("app.pem"), Files.readString(folder.resolve("app.crt")) + Files.readString(ca) + key);
+        run("cert", "renew", combined.toString(), "--dir", dir);
+        assertThat(Files.readString(combined)).endsWith(Files.readString(ca) + key);
+
+        String other = Pem.text(
+                CertificateAuthority.make("other", 10, Instant.now()).own().certificate());
+        String before = Files.readString(ca);
+        Files.writeString(ca, other + before);
+        run("cert", "renew", ca.toString(), "--dir", dir);
+        assertThat(Files.readString(ca)).startsWith(other).doesNotContain(before);
+        assertThat(PemFile.read(ca).certificates()).hasSize(2);
     }
 
     @Test

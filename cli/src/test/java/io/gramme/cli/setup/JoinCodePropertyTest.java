@@ -7,10 +7,15 @@ import io.gramme.cli.certificates.CertificateAuthority;
 import io.gramme.cli.certificates.Keys;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.setup.ClusterInventory.Machine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -72,6 +77,39 @@ class JoinCodePropertyTest {
         String code = JoinCode.of(real);
         assertThat(JoinCode.read(code)).usingRecursiveComparison().isEqualTo(real);
         assertThat(code).hasSizeLessThan(1_500).matches("[A-Za-z][A-Za-z0-9_-]+");
+    }
+
+    /** The code belongs to a discarded cluster on loopback addresses. */
+    @Test
+    void readsACodeOfRelease030() throws IOException {
+        NodeSetup setup = JoinCode.read(Files.readString(Path.of("src/test/resources/join-code-0.3.0.txt")));
+        assertThat(List.of(setup.cluster().name(), setup.name(), setup.zone(), setup.host()))
+                .containsExactly("shop", "n2", "b", "127.0.0.2");
+        assertThat(setup.cluster().initialMembers()).containsExactly("127.0.0.1", "127.0.0.2", "127.0.0.3");
+        assertThat(setup.cluster().token()).hasSize(32);
+        assertThat(setup.shared().isEmpty()).isTrue();
+    }
+
+    @Test
+    void rejectsACodeThatWouldWriteAnUnknownFile() {
+        SharedSettings shared =
+                new SharedSettings(new TreeMap<>(), new TreeMap<>(Map.of("../other", "text")), List.of());
+        assertThatThrownBy(() -> JoinCode.read(JoinCode.of(real.with(shared)))).hasMessageContaining("unknown file");
+    }
+
+    @Test
+    void carriesAThousandTokensAndReportsSettingsThatAreTooLarge() {
+        Random random = new Random(1);
+        StringBuilder tokens = new StringBuilder();
+        for (int i = 0; i < 1000; i++) {
+            tokens.append(
+                    "- {name: t" + i + ", hash: 'sha256:" + SetupFiles.word(bytes(random, 32)) + "', allow: [read]}\n");
+        }
+        SharedSettings shared = new SharedSettings(
+                new TreeMap<>(), new TreeMap<>(Map.of(SetupFiles.TOKENS, tokens.toString())), List.of());
+        assertThat(JoinCode.read(JoinCode.of(real.with(shared))).shared()).isEqualTo(shared);
+        shared.files().put(SetupFiles.CLIENT_CA, SetupFiles.word(bytes(random, 40_000)));
+        assertThatThrownBy(() -> JoinCode.of(real.with(shared))).hasMessageContaining("too large for a join code");
     }
 
     @Test
