@@ -25,6 +25,9 @@ spec:
     type: {{ $strategy }}
     {{- if eq $strategy "RollingUpdate" }}
     rollingUpdate: {partition: 0}
+    {{- else }}
+    # Removes the default that Kubernetes added to a release of an older chart.
+    rollingUpdate: null
     {{- end }}
   selector:
     matchLabels:
