@@ -74,7 +74,8 @@ final class GoldenScript {
     }
 
     private void run(FakeNode node, String line) {
-        List<String> words = ShellWords.of(line.substring(2));
+        List<String> words =
+                ShellWords.of(line.substring(2).replace("--admin " + ADDRESS, "--admin " + node.address()));
         words.remove(0);
         commands.add(String.join(" ", words));
         node.requests.clear();

@@ -24,6 +24,8 @@ import picocli.CommandLine.Command;
         name = "cluster",
         description = "Shows the status, members and ring of a cluster; runs cluster-wide operations.")
 public final class ClusterCommand {
+    private static final List<String> ABSENT = List.of("dead", "stopped", "unknown");
+
     private final CliContext tool;
 
     public ClusterCommand(CliContext tool) {
@@ -95,7 +97,9 @@ public final class ClusterCommand {
             for (JsonNode trouble : cluster.path("troubles")) {
                 String since = trouble.path("since").asText();
                 tool.console().warn(trouble.path("text").asText() + " (since " + since + ")");
-                tool.console().next(next(cluster, trouble));
+                if (!isAddressTaken(cluster, trouble)) {
+                    tool.console().next(next(cluster, trouble));
+                }
             }
         } else {
             cluster.path("reasons").forEach(reason -> tool.console().warn(reason.asText()));
@@ -115,11 +119,31 @@ public final class ClusterCommand {
         adviseUnjoinedNodes(cluster);
     }
 
+    /** Whether a member is absent because another node runs at its address, so that starting it is no remedy. */
+    private static boolean isAddressTaken(JsonNode cluster, JsonNode trouble) {
+        if (!ABSENT.contains(trouble.path("reason").asText())) {
+            return false;
+        }
+        JsonNode name = trouble.path("member");
+        for (JsonNode other : cluster.path("troubles")) {
+            if (other.path("member").equals(name)
+                    && other.path("reason").asText().equals("other-cluster")) {
+                return true;
+            }
+        }
+        List<JsonNode> unjoined = cluster.path("withoutSeat").findValues("peer");
+        for (JsonNode member : cluster.path("members")) {
+            if (member.path("name").equals(name) && unjoined.contains(member.path("peer"))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** The remedy that the node suggests or, for a node of the local cluster, the command that starts it. */
     private static String next(JsonNode cluster, JsonNode trouble) {
         String name = trouble.path("member").asText();
-        List<LocalNode> own = List.of("dead", "stopped", "unknown")
-                        .contains(trouble.path("reason").asText())
+        List<LocalNode> own = ABSENT.contains(trouble.path("reason").asText())
                 ? LocalCluster.open(CliDirectory.local())
                         .map(LocalCluster::nodes)
                         .orElse(List.of())

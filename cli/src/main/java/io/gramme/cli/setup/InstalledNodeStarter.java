@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Starts this machine's node and waits for it to become ready. */
 final class InstalledNodeStarter {
@@ -33,6 +34,9 @@ final class InstalledNodeStarter {
     private final CliContext tool;
     private final InstalledNode node;
     private final NodeHttp http;
+
+    /** The readiness response that ended {@link #start}. */
+    private @Nullable CliResponse firstResponse;
 
     private boolean hasRing;
     private boolean needsPlan;
@@ -71,6 +75,7 @@ final class InstalledNodeStarter {
             try {
                 // The admin port responds while the store is still opening, which may yet fail.
                 CliResponse ready = http.send(node.admin(), CliRequest.get("/health/ready"));
+                firstResponse = ready;
                 return AdminClient.waitsFor(ready, "starting")
                         ? "see " + node.folder().log()
                         : "";
@@ -81,6 +86,14 @@ final class InstalledNodeStarter {
                 return failure.getMessage() + "; see " + node.folder().log();
             }
         });
+    }
+
+    /** Warns if the node runs but needs an operator, as it does when it has found its data directory empty. */
+    void warnIfOutOfService() {
+        CliResponse ready = firstResponse;
+        if (ready != null && AdminClient.isOutOfService(ready)) {
+            tool.console().warn(node.name() + " is waiting for " + AdminClient.waitingFor(ready));
+        }
     }
 
     /** Otherwise the process that holds the port would respond in place of the node, which exits. */

@@ -69,7 +69,9 @@ public final class NodeLifecycleCommand implements Callable<Integer> {
         } else if (turn == Turn.ON) {
             boolean runs = node.folder().process().isPresent();
             NodeProfile.createIfMissing(tool, node);
-            new InstalledNodeStarter(tool, node).start();
+            InstalledNodeStarter starter = new InstalledNodeStarter(tool, node);
+            starter.start();
+            starter.warnIfOutOfService();
             tool.console().done(node.name() + (runs ? " is already running" : " is running") + " at " + node.data());
         } else {
             boolean wasRunning = node.folder().stop(node.name(), tool.timeoutOr(Duration.ZERO));

@@ -230,6 +230,21 @@ class CliIT {
     }
 
     @Test
+    void doesNotAdviseStartingAMemberWhoseAddressAnEmptyNodeHasTaken() {
+        String member = "{\"name\":\"%s\",\"state\":\"%s\",\"data\":\"%s\",\"admin\":\"%3$s\",\"peer\":\"%s\"}";
+        String alive = member.formatted("n1", "alive", node.address(), "10.0.0.1:7072");
+        String dead = member.formatted("n2", "dead", ClosedPort.ADDRESS, "10.0.0.2:7072");
+        node.on("GET /v1/ring", 200, Map.of(), "{\"members\":[" + alive + "]}");
+        node.on("GET /v1/admin/cluster", 200, Map.of(), """
+                {"members": [%s, %s], "withoutSeat": [{"name": "n2~ab12", "peer": "10.0.0.2:7072"}],
+                 "troubles": [{"member": "n2", "reason": "dead", "text": "n2 is dead", "next": "start it"}]}
+                """.formatted(alive, dead));
+
+        assertThat(run("cluster", "status")).isZero();
+        assertThat(said()).contains("next: gramme plan replace n2 n2~ab12").doesNotContain("start it");
+    }
+
+    @Test
     void theVersionIsShownToPeopleAndPrograms() throws IOException {
         assertThat(run("version")).isZero();
         assertThat(shown()).startsWith("gramme ").contains(Runtime.version().toString());

@@ -29,7 +29,9 @@ final class Readiness {
         Ring ring = view.ring();
         if (ring == null) {
             BootstrapStatus status = node.rings().bootstrapStatus();
-            waiting.add(new UnmetCondition(status.held() ? "bootstrap" : "ring", "a ring: " + status.text()));
+            String code =
+                    status.held() ? "bootstrap" : status.equals(BootstrapStatus.NOT_STARTED) ? "starting" : "ring";
+            waiting.add(new UnmetCondition(code, "a ring: " + status.text()));
         } else {
             ofMembership(ring, view, node.membership().profile())
                     .or(() -> ofStartup(node, view))

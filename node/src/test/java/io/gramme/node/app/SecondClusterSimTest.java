@@ -182,6 +182,22 @@ class SecondClusterSimTest {
     }
 
     @Test
+    void aNodeStopsCallingItsFormerPeersOnceItHasBootstrapped() throws Exception {
+        List<Process> nodes = grown(ONE_SEED, 3);
+        nodes.forEach(Process::kill);
+        Spec wiped = spec(1, ONE_SEED);
+        wiped.former = RECORDED;
+        Process second = cluster.start(wiped);
+        cluster.run(Duration.ofSeconds(10));
+        allow(second);
+        cluster.runUntil("it has bootstrapped", () -> codes(second).isEmpty());
+
+        Process member = cluster.start(nodes.get(1).spec);
+        cluster.run(Duration.ofSeconds(5));
+        assertThat(troubles(member)).contains("n1 other-cluster").doesNotContain("n2 other-cluster");
+    }
+
+    @Test
     void aClusterWithAnotherSecretDoesNotKeepANodeFromBootstrapping() throws Exception {
         grown(ONE_SEED, 3).get(0).kill();
         Process unrelated = cluster.start(spec(1, ONE_SEED).with("cluster.secret", "the secret of another cluster"));

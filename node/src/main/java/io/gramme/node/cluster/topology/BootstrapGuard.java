@@ -108,7 +108,7 @@ public final class BootstrapGuard {
         if (allowed || (evidence.isEmpty() && settings.auto())) {
             return "";
         }
-        return "this node will not bootstrap a new cluster: "
+        return "it will not bootstrap a new cluster, because "
                 + (evidence.isEmpty() ? "bootstrap.auto is false" : evidence)
                 + "; restore its data directory, or let it join as a replacement by starting the other members or"
                 + " setting bootstrap.contacts to the peer address of one; to create a new, empty cluster, run "

@@ -90,7 +90,7 @@ final class BootstrapService {
     private String lastObstacle = "";
     private String lastStranger = "";
     private @Nullable BootstrapGuard guard;
-    private volatile BootstrapStatus status = BootstrapStatus.STARTING;
+    private volatile BootstrapStatus status = BootstrapStatus.NOT_STARTED;
     private int own = -1;
     private int unchangedPolls;
     private boolean stopped;
@@ -215,7 +215,7 @@ final class BootstrapService {
         consider(seeds, true);
         String hold = own < 0 ? "" : rules.hold();
         if (!hold.isEmpty() && !status.held()) {
-            ports.events().alarm(hold);
+            ports.events().alarm("this node has no ring: " + hold);
         }
         status = new BootstrapStatus(!hold.isEmpty(), hold.isEmpty() ? progress(others) : hold);
         ports.proposals().timers().schedule(POLL_MILLIS, () -> poll(seeds));
@@ -229,7 +229,7 @@ final class BootstrapService {
         if (!lastObstacle.isEmpty()) {
             return lastObstacle;
         } else if (silent.isEmpty()) {
-            return BootstrapStatus.STARTING.text();
+            return "it is bootstrapping or joining the cluster";
         }
         return (own < 0 ? "it has found no cluster at " : "it is waiting for the initial members at ") + silent
                 + "; start them, or check their logs, cluster.seeds and cluster.secret";

@@ -7,5 +7,6 @@ package io.gramme.node.cluster.topology;
  * @param text the explanation, with the remedy
  */
 public record BootstrapStatus(boolean held, String text) {
-    static final BootstrapStatus STARTING = new BootstrapStatus(false, "it is bootstrapping or joining the cluster");
+    /** The status until the node begins to look for a cluster, or publishes the ring that it has stored. */
+    public static final BootstrapStatus NOT_STARTED = new BootstrapStatus(false, "it is starting");
 }

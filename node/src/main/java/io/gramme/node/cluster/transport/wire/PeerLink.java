@@ -361,6 +361,11 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         return false;
     }
 
+    /** Whether the last attempt to connect failed. */
+    boolean isFailing() {
+        return failures > 0;
+    }
+
     /** Reopens a connection that was opened before this node had a cluster id. */
     void onClusterIdKnown() {
         if (connection != null && connection.handshake().ownCluster() == null) {

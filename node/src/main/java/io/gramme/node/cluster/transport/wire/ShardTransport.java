@@ -421,6 +421,11 @@ final class ShardTransport implements Transport, Connection.Owner {
         boolean founded = hello.cluster() == null && newer.cluster() != null;
         hello = newer;
         if (founded) {
+            // The search for a cluster is over. Further calls to silent addresses would look like a conflict there.
+            List<PeerLink> failing =
+                    addressLinks.values().stream().filter(PeerLink::isFailing).toList();
+            addressLinks.values().removeAll(failing);
+            failing.forEach(PeerLink::close);
             links.values().forEach(PeerLink::onClusterIdKnown);
             addressLinks.values().forEach(PeerLink::onClusterIdKnown);
             for (Connection connection : List.copyOf(connections)) {
