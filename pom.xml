@@ -36,6 +36,7 @@
     <module>chaos/system</module>
     <module>examples</module>
     <module>examples/spring-boot</module>
+    <module>examples/spring-boot-4</module>
     <module>bench</module>
     <module>docker</module>
   </modules>
@@ -72,6 +73,8 @@
     <!-- Boot's Log4j version takes precedence over the one from Vert.x. -->
     <spring.boot.version>3.5.16</spring.boot.version>
     <spring.boot.log4j.version>2.24.3</spring.boot.log4j.version>
+    <!-- The starter also runs on Boot 4, and examples/spring-boot-4 tests it with this version. -->
+    <spring.boot4.version>4.2.1</spring.boot4.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.6.0</jline.version>

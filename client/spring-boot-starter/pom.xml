@@ -9,7 +9,7 @@
   </parent>
   <artifactId>gramme-spring-boot-starter</artifactId>
   <name>Gramme starter for Spring Boot</name>
-  <description>Spring Boot 3 auto-configuration for the SDK: client, health, metrics, caches and HTTP sessions.</description>
+  <description>Spring Boot 3 and 4 auto-configuration for the SDK: client, health, metrics, caches and HTTP sessions.</description>
 
   <properties>
     <!-- Applications compile against this module. -->
@@ -54,6 +54,12 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
     </dependency>
+    <dependency>
+      <!-- Codec.json needs this for java.time. Boot 4 provides only Jackson 3, so applications no longer have it. -->
+      <groupId>com.fasterxml.jackson.datatype</groupId>
+      <artifactId>jackson-datatype-jsr310</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <!-- Optional integrations, used if the application has these libraries. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -74,6 +80,43 @@
       <groupId>org.springframework.session</groupId>
       <artifactId>spring-session-core</artifactId>
       <optional>true</optional>
+    </dependency>
+    <!-- The types that moved in Boot 4, for compilation only. Applications do not inherit these. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-cache</artifactId>
+      <version>${spring.boot4.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-health</artifactId>
+      <version>${spring.boot4.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-session</artifactId>
+      <version>${spring.boot4.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -112,6 +155,18 @@
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <!-- The tests run on Boot 3 alone here, and on Boot 4 alone in examples/spring-boot-4. -->
+          <classpathDependencyExcludes>
+            <exclude>org.springframework.boot:spring-boot-cache</exclude>
+            <exclude>org.springframework.boot:spring-boot-health</exclude>
+            <exclude>org.springframework.boot:spring-boot-session</exclude>
+          </classpathDependencyExcludes>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -11,7 +11,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 
-/** Adds the {@code gramme} health indicator, unless {@code management.health.gramme.enabled=false}. */
+/** Adds the {@code gramme} health indicator on Spring Boot 3, unless {@code management.health.gramme.enabled=false}. */
 @AutoConfiguration(after = GrammeAutoConfiguration.class)
 @ConditionalOnClass(ConditionalOnEnabledHealthIndicator.class)
 @ConditionalOnEnabledHealthIndicator("gramme")

@@ -6,33 +6,41 @@ import io.gramme.spring.session.GrammeSessionRepository;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.BeanClassLoaderAware;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
-import org.springframework.boot.autoconfigure.session.SessionAutoConfiguration;
-import org.springframework.boot.autoconfigure.session.SessionProperties;
-import org.springframework.boot.autoconfigure.web.ServerProperties;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.boot.session.autoconfigure.SessionTimeout;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
 import org.springframework.session.SessionRepository;
 import org.springframework.session.config.annotation.web.http.SpringHttpSessionConfiguration;
 
 /**
  * Stores HTTP sessions in Gramme if {@code gramme.session.enabled=true} and there is no other
- * {@link SessionRepository}.
+ * {@link SessionRepository}. Spring Boot then configures the cookie and registers the filter.
  */
-@AutoConfiguration(after = GrammeAutoConfiguration.class, before = SessionAutoConfiguration.class)
+@AutoConfiguration(
+        after = GrammeAutoConfiguration.class,
+        beforeName = {
+            "org.springframework.boot.autoconfigure.session.SessionAutoConfiguration",
+            "org.springframework.boot.session.autoconfigure.SessionAutoConfiguration"
+        })
 @ConditionalOnClass(SpringHttpSessionConfiguration.class)
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
-@ConditionalOnProperty("gramme.session.enabled")
+@Conditional(Features.SessionsRequested.class)
 @ConditionalOnBean(GrammeClient.class)
 @ConditionalOnMissingBean(SessionRepository.class)
-@EnableConfigurationProperties({ServerProperties.class, SessionProperties.class})
 @Import(SpringHttpSessionConfiguration.class)
 public class GrammeSessionAutoConfiguration implements BeanClassLoaderAware {
     private ClassLoader classes = GrammeSessionAutoConfiguration.class.getClassLoader();
@@ -44,14 +52,41 @@ public class GrammeSessionAutoConfiguration implements BeanClassLoaderAware {
 
     @Bean
     GrammeSessionRepository sessionRepository(
-            GrammeClient client, GrammeProperties properties, SessionProperties session, ServerProperties server) {
+            GrammeClient client,
+            GrammeProperties properties,
+            Environment environment,
+            ObjectProvider<TimeoutBean> timeoutBean) {
+        String bucket = properties.session().bucket();
+        Settings.requireBucket("gramme.session.bucket", bucket);
         GrammeSessionRepository sessions = new GrammeSessionRepository(
-                client, properties.session().bucket(), new JavaCodec(classes), Clock.systemUTC(), new SecureRandom());
-        Duration timeout =
-                session.determineTimeout(() -> server.getServlet().getSession().getTimeout());
-        if (timeout != null) {
-            sessions.setDefaultMaxInactiveInterval(timeout);
-        }
+                client, bucket, new JavaCodec(classes), Clock.systemUTC(), new SecureRandom());
+        Optional.ofNullable(timeoutBean.getIfAvailable())
+                .flatMap(TimeoutBean::timeout)
+                .or(() -> timeoutProperty(new Settings(environment)))
+                .ifPresent(sessions::setDefaultMaxInactiveInterval);
         return sessions;
+    }
+
+    /** Reads the properties as Spring Boot does, whose classes for them differ between versions. */
+    private static Optional<Duration> timeoutProperty(Settings settings) {
+        return Stream.of("spring.session.timeout", "server.servlet.session.timeout")
+                .map(settings::text)
+                .filter(text -> !text.isEmpty())
+                .findFirst()
+                .map(text -> DurationStyle.detectAndParse(text, ChronoUnit.SECONDS));
+    }
+
+    /** The timeout of Boot 4's {@code SessionTimeout} bean, which an application can replace. */
+    interface TimeoutBean {
+        Optional<Duration> timeout();
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(SessionTimeout.class)
+    static class Boot4 {
+        @Bean
+        TimeoutBean grammeSessionTimeout(ObjectProvider<SessionTimeout> bean) {
+            return () -> Optional.ofNullable(bean.getIfAvailable()).map(SessionTimeout::getTimeout);
+        }
     }
 }

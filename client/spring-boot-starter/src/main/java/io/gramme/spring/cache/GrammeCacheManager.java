@@ -7,7 +7,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +34,7 @@ public final class GrammeCacheManager extends AbstractCacheManager implements Di
     private final Codec<Object> usual;
     private final Map<String, Codec<?>> codecs = new LinkedHashMap<>();
     private final Map<String, Duration> lives = new LinkedHashMap<>();
+    private final Set<String> names = new LinkedHashSet<>();
     private Duration life = Duration.ofHours(1);
 
     /**
@@ -55,6 +58,12 @@ public final class GrammeCacheManager extends AbstractCacheManager implements Di
     /** Sets the TTL of one cache, which is then created at startup. Zero means no expiry. */
     public GrammeCacheManager setTimeToLive(String cache, Duration time) {
         lives.put(cache, checked(time));
+        return addCache(cache);
+    }
+
+    /** Creates a cache at startup instead of on first use, so that Spring Boot publishes its metrics. */
+    public GrammeCacheManager addCache(String cache) {
+        names.add(cache);
         return this;
     }
 
@@ -75,7 +84,7 @@ public final class GrammeCacheManager extends AbstractCacheManager implements Di
     @Override
     protected Collection<? extends Cache> loadCaches() {
         Collection<Cache> caches = new ArrayList<>();
-        lives.keySet().forEach(name -> caches.add(cache(name)));
+        names.forEach(name -> caches.add(cache(name)));
         return caches;
     }
 

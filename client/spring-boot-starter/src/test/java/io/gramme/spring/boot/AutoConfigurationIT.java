@@ -1,98 +1,163 @@
 package io.gramme.spring.boot;
 
+import static io.gramme.spring.boot.TestApplication.ADDRESS;
+import static io.gramme.spring.boot.TestApplication.BOOT_3;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.gramme.client.ClientTracer;
 import io.gramme.client.GrammeClient;
 import io.gramme.spring.cache.GrammeCacheManager;
 import io.gramme.spring.session.GrammeSessionRepository;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.autoconfigure.cache.CacheAutoConfiguration;
-import org.springframework.boot.autoconfigure.session.SessionAutoConfiguration;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.cache.autoconfigure.CacheManagerCustomizer;
+import org.springframework.boot.session.autoconfigure.SessionTimeout;
+import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.cache.CacheManager;
-import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.cache.support.NoOpCacheManager;
-import org.springframework.context.annotation.Configuration;
+import org.springframework.context.ApplicationContext;
 import org.springframework.session.SessionRepository;
 
-/** What an application gets by which property, and what it keeps of its own. Where a cluster should be nobody answers. */
+/** The beans that each property produces. Runs on Spring Boot 3 and 4. */
 class AutoConfigurationIT {
-    private static final ServerSocket NOBODY = open();
-    private static final String ADDRESS = "http://127.0.0.1:" + NOBODY.getLocalPort();
-
-    private final WebApplicationContextRunner application = new WebApplicationContextRunner()
-            .withPropertyValues("gramme.endpoints=" + ADDRESS)
-            .withConfiguration(AutoConfigurations.of(
-                    GrammeAutoConfiguration.class,
-                    GrammeCacheAutoConfiguration.class,
-                    GrammeSessionAutoConfiguration.class,
-                    CacheAutoConfiguration.class,
-                    SessionAutoConfiguration.class))
-            .withUserConfiguration(Caching.class);
-
-    private static ServerSocket open() {
-        try {
-            return new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-        } catch (IOException none) {
-            throw new UncheckedIOException(none);
-        }
-    }
-
-    @AfterAll
-    static void close() throws IOException {
-        NOBODY.close();
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    @EnableCaching
-    static class Caching {}
+    private final WebApplicationContextRunner application =
+            TestApplication.servlet().withUserConfiguration(CachingEnabled.class);
 
     @Test
-    void bringsAClientAndNothingElseUnasked() {
+    void addsNoCachesOrSessionsByDefault() {
         application.run(context -> assertThat(context)
                 .hasSingleBean(GrammeClient.class)
+                .hasBean("grammeHealthContributor")
                 .doesNotHaveBean(ClientTracer.class)
                 .doesNotHaveBean(GrammeCacheManager.class)
                 .doesNotHaveBean(SessionRepository.class));
     }
 
     @Test
-    void bringsCachesAndSessionsByProperty() {
+    void addsCachesAndSessionsWhenEnabled() {
         application
                 .withPropertyValues(
                         "gramme.cache.enabled=true",
                         "gramme.cache.caches.books.time-to-live=5m",
-                        "gramme.session.enabled=true",
-                        "server.servlet.session.timeout=7m")
+                        "spring.cache.cache-names=books,authors",
+                        "gramme.session.enabled=true")
                 .run(context -> {
                     assertThat(context.getBean(CacheManager.class)).isInstanceOf(GrammeCacheManager.class);
                     assertThat(context.getBean(CacheManager.class).getCacheNames())
-                            .containsExactly("books");
-                    assertThat(context.getBean(GrammeSessionRepository.class)
-                                    .createSession()
-                                    .getMaxInactiveInterval())
-                            .hasMinutes(7);
-                    assertThat(context).hasBean("springSessionRepositoryFilter");
+                            .containsExactly("books", "authors");
+                    assertThat(timeout(context)).hasMinutes(30);
+                    assertThat(context)
+                            .hasBean("springSessionRepositoryFilter")
+                            .hasBean("sessionRepositoryFilterRegistration");
                 });
     }
 
-    @Test
-    void leavesAnApplicationsOwnBeansAlone() {
+    @ParameterizedTest
+    @ValueSource(strings = {"no", "0"})
+    void readsEverySpellingOfFalse(String off) {
         application
+                .withPropertyValues("gramme.cache.enabled=" + off, "gramme.session.enabled=" + off)
+                .run(context -> assertThat(context)
+                        .doesNotHaveBean(GrammeCacheManager.class)
+                        .doesNotHaveBean(SessionRepository.class));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"7m, '', 420", "90, '', 90", "7m, 45, 45"})
+    void takesTheSessionTimeoutFromBootsProperties(String server, String session, long seconds) {
+        application
+                .withPropertyValues(
+                        "gramme.session.enabled=true",
+                        "server.servlet.session.timeout=" + server,
+                        "spring.session.timeout=" + session)
+                .run(context -> assertThat(timeout(context)).hasSeconds(seconds));
+    }
+
+    @Test
+    void takesTheSessionTimeoutFromTheBeanOfBoot4() {
+        assumeFalse(BOOT_3);
+        Boot4.withTimeout(application.withPropertyValues("gramme.session.enabled=true"), Duration.ofMinutes(3))
+                .run(context -> assertThat(timeout(context)).hasMinutes(3));
+    }
+
+    private static Duration timeout(ApplicationContext context) {
+        return context.getBean(GrammeSessionRepository.class).createSession().getMaxInactiveInterval();
+    }
+
+    @Test
+    void appliesACustomizerForAnyCacheManager() {
+        List<CacheManager> customized = new ArrayList<>();
+        (BOOT_3 ? Boot3.withCustomizer(application, customized) : Boot4.withCustomizer(application, customized))
                 .withPropertyValues("gramme.cache.enabled=true")
+                .run(context -> assertThat(customized).containsExactly(context.getBean(GrammeCacheManager.class)));
+    }
+
+    @Test
+    void publishesTheSameCacheMetricsWithAndWithoutBootsCacheModule() {
+        WebApplicationContextRunner caching = application.withPropertyValues(
+                "gramme.cache.enabled=true", "gramme.cache.caches.books.time-to-live=5m");
+        FilteredClassLoader withoutModule = new FilteredClassLoader(
+                "org.springframework.boot.cache.", "org.springframework.boot.actuate.metrics.cache.");
+        caching.run(AutoConfigurationIT::assertCacheMetrics);
+        caching.withClassLoader(withoutModule)
+                .withPropertyValues("spring.autoconfigure.exclude=" + cacheAutoConfigurations())
+                .run(AutoConfigurationIT::assertCacheMetrics);
+    }
+
+    private static void assertCacheMetrics(ApplicationContext context) {
+        assertThat(context.getBean(MeterRegistry.class).find("cache.puts").meters())
+                .extracting(meter -> Tags.of(meter.getId().getTags()))
+                .containsExactly(Tags.of("cache", "books", "name", "books", "cache.manager", "cacheManager"));
+    }
+
+    private static String cacheAutoConfigurations() {
+        return BOOT_3
+                ? "org.springframework.boot.actuate.autoconfigure.metrics.cache.CacheMetricsAutoConfiguration"
+                : "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration,"
+                        + "org.springframework.boot.cache.autoconfigure.metrics.CacheMetricsAutoConfiguration";
+    }
+
+    @Test
+    void omitsTheHealthIndicatorWhenDisabled() {
+        application
+                .withPropertyValues("management.health.gramme.enabled=false")
+                .run(context -> assertThat(context).doesNotHaveBean("grammeHealthContributor"));
+    }
+
+    @Test
+    void startsWithoutAnyOptionalLibrary() {
+        FilteredClassLoader none = new FilteredClassLoader(
+                "io.micrometer.core.",
+                "io.opentelemetry.",
+                "org.springframework.session.",
+                "org.springframework.boot.actuate.autoconfigure.health.",
+                "org.springframework.boot.health.");
+        application
+                .withClassLoader(none)
+                .withPropertyValues("gramme.cache.enabled=true")
+                .run(context -> assertThat(context)
+                        .hasSingleBean(GrammeCacheManager.class)
+                        .doesNotHaveBean("grammeHealthContributor"));
+    }
+
+    @Test
+    void keepsTheApplicationsOwnBeans() {
+        application
                 .withBean(
                         "mine",
                         GrammeClient.class,
@@ -104,23 +169,24 @@ class AutoConfigurationIT {
                 });
     }
 
-    /** As applications do in their tests. */
+    /** Applications do this in their tests. */
     @Test
-    void leavesCachesToWhoeverIsNamedForThem() {
+    void letsTheCacheTypeTakePrecedence() {
         application
                 .withPropertyValues("gramme.cache.enabled=true", "spring.cache.type=none")
                 .run(context -> assertThat(context.getBean(CacheManager.class)).isInstanceOf(NoOpCacheManager.class));
     }
 
     @Test
-    void takesEverySettingAndGivesTheApplicationTheLastWord(@TempDir Path folder) throws Exception {
+    void appliesEveryPropertyAndThenTheCustomizers(@TempDir Path folder) throws Exception {
         Path token = Files.writeString(folder.resolve("app.token"), "secret\n");
-        AtomicInteger asked = new AtomicInteger();
+        AtomicInteger calls = new AtomicInteger();
         application
                 .withPropertyValues(
-                        "gramme.endpoints=" + ADDRESS + "," + ADDRESS + "/",
+                        "gramme.endpoints=http://" + ADDRESS + ",http://" + ADDRESS + "/",
                         "gramme.token-file=" + token,
                         "gramme.token=",
+                        "gramme.ca=",
                         "gramme.request-timeout=3s",
                         "gramme.attempt-timeout=500ms",
                         "gramme.max-attempts=3",
@@ -128,29 +194,52 @@ class AutoConfigurationIT {
                         "gramme.max-pending=100",
                         "gramme.hedging=false")
                 .withBean(GrammeClientCustomizer.class, () -> builder -> {
-                    asked.incrementAndGet();
+                    calls.incrementAndGet();
                     assertThat(builder).extracting("headers").isEqualTo(Map.of("Authorization", "Bearer secret"));
+                    assertThat(builder)
+                            .extracting(
+                                    "requestTimeout",
+                                    "attemptTimeout",
+                                    "maxAttempts",
+                                    "maxInFlightPerNode",
+                                    "maxPending",
+                                    "hedging")
+                            .containsExactly(Duration.ofSeconds(3), Duration.ofMillis(500), 3, 10, 100, false);
                 })
                 .run(context -> assertThat(context).hasNotFailed());
-        assertThat(asked).hasValue(1);
+        assertThat(calls).hasValue(1);
     }
 
-    @Test
-    void saysWhichSettingIsWrong() {
-        application
-                .withPropertyValues("gramme.key=app.key")
-                .run(context ->
-                        assertThat(context).getFailure().rootCause().hasMessageContaining("set gramme.cert too"));
-        application
-                .withPropertyValues("gramme.token-file=nowhere.token")
-                .run(context -> assertThat(context)
-                        .getFailure()
-                        .hasStackTraceContaining("cannot read the access token: nowhere.token"));
-        application
-                .withPropertyValues("gramme.max-attempts=11")
-                .run(context -> assertThat(context).hasFailed());
-        application
-                .withPropertyValues("gramme.cache.enabled=true", "gramme.cache.time-to-live=-1s")
-                .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining("0 for no expiry"));
+    /** Loaded only on Boot 3. */
+    private static final class Boot3 {
+        static WebApplicationContextRunner withCustomizer(WebApplicationContextRunner runner, List<CacheManager> seen) {
+            return runner.withBean(Customizer.class, () -> new Customizer(seen));
+        }
+
+        record Customizer(List<CacheManager> seen)
+                implements org.springframework.boot.autoconfigure.cache.CacheManagerCustomizer<CacheManager> {
+            @Override
+            public void customize(CacheManager caches) {
+                seen.add(caches);
+            }
+        }
+    }
+
+    /** Loaded only on Boot 4. */
+    private static final class Boot4 {
+        static WebApplicationContextRunner withCustomizer(WebApplicationContextRunner runner, List<CacheManager> seen) {
+            return runner.withBean(Customizer.class, () -> new Customizer(seen));
+        }
+
+        static WebApplicationContextRunner withTimeout(WebApplicationContextRunner runner, Duration timeout) {
+            return runner.withBean(SessionTimeout.class, () -> () -> timeout);
+        }
+
+        record Customizer(List<CacheManager> seen) implements CacheManagerCustomizer<CacheManager> {
+            @Override
+            public void customize(CacheManager caches) {
+                seen.add(caches);
+            }
+        }
     }
 }

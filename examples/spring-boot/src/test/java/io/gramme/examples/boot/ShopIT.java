@@ -10,6 +10,8 @@ import io.gramme.client.GrammeClient;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
 import io.gramme.testkit.WithGramme;
+import io.opentelemetry.api.trace.SpanKind;
+import io.opentelemetry.sdk.trace.ReadableSpan;
 import java.io.IOException;
 import java.net.CookieManager;
 import java.net.HttpCookie;
@@ -17,6 +19,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +34,7 @@ import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** The application as two processes would run it, on a cluster of three nodes. */
+/** Runs two instances of the application against three nodes. examples/spring-boot-4 repeats this on Boot 4. */
 @WithGramme
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ShopIT {
@@ -47,9 +50,15 @@ class ShopIT {
         String endpoints =
                 cluster.nodes().stream().map(node -> node.data().toString()).collect(Collectors.joining(","));
         for (int shop = 0; shop < 2; shop++) {
-            // Patient, for machines that are busy with other things.
-            SHOPS.add(SpringApplication.run(
-                    Shop.class, "--server.port=0", "--gramme.endpoints=" + endpoints, "--gramme.request-timeout=30s"));
+            SHOPS.add(SpringApplication.run(new Class<?>[] {Shop.class, SpanRecorder.class}, new String[] {
+                "--server.port=0",
+                "--server.servlet.session.cookie.name=SHOP",
+                "--server.servlet.session.cookie.same-site=strict",
+                "--management.tracing.sampling.probability=1",
+                "--gramme.endpoints=" + endpoints,
+                // Long enough for a machine that is busy with other work.
+                "--gramme.request-timeout=30s"
+            }));
         }
     }
 
@@ -166,6 +175,33 @@ class ShopIT {
         assertThat(prices.putIfAbsent("kiwis", new Price("kiwis", 2)).get()).isEqualTo(new Price("kiwis", 1));
         assertThat(prices.evictIfPresent("kiwis")).isTrue();
         assertThat(prices.evictIfPresent("kiwis")).isFalse();
+    }
+
+    @Test
+    void appliesTheCookieSettings() throws Exception {
+        assertThat(ask(0, "PUT", "/basket/apples/1")
+                        .headers()
+                        .firstValue("Set-Cookie")
+                        .orElseThrow())
+                .startsWith("SHOP=")
+                .contains("SameSite=Strict", "HttpOnly");
+    }
+
+    @Test
+    void tracesRequestsAsChildrenOfTheHttpRequest() throws Exception {
+        SpanRecorder spans = SHOPS.get(0).getBean(SpanRecorder.class);
+        get(0, "/orders/unknown");
+        ReadableSpan read = spans.last(span -> span.getName().equals("get orders"));
+        ReadableSpan parent = spans.last(span -> span.getSpanContext().equals(read.getParentSpanContext()));
+        assertThat(parent.getKind()).isEqualTo(SpanKind.SERVER);
+    }
+
+    /** Boot 4 has only Jackson 3, so the starter must bring the module that Jackson 2 needs for these types. */
+    @Test
+    void storesJavaTimeAsJson() {
+        Codec<Instant> codec = Codec.json(Instant.class);
+        assertThat(codec.decode(codec.encode(Instant.EPOCH), codec.contentType()))
+                .isEqualTo(Instant.EPOCH);
     }
 
     @Test

@@ -1,0 +1,25 @@
+package io.gramme.spring.boot;
+
+import io.gramme.client.GrammeClient;
+import io.gramme.client.RingView;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** The health check that the indicators for Spring Boot 3 and 4 share. */
+final class HealthDetails {
+    static final String FAILED = "Gramme health check failed";
+
+    private HealthDetails() {}
+
+    /** Returns the number of ring members and of live ones. Throws if no node responds. */
+    static Map<String, Object> of(GrammeClient client) {
+        RingView ring = client.ring();
+        long live = ring.members().stream()
+                .filter(member -> member.state().equals("alive"))
+                .count();
+        Map<String, Object> details = new LinkedHashMap<>();
+        details.put("nodes", ring.members().size());
+        details.put("alive", live);
+        return details;
+    }
+}
