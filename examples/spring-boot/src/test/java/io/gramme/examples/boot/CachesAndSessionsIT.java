@@ -11,8 +11,8 @@ import io.gramme.spring.JavaCodec;
 import io.gramme.spring.cache.GrammeCacheManager;
 import io.gramme.spring.session.GrammeSession;
 import io.gramme.spring.session.GrammeSessionRepository;
+import io.gramme.testkit.GrammeExtension;
 import io.gramme.testkit.RealCluster;
-import io.gramme.testkit.WithGramme;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -27,6 +27,7 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.cache.Cache;
 import org.springframework.cache.annotation.AnnotationCacheOperationSource;
@@ -34,8 +35,10 @@ import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.interceptor.CacheInterceptor;
 
 /** The starter's caches and sessions against the limits and conflict rules of a real cluster. */
-@WithGramme
 class CachesAndSessionsIT {
+    @RegisterExtension
+    static final GrammeExtension CLUSTER = PatientCluster.extension();
+
     private static final JavaCodec CODEC = new JavaCodec(CachesAndSessionsIT.class.getClassLoader());
     private static GrammeClient client;
 

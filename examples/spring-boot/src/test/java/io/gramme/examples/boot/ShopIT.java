@@ -7,9 +7,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.gramme.client.Codec;
 import io.gramme.client.Context;
 import io.gramme.client.GrammeClient;
+import io.gramme.testkit.GrammeExtension;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
-import io.gramme.testkit.WithGramme;
 import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.sdk.trace.ReadableSpan;
 import java.io.IOException;
@@ -29,15 +29,18 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.SpringApplication;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Runs two instances of the application against three nodes. examples/spring-boot-4 repeats this on Boot 4. */
-@WithGramme
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ShopIT {
+    @RegisterExtension
+    static final GrammeExtension CLUSTER = PatientCluster.extension();
+
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final List<ConfigurableApplicationContext> SHOPS = new ArrayList<>();
 
