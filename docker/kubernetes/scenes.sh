@@ -171,7 +171,12 @@ scene_storage() {
 }
 
 scene_upgrade() {
+  local i
   install "$work/old/$CHART"
+  # The old nodes are ready before they are all connected, while DNS still has the addresses of earlier pods.
+  for i in 0 1 2; do
+    await 300 kubectl exec "shop-gramme-$i" -- gramme put --token "$(cat "$work/token")" --replace --w 3 "connected/$i" yes
+  done
   refused 'self.signed certificate' fetch "$SERVICE/v1/ring"
   # With --reuse-values, the new chart sees only the values of the old one.
   under_load "upgrade from the chart and image of $OLD_RELEASE" roll
