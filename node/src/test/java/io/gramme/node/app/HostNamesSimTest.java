@@ -132,8 +132,11 @@ class HostNamesSimTest {
                 "n2 is heard and not reached",
                 () -> !seen.current().peer(seat).troubles().isEmpty());
         cluster.run(Duration.ofSeconds(30));
-        assertThat(seen.current().peer(seat).troubles()).contains(PeerProblem.FLAPPING);
-        assertThat(nodes.get(0).alarms()).anyMatch(text -> text.startsWith("n2 is repeatedly suspected"));
+        assertThat(seen.current().peer(seat).troubles())
+                .as("depending on whether a connection for TCP probes was opened before the address was dropped")
+                .containsAnyOf(PeerProblem.FLAPPING, PeerProblem.NO_DATAGRAMS);
+        assertThat(nodes.get(0).alarms())
+                .anyMatch(text -> text.startsWith("n2 ") && text.contains("check its host name"));
 
         cluster.names.put("n2.example", List.of("10.0.1.2"));
         cluster.run(Duration.ofSeconds(5));

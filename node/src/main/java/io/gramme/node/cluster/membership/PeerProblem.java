@@ -17,7 +17,7 @@ public enum PeerProblem {
     /** The peer responds over TCP, but never over UDP. */
     NO_DATAGRAMS(
             "no-datagrams",
-            "responds over TCP, but never over UDP; check for a firewall or a port that is forwarded"
+            "responds over TCP, but never over UDP; check its host name, a firewall or a port that is forwarded"
                     + " for TCP only, and whether a machine is overloaded"),
     /** Some packets between the peer and this node are lost. */
     LOSSY(
