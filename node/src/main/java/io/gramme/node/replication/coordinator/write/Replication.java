@@ -1,6 +1,5 @@
 package io.gramme.node.replication.coordinator.write;
 
-import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.requests.Phases;
 import io.gramme.node.base.requests.Phases.ReplicaAction;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
@@ -312,7 +311,7 @@ final class Replication implements RequestTimer.Timed {
     private void answer(QuorumResult result) {
         WriteCore core = round.core;
         if (result.failure() != null) {
-            shard.ports.metrics().quorumMissed(Operation.PUT, Failures.missOf(result));
+            shard.ports.metrics().quorumMissed(write.request().mutation().operation(), Failures.missOf(result));
             write.onResult().accept(Failures.missed(result, core.replicas(), round.route));
             return;
         }

@@ -1,6 +1,5 @@
 package io.gramme.node.replication.coordinator.write;
 
-import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.replication.coordinator.Outcome;
@@ -150,7 +149,7 @@ public final class WriteOperation {
         VersionAssigner versions = new VersionAssigner(write, route, copy);
         QuorumResult impossible = core.refusal();
         if (impossible != null) {
-            shard.ports.metrics().quorumMissed(Operation.PUT, Failures.missOf(impossible));
+            shard.ports.metrics().quorumMissed(write.request().mutation().operation(), Failures.missOf(impossible));
             refuse(Failures.missed(truth(impossible, copy.lookup(), versions), core.replicas(), route));
             return;
         }
