@@ -1,5 +1,6 @@
 package io.gramme.ring;
 
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,6 +79,17 @@ public record Ring(
     /** The target replica set of a partition; empty if it is not moving. Allocates nothing. */
     public ReplicaSet target(int partition) {
         return ownership.targets().row(partition);
+    }
+
+    /** Whether a node is a member that was declared lost. */
+    public boolean isLost(int node) {
+        Member member = member(node);
+        return member != null && member.state() == MemberState.LOST;
+    }
+
+    /** Whether all current owners of a partition were declared lost. */
+    public boolean hasOnlyLostOwners(int partition) {
+        return Arrays.stream(current(partition).toArray()).allMatch(this::isLost);
     }
 
     /** Whether a node is in the partition's current replica set. Allocates nothing. */

@@ -25,11 +25,11 @@ import io.gramme.node.replication.coordinator.CoordinatorSettings;
 import io.gramme.node.replication.coordinator.service.ShardCoordinator;
 import io.gramme.node.replication.coordinator.shard.CoordinatorPorts;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
-import io.gramme.node.replication.coordinator.shard.TargetMisses;
 import io.gramme.node.replication.handoff.HandoffSettings;
 import io.gramme.node.replication.handoff.HintDelivery;
 import io.gramme.node.replication.handoff.Hints;
 import io.gramme.node.replication.handoff.ShardHandoff;
+import io.gramme.node.replication.purge.PurgeHorizon;
 import io.gramme.node.replication.purge.PurgeHorizonStore;
 import io.gramme.node.replication.purge.PurgeSettings;
 import io.gramme.node.replication.purge.ShardPurge;
@@ -83,6 +83,7 @@ final class NodeShard {
     private final RecentRequests recent;
     private final Tracer tracer;
     private final ShardCoordinator coordinator;
+    private final PurgeHorizon horizon;
     private final ShardPurge purge;
     private final ShardTrust trust;
     private final ShardRepair repair;
@@ -150,6 +151,7 @@ final class NodeShard {
                         tracer),
                 settings(config));
         views.onChange(new ReconnectTrigger(transport));
+        this.horizon = node.horizons().port(loop.loop());
         this.purge = newPurge();
         this.trust = new ShardTrust(
                 new ShardTrust.Ports(
@@ -163,7 +165,6 @@ final class NodeShard {
                 own);
         this.repair = newRepair(randomness.fork("repair"), Math.max(1, EXCHANGES / division.count()));
         this.handoff = newHandoff();
-        coordinator.trust(trust);
         coordinator.lastRepair(repair::lastRoundMillis);
     }
 
@@ -190,7 +191,7 @@ final class NodeShard {
                         transport,
                         views,
                         budget(),
-                        node.horizons().port(loop.loop()),
+                        horizon,
                         ports.metrics().purge()),
                 new ShardPurge.Settings(
                         PurgeSettings.after(settings.purgeAfter().toMillis()),
@@ -283,6 +284,7 @@ final class NodeShard {
      * receive cluster views and stop in reverse order. Call before anything runs.
      */
     void assemble(ShardRebalancer moves) {
+        coordinator.trust(ShardAdapters.readTrust(trust, moves));
         takesLive = key -> moves.takesRecords(partitions.of(key.hash()));
         services = List.of(
                 new ShardService(store -> handoff.open(store.records(), own), handoff::onView, handoff::stop),
@@ -311,11 +313,11 @@ final class NodeShard {
 
     private void openRebalancer(OpenStore store, ShardRebalancer moves) {
         LedgerImporter ledger = (key, hash, payload) -> purge.adopt(store.records(), key, hash, payload);
-        moves.open(new TransferStore(store.records(), store.trees(), ledger, trust));
+        moves.open(new TransferStore(store.records(), store.trees(), ledger, ShardAdapters.horizons(horizon), trust));
     }
 
     private void openCoordinator(OpenStore store, ShardRebalancer moves) {
-        coordinator.open(new ShardStore(store.records(), openHints(), epochs, misses(moves)));
+        coordinator.open(new ShardStore(store.records(), openHints(), epochs, ShardAdapters.misses(moves)));
     }
 
     /** Repair always goes first, because trust marks partitions as due in the schedule that repair has just built. */
@@ -383,20 +385,6 @@ final class NodeShard {
         } else {
             refill();
         }
-    }
-
-    private static TargetMisses misses(ShardRebalancer moves) {
-        return new TargetMisses() {
-            @Override
-            public boolean mayMerge(int partition) {
-                return moves.takesRecords(partition);
-            }
-
-            @Override
-            public void note(int partition, Consumer<Boolean> onNoted) {
-                onNoted.accept(moves.noteMissed(partition));
-            }
-        };
     }
 
     private ShardHandoff newHandoff() {

@@ -322,9 +322,7 @@ class ClusterRestoreSimTest {
         Process alone = restore(found(3), 0).get(0);
         cluster.run(Duration.ofSeconds(5));
         List<PlanResult> recovered = new ArrayList<>();
-        alone.node
-                .control()
-                .execute(() -> recovered.add(alone.node.moves().plans().recover(List.of("n2", "n3"))));
+        alone.node.control().execute(() -> alone.node.moves().plans().recover(List.of("n2", "n3"), recovered::add));
         cluster.runUntil("an answer", () -> !recovered.isEmpty());
         assertThat(recovered.get(0)).isInstanceOf(PlanResult.Decided.class);
         for (int i = 0; i < KEYS; i++) {

@@ -8,6 +8,8 @@ import io.gramme.node.cluster.topology.PlanResult;
 import io.gramme.node.cluster.topology.PlanService;
 import io.gramme.node.cluster.topology.PlanView;
 import io.gramme.ring.MemberState;
+import io.gramme.ring.Ring;
+import io.gramme.ring.codec.RingCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -207,6 +209,24 @@ class PlanServiceSimTest {
     }
 
     @Test
+    void cancellingMovesReportsADisputedRingAtOnce() throws Exception {
+        SimCluster cluster = new SimCluster(77);
+        Process at = RingMoves.three(cluster).get(0);
+        Process joining = RingMoves.joiningNode(cluster, 4);
+        joining.kill();
+        Ring moving = RingMoves.commit(cluster, at, RingMoves.join(joining));
+        cluster.run(Duration.ofSeconds(1));
+        at.node.control().execute(() -> at.node.ring().onHash(moving.epoch(), RingCodec.hash(moving) + 1));
+
+        List<PlanResult> results = ask(at, PlanService::cancelMoves);
+        cluster.run(Duration.ofMillis(100));
+
+        assertThat(results)
+                .containsExactly(new PlanResult.Refused(
+                        "conflict", "two different rings have the same epoch, so ring changes are suspended"));
+    }
+
+    @Test
     void whatALostMajorityCannotDecideARecoveryDoesInAHigherTerm() throws Exception {
         SimCluster cluster = new SimCluster(76);
         List<Process> nodes = RingMoves.three(cluster);
@@ -214,10 +234,10 @@ class PlanServiceSimTest {
         nodes.get(1).kill();
         nodes.get(2).kill();
         cluster.run(Duration.ofSeconds(20));
-        List<PlanResult> recovered = ask(alone, (desk, then) -> then.accept(desk.recover(List.of("n2"))));
+        List<PlanResult> recovered = ask(alone, (desk, then) -> desk.recover(List.of("n2"), then));
         cluster.runUntil("an answer", () -> !recovered.isEmpty());
         assertThat(recovered.get(0)).as("a majority is left without n2").isInstanceOf(PlanResult.Refused.class);
-        PlanResult both = answer(cluster, alone, (desk, then) -> then.accept(desk.recover(List.of("n2", "n3"))));
+        PlanResult both = answer(cluster, alone, (desk, then) -> desk.recover(List.of("n2", "n3"), then));
         assertThat(both).isInstanceOf(PlanResult.Decided.class);
         cluster.runUntil("the higher term", () -> alone.knownRing().epoch().term() == 2);
         assertThat(Objects.requireNonNull(alone.knownRing().member(RingMoves.index(alone)))

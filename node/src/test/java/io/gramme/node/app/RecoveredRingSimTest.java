@@ -67,9 +67,7 @@ class RecoveredRingSimTest {
         dead.forEach(Process::kill);
         List<String> names = List.of(deciders.get(1).spec.name, deciders.get(2).spec.name);
         List<PlanResult> recovered = new ArrayList<>();
-        cutOff.node
-                .control()
-                .execute(() -> recovered.add(cutOff.node.moves().plans().recover(names)));
+        cutOff.node.control().execute(() -> cutOff.node.moves().plans().recover(names, recovered::add));
         cluster.runUntil("an answer", () -> !recovered.isEmpty());
         assertThat(recovered.get(0)).isInstanceOf(PlanResult.Decided.class);
         cluster.net.heal();

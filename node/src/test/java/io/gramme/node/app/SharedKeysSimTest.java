@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
 import io.gramme.ring.FeatureLevel;
+import io.gramme.ring.plan.Edit;
+import io.gramme.ring.plan.JoiningNode;
+import io.gramme.ring.plan.PlanRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that begin with an empty disk after the cluster's secret has been replaced. */
@@ -57,6 +61,31 @@ class SharedKeysSimTest {
         load.stop();
         load.assertNothingLost();
         assertThat(fourth.knownRing().ownership().current().loads(8)[3]).isEqualTo(12);
+    }
+
+    @Test
+    void dataFromBeforeTheRotationMovesToMembersThatLostTheirDisks() throws Exception {
+        LostNodesScene scene = new LostNodesScene(94, Map.of("cluster.secret", FIRST));
+        scene.writeAll(3);
+        List<Process> nodes = new ArrayList<>(scene.cluster.alive());
+        round(scene.cluster, nodes, FIRST, SECOND);
+        round(scene.cluster, nodes, SECOND, FIRST);
+        round(scene.cluster, nodes, SECOND, "");
+
+        // In the end, no node is left that has ever known the first secret.
+        for (int i = 0; i < nodes.size(); i++) {
+            int lost = RingMoves.index(nodes.get(i));
+            nodes.get(i).kill();
+            Process empty = scene.cluster.start(spec(i + 1, SECOND));
+            nodes.set(i, empty);
+            scene.cluster.runUntil("the empty node has the ring", () -> empty.ring() != null);
+            JoiningNode card = RingMoves.card(empty);
+            JoiningNode renamed = new JoiningNode(card.id(), "new" + i, card.zone(), card.weight(), card.addresses());
+            RingMoves.commit(scene.cluster, nodes.get((i + 1) % 3), PlanRequest.of(new Edit.Replace(lost, renamed)));
+            RingMoves.untilBalanced(scene.cluster, nodes);
+        }
+
+        scene.awaitFound(LostNodesScene.KEYS);
     }
 
     @Test

@@ -5,17 +5,20 @@ import io.gramme.ring.Epoch;
 import io.gramme.ring.Member;
 import io.gramme.ring.MemberState;
 import io.gramme.ring.Members;
+import io.gramme.ring.ProvisionalNames;
 import io.gramme.ring.Refusal.Reason;
 import io.gramme.ring.Ring;
 import io.gramme.ring.VoterGroup;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Builds rings that start a new term.
+ * Builds the rings that follow the permanent loss of members or a restore.
  *
  * <p>After {@code cluster recover --lost}, the ring is installed without a vote, because a majority of the voters is
  * lost. If the lost nodes are in fact alive, both sides may create ring versions. The higher term wins, and its node
@@ -46,13 +49,9 @@ public final class Recovery {
      * @param dead other nodes that cannot be relied on at the moment
      */
     public static Change recover(Ring ring, Set<Integer> lost, Set<Integer> silent, Set<Integer> dead) {
-        List<Member> changed = new ArrayList<>();
-        for (int node : new TreeSet<>(lost)) {
-            Member member = ring.member(node);
-            if (member == null) {
-                return RingChanges.refused(Reason.UNKNOWN_MEMBER, "node " + node + " is not a member");
-            }
-            changed.add(member.withState(MemberState.LOST));
+        Change unknown = checkMembers(ring, lost);
+        if (unknown != null) {
+            return unknown;
         }
         Set<Integer> without = new TreeSet<>(lost);
         without.addAll(silent);
@@ -67,13 +66,70 @@ public final class Recovery {
             return RingChanges.refused(
                     Reason.NO_INDEX_LEFT, "node indices would start at " + next + " of " + Member.MAX_INDICES);
         }
-        Members members = ring.members().with(changed).withNextIndex(next);
+        Members members = withLost(ring, lost).withNextIndex(next);
         if (members.activeInRing().isEmpty()) {
-            return RingChanges.refused(Reason.NO_NODES, "no active member would remain");
+            return RingChanges.refused(Reason.NO_NODES, "no member would remain");
         }
         VoterGroup group = VoterGroup.choose(members, ring.group().nodes(), dead);
         return new Change.Changed(
                 new Ring(ring.shape(), ring.epoch().nextTerm(), members, ring.ownership(), group, ring.level()));
+    }
+
+    /**
+     * Marks members as lost in an ordinary ring version, for the voters to decide. A plan alone cannot finish if it has
+     * to wait for these members, because it must assume that they may return with their data.
+     *
+     * @param lost the members that will not return; see {@link #breaksMajority}
+     * @param dead other nodes that cannot be relied on at the moment
+     */
+    public static Change abandon(Ring ring, Set<Integer> lost, Set<Integer> dead) {
+        Change unknown = checkMembers(ring, lost);
+        if (unknown != null) {
+            return unknown;
+        }
+        Members members = withLost(ring, lost);
+        return members.activeInRing().isEmpty()
+                ? RingChanges.refused(Reason.NO_NODES, "no member would remain")
+                : RingChanges.next(ring, members, Map.of(), dead);
+    }
+
+    /** Whether one of these members owns a partition that has no majority without them and those lost earlier. */
+    public static boolean breaksMajority(Ring ring, Set<Integer> lost) {
+        for (int p = 0; p < ring.shape().partitions().count(); p++) {
+            int[] kept = Arrays.stream(ring.current(p).toArray())
+                    .filter(node -> !ring.isLost(node))
+                    .toArray();
+            long left = Arrays.stream(kept).filter(node -> !lost.contains(node)).count();
+            if (left < kept.length && left <= ring.current(p).size() / 2) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static @Nullable Change checkMembers(Ring ring, Set<Integer> nodes) {
+        for (int node : new TreeSet<>(nodes)) {
+            if (ring.member(node) == null) {
+                return RingChanges.refused(Reason.UNKNOWN_MEMBER, "node " + node + " is not a member");
+            }
+        }
+        return null;
+    }
+
+    /** Marks members as lost. If only leaving members survive, they become active again. */
+    private static Members withLost(Ring ring, Set<Integer> lost) {
+        Members members = ring.members()
+                .with(ring.members().all().stream()
+                        .filter(member -> lost.contains(member.index()))
+                        .map(member -> member.withState(MemberState.LOST))
+                        .toList());
+        if (!members.activeInRing().isEmpty()) {
+            return members;
+        }
+        return ProvisionalNames.settle(members.with(members.all().stream()
+                .filter(member -> member.state() == MemberState.LEAVING)
+                .map(member -> member.withState(MemberState.SEATED))
+                .toList()));
     }
 
     /**

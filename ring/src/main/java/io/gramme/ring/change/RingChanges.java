@@ -148,7 +148,7 @@ public final class RingChanges {
                 : next;
     }
 
-    private static Change next(Ring ring, Members members, Map<Integer, ReplicaSets> rows, Set<Integer> dead) {
+    static Change next(Ring ring, Members members, Map<Integer, ReplicaSets> rows, Set<Integer> dead) {
         if (ring.epoch().number() >= Epoch.MAX_NUMBER) {
             return refused(Reason.EPOCHS_EXHAUSTED, "no epoch after " + ring.epoch());
         }

@@ -31,16 +31,17 @@ public final class ClusterView {
      *     and its store accepts writes
      */
     public ClusterView(@Nullable Ring ring, NodeId self, Map<Integer, PeerView> peers, boolean mayCoordinate) {
-        this(ring, self, peers, new Self(mayCoordinate, true, "", List.of(), OtherClusters.NONE));
+        this(ring, self, peers, new Self(mayCoordinate, true, "", List.of(), OtherClusters.NONE, Set.of()));
     }
 
-    /** This node's own state; see the methods of the same names. */
+    /** This node's own state and findings; see the methods of the same names. */
     record Self(
             boolean mayCoordinate,
             boolean isDiskConfirmed,
             String lostMajority,
             List<String> unheard,
-            OtherClusters otherClusters) {}
+            OtherClusters otherClusters,
+            Set<Integer> voteless) {}
 
     ClusterView(@Nullable Ring ring, NodeId self, Map<Integer, PeerView> peers, Self itself) {
         this.itself = itself;
@@ -119,6 +120,11 @@ public final class ClusterView {
     /** The recent evidence of a cluster that this node is not part of. */
     public OtherClusters otherClusters() {
         return itself.otherClusters;
+    }
+
+    /** The members that report that they cannot vote on the next ring, because their disks were restored. */
+    public Set<Integer> voteless() {
+        return itself.voteless;
     }
 
     /** Returns the state of another member, or {@link PeerView#UNKNOWN}. */

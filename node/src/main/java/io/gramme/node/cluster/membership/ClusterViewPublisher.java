@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.membership;
 
+import io.gramme.gossip.MemberFlag;
 import io.gramme.gossip.MemberView;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.SerialExecutor;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,7 +71,7 @@ public final class ClusterViewPublisher {
         this.self = self;
         this.diskConfirmed = newDisk;
         ClusterView first = new ClusterView(
-                null, self, Map.of(), new ClusterView.Self(false, newDisk, "", List.of(), otherClusters));
+                null, self, Map.of(), new ClusterView.Self(false, newDisk, "", List.of(), otherClusters, Set.of()));
         ports.loops().forEach(loop -> shards.add(new ShardViews(this, first)));
     }
 
@@ -170,7 +172,7 @@ public final class ClusterViewPublisher {
         List<String> unheard = troubles == null ? List.of() : troubles.unheard();
         boolean confirmed = (diskConfirmed || alone) && !bars.contains(WriteBlock.RESTORED);
         ClusterView.Self itself =
-                new ClusterView.Self(mayCoordinate(), confirmed, lostMajority, unheard, otherClusters);
+                new ClusterView.Self(mayCoordinate(), confirmed, lostMajority, unheard, otherClusters, voteless());
         ClusterView view = new ClusterView(ring, self, peers(), itself);
         for (int shard = 0; shard < shards.size(); shard++) {
             ShardViews views = shards.get(shard);
@@ -185,6 +187,17 @@ public final class ClusterViewPublisher {
 
     private Set<Condition> conditions(NodeId node) {
         return members.apply(node).map(one -> Condition.of(one.meta())).orElse(Set.of());
+    }
+
+    private Set<Integer> voteless() {
+        return ring == null
+                ? Set.of()
+                : ring.members().all().stream()
+                        .filter(member -> members.apply(member.id())
+                                .filter(one -> one.meta().has(MemberFlag.NO_VOTE))
+                                .isPresent())
+                        .map(Member::index)
+                        .collect(Collectors.toUnmodifiableSet());
     }
 
     private void lookForTrouble() {

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -265,13 +266,8 @@ public final class PlanService {
                 commit.onAnswer.accept(new PlanResult.Unknown(unknown.mayTakeEffect()));
             } else if (proposed instanceof ProposalResult.Lost lost && !commit.staged.plan.fits(lost.to())) {
                 onLost(commit);
-            } else if (triesLeft > 0 && !changer.keeper().isDisputed()) {
-                timers.schedule(AGAIN_MILLIS, () -> propose(commit, triesLeft - 1));
             } else {
-                String why = proposed instanceof ProposalResult.NotPossible not
-                        ? not.why()
-                        : "concurrent ring changes were committed first";
-                commit.onAnswer.accept(new PlanResult.Refused("conflict", why));
+                retry(proposed, triesLeft, () -> propose(commit, triesLeft - 1), commit.onAnswer);
             }
         });
     }
@@ -296,57 +292,92 @@ public final class PlanService {
 
     /** Drops all target replica sets, so partitions stay with their current owners. */
     public void cancelMoves(Consumer<PlanResult> onAnswer) {
-        cancelMoves(onAnswer, TRIES);
+        decide(ring -> RingChanges.cancel(ring, changer.unreliable(ring)), onAnswer, TRIES);
     }
 
-    private void cancelMoves(Consumer<PlanResult> onAnswer, int triesLeft) {
+    /** Proposes a change that applies to any ring version, and retries if other changes are decided first. */
+    private void decide(Function<Ring, Change> step, Consumer<PlanResult> onAnswer, int triesLeft) {
         Ring ring = changer.ring();
-        Change change = ring == null ? null : RingChanges.cancel(ring, changer.unreliable(ring));
-        if (change instanceof Change.Refused refused) {
+        if (ring != null && step.apply(ring) instanceof Change.Refused refused) {
             onAnswer.accept(refused(refused.refusal()));
             return;
         }
-        changer.propose(now -> RingChanges.cancel(now, changer.unreliable(now)), proposed -> {
+        changer.propose(step, proposed -> {
             if (proposed instanceof ProposalResult.Decided decided) {
                 answer(decided, onAnswer);
             } else if (proposed instanceof ProposalResult.Unknown unknown) {
                 onAnswer.accept(new PlanResult.Unknown(unknown.mayTakeEffect()));
-            } else if (triesLeft > 0) {
-                timers.schedule(AGAIN_MILLIS, () -> cancelMoves(onAnswer, triesLeft - 1));
             } else {
-                onAnswer.accept(new PlanResult.Refused("conflict", "concurrent ring changes were committed first"));
+                retry(proposed, triesLeft, () -> decide(step, onAnswer, triesLeft - 1), onAnswer);
             }
         });
     }
 
+    /** Schedules another attempt, unless none is left or a disputed ring has suspended all changes. */
+    private void retry(ProposalResult failed, int triesLeft, Runnable again, Consumer<PlanResult> onAnswer) {
+        if (triesLeft > 0 && !changer.keeper().isDisputed()) {
+            timers.schedule(AGAIN_MILLIS, again);
+            return;
+        }
+        String why = failed instanceof ProposalResult.NotPossible not
+                ? not.why()
+                : "concurrent ring changes were committed first";
+        onAnswer.accept(new PlanResult.Refused("conflict", why));
+    }
+
     /**
-     * Declares members permanently lost if they include a majority of the voters. This bypasses consensus, so it is
-     * dangerous and is refused while a majority remains.
+     * Declares members permanently lost. If they include a majority of the voters, this bypasses consensus, which is
+     * dangerous. Otherwise the voters decide it, but only if a partition has lost the majority of its owners; in all
+     * other cases a plan is sufficient.
      *
      * @param names the lost members
      */
-    public PlanResult recover(List<String> names) {
+    public void recover(List<String> names, Consumer<PlanResult> onAnswer) {
         Ring ring = changer.ring();
         if (ring == null) {
-            return new PlanResult.Refused("no-ring", "this node has no ring yet");
+            onAnswer.accept(new PlanResult.Refused("no-ring", "this node has no ring yet"));
+            return;
         }
         Set<Integer> lost = new TreeSet<>();
         for (String name : names) {
             Member member = ring.members().byName(name).orElse(null);
             if (member == null) {
-                return new PlanResult.Refused("unknown-node", "no member is named " + name);
+                onAnswer.accept(new PlanResult.Refused("unknown-node", "no member is named " + name));
+                return;
             }
             if (member.id().equals(changer.membership().self())) {
-                return new PlanResult.Refused("invalid-value", name + " is the node that received this request");
+                onAnswer.accept(
+                        new PlanResult.Refused("invalid-value", name + " is the node that received this request"));
+                return;
             }
             lost.add(member.index());
         }
+        recover(ring, lost, onAnswer);
+    }
+
+    private void recover(Ring ring, Set<Integer> lost, Consumer<PlanResult> onAnswer) {
         Change change = Recovery.recover(ring, lost, changer.silent(ring), changer.unreliable(ring));
-        if (change instanceof Change.Refused refused) {
-            return refused(refused.refusal());
+        if (change instanceof Change.Changed changed) {
+            changer.membership().onRecovery(() -> changer.keeper().offer(changed.next()));
+            onAnswer.accept(new PlanResult.Decided(changed.next().epoch()));
+            return;
         }
-        Ring next = ((Change.Changed) change).next();
-        changer.membership().onRecovery(() -> changer.keeper().offer(next));
-        return new PlanResult.Decided(next.epoch());
+        Refusal refusal = ((Change.Refused) change).refusal();
+        List<String> running = ring.members().all().stream()
+                .filter(member -> lost.contains(member.index()))
+                .filter(member -> changer.membership().liveness(member.id()).isPresent())
+                .map(Member::name)
+                .toList();
+        if (refusal.reason() != Refusal.Reason.GROUP_HAS_MAJORITY || !Recovery.breaksMajority(ring, lost)) {
+            onAnswer.accept(refused(refusal));
+        } else if (running.isEmpty()) {
+            decide(now -> Recovery.abandon(now, lost, changer.unreliable(now)), onAnswer, TRIES);
+        } else {
+            onAnswer.accept(
+                    new PlanResult.Refused(
+                            refusal.reason().text(),
+                            "the voters have a majority, and these nodes are not down: " + String.join(", ", running)
+                                    + "; use plan leave or plan replace, or wait until gramme cluster status shows them as dead"));
+        }
     }
 }

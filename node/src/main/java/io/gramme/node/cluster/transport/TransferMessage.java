@@ -93,10 +93,15 @@ public sealed interface TransferMessage extends Message {
     /**
      * Requests Merkle tree sums. The reply is {@link TreeSums}.
      *
-     * @param branch the branch whose leaves are requested, or {@link #BRANCHES}
+     * @param branch the branch whose leaves are requested, {@link #BRANCHES} or {@link #PURGE_HORIZON}
      */
     record TreeSumsRequest(int partition, Epoch epoch, int branch) implements TransferMessage, Request {
         public static final int BRANCHES = -1;
+        /**
+         * Requests the partition's purge horizon, as 8 big-endian bytes in place of the sums. No tree has this branch,
+         * so releases up to 0.3.0 reply with no bytes.
+         */
+        public static final int PURGE_HORIZON = Partitions.MAX - 1;
 
         public TreeSumsRequest {
             WireLimits.partition(partition);

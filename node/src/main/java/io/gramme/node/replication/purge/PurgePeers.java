@@ -63,6 +63,11 @@ public final class PurgePeers {
 
     private void listenToRecalls() {
         transport.handle(PurgeCheckRequest.class, (message, responder) -> {
+            if (!views.current().isDiskConfirmed()) {
+                // Just after startup, this node cannot tell a purged record from one that its own disk has lost.
+                responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
+                return;
+            }
             PurgeReplica ready = admit(message.partition(), message.epoch(), false, responder);
             if (ready != null) {
                 responder.reply(new PurgeCheckReply(ready.recall(message.partition(), message.items())));

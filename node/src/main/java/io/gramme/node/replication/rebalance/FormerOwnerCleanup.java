@@ -1,5 +1,6 @@
 package io.gramme.node.replication.rebalance;
 
+import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.replication.rebalance.PartitionRole.State;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
@@ -15,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  * Cleans up the partitions that this node no longer owns, one at a time. Their records are retired from the live key
  * space immediately, handed off to the new owners, retained for a while, and then deleted. Confined to the shard's
  * event loop.
+ *
+ * <p>Deleting a copy relies on a majority of the owners having the data, so nothing is deleted while that majority is
+ * down. If it is given up, this node may hold the only surviving copy. The retired records are then checked for purges
+ * and reinstated: a new owner keeps them as the start of its copy, and any other node hands them off again.
  */
 final class FormerOwnerCleanup {
     private static final long PAUSE_MILLIS = 1_000;
@@ -23,6 +28,7 @@ final class FormerOwnerCleanup {
     private final PartitionRoles roles;
     private final LiveMembers members;
     private final Runnable onDone;
+    private final Runnable onUrgent;
     /** By partition, the owners that have received all of this node's retired records. */
     private final Map<Integer, Set<Integer>> pushed = new HashMap<>();
 
@@ -35,16 +41,22 @@ final class FormerOwnerCleanup {
 
     private long restUntilMillis;
 
-    /** @param onDone called when a partition's role changes because its work is complete */
-    FormerOwnerCleanup(ShardRebalancePorts ports, PartitionRoles roles, LiveMembers members, Runnable onDone) {
+    /**
+     * @param onDone called when a partition's role changes because its work is complete
+     * @param onUrgent called when the next step should start at once, because requests fail until a move has ended
+     */
+    FormerOwnerCleanup(
+            ShardRebalancePorts ports, PartitionRoles roles, LiveMembers members, Runnable onDone, Runnable onUrgent) {
         this.ports = ports;
         this.roles = roles;
         this.members = members;
         this.onDone = onDone;
+        this.onUrgent = onUrgent;
     }
 
     /** Starts the next step if none is in progress. Returns whether more work is due soon. */
     boolean turn(TransferStore store) {
+        keepEndangered();
         if (working >= 0 || ports.clock().monotonicMillis() < restUntilMillis) {
             return true;
         }
@@ -64,6 +76,20 @@ final class FormerOwnerCleanup {
         return !due.isEmpty();
     }
 
+    /** Stops the deletion of copies that the owners may no longer have. */
+    private void keepEndangered() {
+        Map<Integer, State> kept = new HashMap<>();
+        roles.forEach((partition, role) -> {
+            if (role.state() == State.DROPPING && !members.owners().hasMajority(partition)) {
+                kept.put(partition, State.RETIRING);
+            } else if (role.state() == State.HANDED_OFF && members.owners().isDepleted(partition)) {
+                kept.put(partition, State.REINSTATING);
+            }
+        });
+        kept.remove(working);
+        roles.redirect(kept);
+    }
+
     private boolean isDue(int partition, PartitionRole role) {
         return role.isUnsettled()
                 || role.state() == State.DROPPING
@@ -76,7 +102,8 @@ final class FormerOwnerCleanup {
      */
     private boolean isOver(int partition, PartitionRole role) {
         long age = ports.clock().wallMillis() - role.sinceMillis();
-        return age >= ports.cleanupMillis() || roles.standing(partition).target();
+        boolean due = age >= ports.cleanupMillis() || roles.standing(partition).target();
+        return due && members.owners().hasMajority(partition);
     }
 
     private void work(TransferStore store, int partition, State state) {
@@ -88,8 +115,9 @@ final class FormerOwnerCleanup {
             default -> null;
         };
         if (store.trust().holdsBack(partition)) {
-            restUntilMillis = ports.clock().monotonicMillis() + PAUSE_MILLIS;
-        } else if (state == State.REINSTATING && !reviewed.contains(partition)) {
+            return;
+        }
+        if (state == State.REINSTATING && !reviewed.contains(partition)) {
             review(store, partition);
         } else if (kind != null) {
             working = partition;
@@ -103,23 +131,28 @@ final class FormerOwnerCleanup {
     private void review(TransferStore store, int partition) {
         working = partition;
         store.trust().checkRetired(store.records(), partition, done -> {
-            working = -1;
-            if (done) {
+            if (endStep(partition, done)) {
                 reviewed.add(partition);
-            } else {
-                restUntilMillis = ports.clock().monotonicMillis() + PAUSE_MILLIS;
             }
         });
     }
 
     private void ended(int partition, State state, boolean done) {
-        working = -1;
-        if (!done) {
-            restUntilMillis = ports.clock().monotonicMillis() + PAUSE_MILLIS;
-        } else if (roles.of(partition).state() == state) {
+        if (endStep(partition, done) && roles.of(partition).state() == state) {
             reviewed.remove(partition);
             done(partition);
         }
+    }
+
+    /** Ends the step in progress, pauses if it failed, and returns whether it succeeded. */
+    private boolean endStep(int partition, boolean succeeded) {
+        working = -1;
+        if (!succeeded) {
+            restUntilMillis = ports.clock().monotonicMillis() + PAUSE_MILLIS;
+        } else if (members.owners().isDepleted(partition)) {
+            onUrgent.run();
+        }
+        return succeeded;
     }
 
     /** Pushes the retired records to every live owner, and to at least a majority of the replica set. */
@@ -130,19 +163,28 @@ final class FormerOwnerCleanup {
         if (next != null) {
             working = partition;
             FormerOwnerPush.start(next, ports, store.records(), done -> {
-                working = -1;
-                if (done) {
+                if (endStep(partition, done)) {
                     have.add(next.node());
-                } else {
-                    restUntilMillis = ports.clock().monotonicMillis() + PAUSE_MILLIS;
                 }
             });
         } else if (isMajority(partition, have)) {
             pushed.remove(partition);
             done(partition);
-        } else {
-            restUntilMillis = ports.clock().monotonicMillis() + PAUSE_MILLIS;
+        } else if (blocksOwnMove(partition, have)) {
+            pushed.remove(partition);
+            roles.redirect(Map.of(partition, State.REINSTATING));
         }
+    }
+
+    /**
+     * Whether the handoff waits for a majority that only the partition's move back to this node can restore. While all
+     * owners are down but may return, there is nothing to copy from, so the handoff keeps waiting.
+     */
+    private boolean blocksOwnMove(int partition, Set<Integer> have) {
+        OwnerLiveness owners = members.owners();
+        return roles.standing(partition).target()
+                && owners.isDepleted(partition)
+                && (!have.isEmpty() || owners.ring().hasOnlyLostOwners(partition));
     }
 
     private void done(int partition) {

@@ -1,7 +1,9 @@
 package io.gramme.node.replication.rebalance;
 
+import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.Liveness;
+import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.ring.Member;
 import io.gramme.ring.MemberState;
 import io.gramme.ring.ReplicaSet;
@@ -29,6 +31,12 @@ final class LiveMembers {
     /** Returns the epoch barrier: the packed epoch of the oldest ring that a live member uses. */
     long barrier() {
         return barrier;
+    }
+
+    /** Returns the state of the owners. Requires a ring. */
+    OwnerLiveness owners() {
+        ClusterView view = ports.views().current();
+        return new OwnerLiveness(view, Invariants.present(view.ring(), "no ring"));
     }
 
     /** Returns a partition's live current owners, excluding this node. */

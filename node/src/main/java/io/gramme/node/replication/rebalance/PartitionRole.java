@@ -35,7 +35,10 @@ record PartitionRole(State state, long attempt, long sealedAt, long sinceMillis,
         HANDED_OFF(5, "pushed"),
         /** No longer a new owner; the partial copy must be deleted. */
         DROPPING(6, "dropping"),
-        /** An owner again under a ring of a higher term; its data is returning to the live key space. */
+        /**
+         * The retired data is returning to the live key space, because this node is an owner again under a ring of a
+         * higher term, or because most of the owners are given up.
+         */
         REINSTATING(7, "returning");
 
         private final int code;
@@ -130,7 +133,7 @@ record PartitionRole(State state, long attempt, long sealedAt, long sinceMillis,
             case RETIRING -> of(State.HANDOFF_PENDING);
             case HANDOFF_PENDING -> handedOff(wallMillis);
             case HANDED_OFF, DROPPING -> NONE.under(now);
-            case REINSTATING -> now.owner ? OWNER : of(State.RETIRING);
+            case REINSTATING -> now.owner || now.target ? NONE.under(now) : of(State.RETIRING);
             case NONE, INCOMING, OWNER -> this;
         };
     }

@@ -113,6 +113,13 @@ final class PartitionRoles {
                 partition, of(partition).done(standing(partition), ports.clock().wallMillis())));
     }
 
+    /** Redirects a former owner's cleanup, so that it keeps data that the owners may have lost. */
+    void redirect(Map<Integer, State> states) {
+        Map<Integer, PartitionRole> changed = new HashMap<>();
+        states.forEach((partition, state) -> changed.put(partition, PartitionRole.of(state)));
+        become(changed);
+    }
+
     /** Records that a source owner's records have been copied up to the cursor. */
     void copied(int partition, int source, Cursor cursor, boolean durable) {
         PartitionRole next = of(partition).with(source, cursor);

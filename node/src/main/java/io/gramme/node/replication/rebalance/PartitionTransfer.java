@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Copies one partition from its current owners. It waits until every live member uses the ring that set the target
  * replica set, streams from one owner using a durable cursor, and then compares Merkle trees with every live owner
  * until each comparison is clean. An owner that comes up later is compared too, and one that accepted missed writes is
- * compared again.
+ * compared again. If all owners were declared lost, there is nothing to copy.
  *
  * <p>It never ends by itself; a switch or a change of the target replica set ends it. Confined to the shard's event
  * loop.
@@ -126,11 +126,12 @@ final class PartitionTransfer {
         }
         List<RemoteOwner> sources = parts.members().ownersOf(partition);
         proofs.keySet().retainAll(sources.stream().map(RemoteOwner::node).toList());
-        if ((streams && sources.isEmpty()) || parts.members().barrier() < attempt) {
+        boolean copies = streams && !parts.members().owners().ring().hasOnlyLostOwners(partition);
+        if ((copies && sources.isEmpty()) || parts.members().barrier() < attempt) {
             state = State.WAITING;
             return;
         }
-        if (streams && !isStreamed()) {
+        if (copies && !isStreamed()) {
             stream(sourceToStream(sources));
             return;
         }

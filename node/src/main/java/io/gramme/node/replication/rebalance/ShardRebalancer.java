@@ -1,5 +1,6 @@
 package io.gramme.node.replication.rebalance;
 
+import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.transport.TransferMessage.Checked;
 import io.gramme.node.cluster.transport.TransferMessage.Owned;
@@ -37,7 +38,9 @@ public final class ShardRebalancer {
     private @Nullable TransferStore store;
     private long arrivedBytes;
     private long reportedMillis = -REPORT_MILLIS;
-    private boolean turning;
+    private Timers.@Nullable Timer nextTurn;
+    private long nextTurnMillis;
+    private boolean urgent;
     private boolean stopped;
 
     /** Receives the shard's ring changes and reports, on the shard's event loop. */
@@ -48,7 +51,7 @@ public final class ShardRebalancer {
         this.roles = roles;
         this.listener = listener;
         this.members = new LiveMembers(ports);
-        this.cleanup = new FormerOwnerCleanup(ports, roles, members, this::onDone);
+        this.cleanup = new FormerOwnerCleanup(ports, roles, members, this::onDone, () -> turnIn(0));
         new TransferServer(ports, roles, this::store).listen();
     }
 
@@ -105,6 +108,9 @@ public final class ShardRebalancer {
         Ring ring = after.ring();
         if (ring != null && ring != roles.ring()) {
             follow(ring);
+        } else if (roles.any(role -> role.state() == State.HANDED_OFF)) {
+            // The owners' liveness decides whether retired data is still needed.
+            turnSoon();
         }
     }
 
@@ -170,16 +176,27 @@ public final class ShardRebalancer {
     }
 
     private void turnSoon() {
-        if (!turning) {
-            turning = true;
-            ports.timers().schedule(0, this::turn);
+        turnIn(urgent ? TURN_MILLIS : 0);
+    }
+
+    /** Schedules the next turn, unless an earlier one is scheduled. */
+    private void turnIn(long delayMillis) {
+        long dueMillis = ports.clock().monotonicMillis() + delayMillis;
+        if (nextTurn != null) {
+            if (nextTurnMillis <= dueMillis) {
+                return;
+            }
+            nextTurn.cancel();
         }
+        nextTurnMillis = dueMillis;
+        nextTurn = ports.timers().schedule(delayMillis, this::turn);
     }
 
     private void turn() {
-        turning = false;
+        nextTurn = null;
         TransferStore open = store();
-        if (open == null) {
+        // At startup, the store may open before this shard has received the ring.
+        if (open == null || roles.ring() == null) {
             return;
         }
         int busy = 0;
@@ -190,15 +207,14 @@ public final class ShardRebalancer {
             }
         }
         boolean cleaning = cleanup.turn(open);
-        boolean urgent = !transfers.isEmpty() || cleaning;
+        urgent = !transfers.isEmpty() || cleaning;
         long now = ports.clock().monotonicMillis();
         if (!urgent || now - reportedMillis >= REPORT_MILLIS) {
             reportedMillis = now;
             listener.onReport().accept(report());
         }
         if (urgent || roles.any(role -> role.state() == State.HANDED_OFF)) {
-            turning = true;
-            ports.timers().schedule(urgent ? TURN_MILLIS : IDLE_MILLIS, this::turn);
+            turnIn(urgent ? TURN_MILLIS : IDLE_MILLIS);
         }
     }
 

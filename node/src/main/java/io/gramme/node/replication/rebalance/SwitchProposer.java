@@ -133,7 +133,7 @@ final class SwitchProposer {
                 silentSince.remove(node);
             }
             long since = silent ? silentSince.computeIfAbsent(node, one -> now) : now;
-            if (settled || now - since >= GIVE_UP_MILLIS) {
+            if (settled || ring.isLost(node) || now - since >= GIVE_UP_MILLIS) {
                 gone.add(node);
             }
         }

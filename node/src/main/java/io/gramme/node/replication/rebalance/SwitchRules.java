@@ -7,6 +7,7 @@ import io.gramme.node.cluster.transport.TransferMessage.Proof;
 import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -37,12 +38,25 @@ final class SwitchRules {
         for (int p = 0; p < ring.shape().partitions().count(); p++) {
             if (!ring.target(p).isEmpty()) {
                 List<OwnedBy> owners = owners(ring, p, live, states);
-                if (owners != null && !owners.isEmpty()) {
+                if (ring.hasOnlyLostOwners(p)) {
+                    if (newOwnersAreReady(ring, p, states)) {
+                        sealed.add(p);
+                    }
+                } else if (owners != null && !owners.isEmpty()) {
                     judge(ring, p, owners, new Known(live, states), new Next(sealed, toSeal));
                 }
             }
         }
         return new Next(sealed, toSeal);
+    }
+
+    /**
+     * Whether all new owners have reinstated any data that they kept of a partition. Lost owners accept no more writes,
+     * so they need no seal.
+     */
+    private static boolean newOwnersAreReady(Ring ring, int partition, Map<Integer, MovesState> states) {
+        return Arrays.stream(ring.target(partition).toArray())
+                .allMatch(node -> checked(states.get(node), partition, ring.changedAt(partition)) != null);
     }
 
     private record OwnedBy(int node, Owned owned) {}
@@ -111,15 +125,17 @@ final class SwitchRules {
         return checkers;
     }
 
+    private static @Nullable Checked checked(@Nullable MovesState state, int partition, long attempt) {
+        return state == null
+                ? null
+                : state.checked().stream()
+                        .filter(one -> one.partition() == partition && one.attempt() == attempt)
+                        .findFirst()
+                        .orElse(null);
+    }
+
     private static boolean isChecked(@Nullable MovesState state, int checker, int partition, List<OwnedBy> owners) {
-        if (state == null) {
-            return false;
-        }
-        Checked checked = state.checked().stream()
-                .filter(one -> one.partition() == partition
-                        && one.attempt() == owners.get(0).owned.attempt())
-                .findFirst()
-                .orElse(null);
+        Checked checked = checked(state, partition, owners.get(0).owned.attempt());
         return checked != null
                 && owners.stream().filter(owner -> owner.node != checker).allMatch(owner -> isProven(checked, owner));
     }

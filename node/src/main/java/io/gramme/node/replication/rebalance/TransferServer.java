@@ -89,7 +89,11 @@ final class TransferServer {
         }
         PartitionTree tree = open.trees().tree(ask.partition());
         byte[] sums = NOTHING;
-        if (tree != null && ask.branch() < tree.fanOut()) {
+        if (ask.branch() == TreeSumsRequest.PURGE_HORIZON) {
+            sums = ByteBuffer.allocate(Long.BYTES)
+                    .putLong(open.horizons().of(ask.partition()))
+                    .array();
+        } else if (tree != null && ask.branch() < tree.fanOut()) {
             sums = encode(ask.branch() == TreeSumsRequest.BRANCHES ? tree.branches() : tree.leaves(ask.branch()));
         }
         responder.reply(new TreeSums(ports.boot(), roles.missed(ask.partition()), sums));

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies this node's copy of a partition against one owner's Merkle tree: first the branches, then the leaves of
+ * Adopts one owner's purge horizon of a partition, and verifies this node's copy against its Merkle tree: first the branches, then the leaves of
  * differing branches, then the keys of differing leaves. Differing keys are checked again after a short delay, because
  * writes in flight reach the two nodes at different times. Keys that still differ are fetched and merged. Confined to
  * the shard's event loop.
@@ -77,7 +77,7 @@ final class TransferVerification {
     static TransferVerification start(
             RemoteOwner peer, ShardRebalancePorts ports, TransferStore store, Consumer<Result> onEnd) {
         TransferVerification check = new TransferVerification(peer, ports, store, onEnd);
-        check.askSums(TreeSumsRequest.BRANCHES);
+        check.askHorizon();
         return check;
     }
 
@@ -101,6 +101,17 @@ final class TransferVerification {
     private void end(Result result) {
         over = true;
         onEnd.accept(result);
+    }
+
+    /** Runs after the ledger was copied, so that an entry that the owner has dropped meanwhile is behind the horizon. */
+    private void askHorizon() {
+        TreeSumsRequest ask = new TreeSumsRequest(peer.partition(), peer.epoch(), TreeSumsRequest.PURGE_HORIZON);
+        peer.ask(ask, TreeSums.class, this.<TreeSums>still(reply -> {
+            long horizon = reply.sums().length == Long.BYTES
+                    ? ByteBuffer.wrap(reply.sums()).getLong()
+                    : 0;
+            store.horizons().adopt(peer.partition(), horizon, () -> askSums(TreeSumsRequest.BRANCHES));
+        }));
     }
 
     private void askSums(int branch) {

@@ -1,12 +1,14 @@
 package io.gramme.node.replication.repair;
 
 import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.replication.repair.AntiEntropy.PairView;
 import io.gramme.node.replication.restore.ShardTrust;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Trees;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
+import io.gramme.ring.Ring;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -22,6 +24,7 @@ public final class ShardRepair implements Scrubber.Listener {
     private final AntiEntropy exchanges;
     private final Scrubber audit;
     private final DamagedRecords damaged;
+    private int[] own = {};
 
     /** The intervals of anti-entropy and the scrub. */
     public record Settings(AntiEntropy.Settings exchanges, Duration auditInterval) {}
@@ -59,6 +62,7 @@ public final class ShardRepair implements Scrubber.Listener {
      * @param own this shard's partitions, ascending
      */
     public void open(RecordStore records, Trees trees, Partitions division, int[] own) {
+        this.own = own.clone();
         exchanges.open(records, trees, division, own);
         damaged.open(records);
         audit.open(records, trees, division, own);
@@ -67,6 +71,18 @@ public final class ShardRepair implements Scrubber.Listener {
     /** Reschedules the exchanges if the ring has changed. */
     public void onView(ClusterView before, ClusterView after) {
         exchanges.onView(before, after);
+        Ring old = before.ring();
+        Ring now = after.ring();
+        if (old == null || now == null || old.epoch().equals(now.epoch())) {
+            return;
+        }
+        // Without a majority to copy from, each new owner may have received different records.
+        OwnerLiveness owners = new OwnerLiveness(before, old);
+        for (int partition : own) {
+            if (!old.current(partition).sameOwners(now.current(partition)) && !owners.hasMajority(partition)) {
+                exchanges.markDue(partition);
+            }
+        }
     }
 
     /** Stops all repair before the store closes. */

@@ -7,6 +7,7 @@ import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.membership.Liveness;
+import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.replication.coordinator.shard.ReadTrust;
 import io.gramme.node.replication.handoff.Hints;
 import io.gramme.node.replication.purge.PurgePeers;
@@ -73,15 +74,17 @@ public final class ShardTrust implements ReadTrust {
     }
 
     private Check recall(PurgedRecordCheck.Subject subject) {
-        PurgedRecordCheck.Ports checking = new PurgedRecordCheck.Ports(
-                ports.peers(),
-                ports.views(),
-                ports.background(),
-                ports.quarantine(),
-                ports.purged(),
-                this::awaits,
-                () -> stopped);
-        return (partition, onEnd) -> PurgedRecordCheck.start(checking, subject, partition, onEnd);
+        return (partition, onEnd) -> {
+            PurgedRecordCheck.Ports checking = new PurgedRecordCheck.Ports(
+                    ports.peers(),
+                    ports.views(),
+                    ports.background(),
+                    ports.quarantine(),
+                    ports.purged(),
+                    owner -> awaits(partition, owner),
+                    () -> stopped);
+            PurgedRecordCheck.start(checking, subject, partition, onEnd);
+        };
     }
 
     /**
@@ -164,8 +167,13 @@ public final class ShardTrust implements ReadTrust {
     }
 
     /** Whether an owner's response is required before a restored partition is trusted. */
-    private boolean awaits(int owner) {
-        Liveness believed = ports.views().current().peer(owner).liveness();
+    private boolean awaits(int partition, int owner) {
+        ClusterView view = ports.views().current();
+        Ring ring = view.ring();
+        if (ring != null && !new OwnerLiveness(view, ring).mustConsult(partition, owner)) {
+            return false;
+        }
+        Liveness believed = view.peer(owner).liveness();
         return returned ? believed.isPresent() : !returnedLate || believed != Liveness.UNKNOWN;
     }
 
@@ -220,7 +228,7 @@ public final class ShardTrust implements ReadTrust {
             return new int[0];
         }
         return Arrays.stream(ring.current(partition).toArray())
-                .filter(owner -> owner != self && awaits(owner))
+                .filter(owner -> owner != self && awaits(partition, owner))
                 .toArray();
     }
 }

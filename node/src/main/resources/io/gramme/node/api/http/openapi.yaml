@@ -962,7 +962,7 @@ paths:
     post:
       tags: [operations]
       operationId: recover
-      summary: Forms a new group of voters after a majority of the old group is permanently lost. Read about the risks first, in `docs/how-to/recover-a-lost-majority.md`.
+      summary: Declares nodes permanently lost if they include a majority of the voters or of the owners of a partition. Read about the risks first, in `docs/how-to/recover-a-lost-majority.md`.
       requestBody: {content: {application/json: {schema: {type: object, required: [lost], properties: {lost: {type: array, items: {type: string}}}}}}}
       responses: {"200": {description: The result of the recovery.}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "504": {$ref: "#/components/responses/Problem"}}
       x-elsewhere: {statuses: ["200"], test: PlanServiceSimTest}
@@ -1153,7 +1153,7 @@ components:
         partitions: {type: integer}
         n: {type: integer}
         hash: {type: string}
-        members: {type: array, items: {type: object}}
+        members: {type: array, items: {type: object}, description: "A member that is being removed from the ring has the field `removal`, with the value `leaving` or `lost`."}
         rows: {type: array, items: {type: array, items: {type: integer}}, description: "The replica set of each partition, as indexes of members."}
         targets: {type: array, items: {type: array, items: {type: integer}}, description: The target replica sets. Present only while partitions are moving.}
     Plan:

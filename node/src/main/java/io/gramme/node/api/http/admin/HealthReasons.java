@@ -31,10 +31,12 @@ final class HealthReasons {
                             "run gramme cluster status against one of them to find the cause; start them, reduce the load, or fix the network"));
         }
         addOtherClusters(reasons, view, ring);
+        AbsentMembers absent = new AbsentMembers(view, ring);
         for (Member member : ring.members().all()) {
             PeerView peer = view.peer(member.index());
-            if (member.index() != view.selfIndex()) {
-                addAbsence(reasons, member.name(), peer.liveness());
+            HealthReason absence = absent.reason(member);
+            if (absence != null) {
+                reasons.add(absence);
             }
             for (Condition condition : peer.conditions()) {
                 String text = text(condition);
@@ -85,34 +87,6 @@ final class HealthReasons {
                         "is not at its address, " + address + ": the node there belongs to another cluster",
                         "if " + member.name() + " lost its data and bootstrapped again, " + REJOIN);
             }
-        }
-    }
-
-    private static void addAbsence(List<HealthReason> to, String name, Liveness liveness) {
-        switch (liveness) {
-            case DEAD ->
-                add(
-                        to,
-                        name,
-                        "dead",
-                        "is dead or unresponsive (crashed, paused, overloaded or cut off): its writes are stored as hints until it returns",
-                        "on its machine, gramme node start if its process has ended, or gramme node restart if it"
-                                + " hangs; gramme plan replace " + name + " NEW if it is lost");
-            case LEFT ->
-                add(
-                        to,
-                        name,
-                        "stopped",
-                        "is stopped: its writes are stored as hints until it returns",
-                        "gramme node start on its machine, or gramme plan leave " + name + " to remove it permanently");
-            case UNKNOWN ->
-                add(
-                        to,
-                        name,
-                        "unknown",
-                        "has not been seen since this node started",
-                        "gramme node start on its machine, unless it is starting");
-            case ALIVE, SUSPECT -> {}
         }
     }
 

@@ -138,7 +138,7 @@ public final class PlanRoutes implements AdminRoutes {
                 exchange.problem(
                         Problem.invalidParameter("the body must list the lost nodes: {\"lost\": [\"n1\", ...]}"));
             } else {
-                answer(exchange, desk.recover(lost));
+                desk.recover(lost, answer -> answer(exchange, answer));
             }
             return null;
         });

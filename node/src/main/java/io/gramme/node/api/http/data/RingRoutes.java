@@ -16,6 +16,7 @@ import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.membership.PeerProblem;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
+import io.gramme.ring.MemberState;
 import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
 import io.vertx.core.http.HttpHeaders;
@@ -109,6 +110,9 @@ public final class RingRoutes {
         json.put("admin", member.addresses().admin());
         json.put("peer", member.addresses().peer());
         json.put("state", state(view, member));
+        if (!member.activeInRing()) {
+            json.put("removal", member.state() == MemberState.LOST ? "lost" : "leaving");
+        }
         ArrayNode conditions = json.putArray("conditions");
         for (Condition condition : view.peer(member.index()).conditions()) {
             conditions.add(condition.text());

@@ -1,0 +1,125 @@
+package io.gramme.node.api.http.admin;
+
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.Liveness;
+import io.gramme.node.cluster.membership.OwnerLiveness;
+import io.gramme.ring.Member;
+import io.gramme.ring.MemberState;
+import io.gramme.ring.Ring;
+import io.gramme.ring.VoterGroup;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Describes the members that are down or lost, the moves that they block, and the command that works in that state. */
+final class AbsentMembers {
+    private static final String START = "gramme node start on its machine";
+    private static final String WAIT = "gramme cluster wait --for balanced";
+
+    private final ClusterView view;
+    private final Ring ring;
+    private final OwnerLiveness owners;
+
+    AbsentMembers(ClusterView view, Ring ring) {
+        this.view = view;
+        this.ring = ring;
+        this.owners = new OwnerLiveness(view, ring);
+    }
+
+    /** Returns the reason for a member's absence, or {@code null} if it is up. */
+    @Nullable
+    HealthReason reason(Member member) {
+        if (owners.isUp(member.index())) {
+            return null;
+        }
+        String name = member.name();
+        Liveness liveness = view.peer(member.index()).liveness();
+        String code = liveness == Liveness.UNKNOWN ? "unknown" : liveness == Liveness.LEFT ? "stopped" : "dead";
+        if (member.state() == MemberState.LOST) {
+            return new HealthReason(name, code, name + " was declared lost" + blocked(member), nextIfLost(member));
+        }
+        String text = liveness == Liveness.UNKNOWN ? "has not been seen since this node started" : "is " + code;
+        String blocked = blocked(member);
+        if (!member.activeInRing()) {
+            text += " and is leaving the ring";
+        } else if (blocked.isEmpty() && liveness != Liveness.UNKNOWN) {
+            text += liveness == Liveness.DEAD ? " or unresponsive (crashed, paused, overloaded or cut off)" : "";
+            text += ": its writes are stored as hints until it returns";
+        }
+        return new HealthReason(name, code, name + ' ' + text + blocked, next(member, liveness));
+    }
+
+    /** Describes the moves that cannot end without a member; empty if there are none. */
+    private String blocked(Member member) {
+        int node = member.index();
+        long incoming = count(p -> ring.target(p).contains(node) && !ring.isOwner(p, node));
+        if (incoming > 0) {
+            return ": " + incoming + " partitions cannot move to it";
+        }
+        long stranded = count(p -> ring.isOwner(p, node)
+                && !ring.target(p).isEmpty()
+                && Arrays.stream(ring.current(p).toArray()).noneMatch(owners::isUp));
+        return stranded == 0 || ring.isLost(node)
+                ? ""
+                : ": " + stranded + " of its partitions cannot move because all their owners are down";
+    }
+
+    private String nextIfLost(Member member) {
+        String name = member.name();
+        return count(p -> ring.ownership().intended(p).contains(member.index())) == 0
+                ? WAIT
+                : "gramme plan replace " + name + " NEW or gramme plan leave " + name + ", then gramme plan commit";
+    }
+
+    private String next(Member member, Liveness liveness) {
+        String name = member.name();
+        if (!canDecide()) {
+            return START + "; only if these nodes will never return: " + recover(other -> true);
+        }
+        if (!member.activeInRing()) {
+            return count(p -> ring.isOwner(p, member.index()) && owners.isDepleted(p)) == 0
+                    ? WAIT
+                    : START + "; if the moves do not end and these nodes will never return: "
+                            + recover(other -> !other.activeInRing());
+        }
+        if (liveness == Liveness.LEFT) {
+            return START + ", or gramme plan leave " + name + " to remove it permanently";
+        }
+        String start = liveness == Liveness.UNKNOWN
+                ? START + ", unless it is starting"
+                : "on its machine, gramme node start if its process has ended, or gramme node restart if it hangs";
+        return start + "; gramme plan replace " + name + " NEW if it is lost";
+    }
+
+    /**
+     * Whether a plan can be decided. Voters with restored disks cannot vote. If they alone break the majority, they
+     * regain their votes in a new term, provided that more than half of the members are up.
+     */
+    private boolean canDecide() {
+        VoterGroup voters = ring.group();
+        List<Integer> unable = voters.nodes().stream()
+                .filter(node -> !owners.isUp(node) || view.voteless().contains(node))
+                .toList();
+        List<Member> active = ring.members().activeInRing();
+        long up = active.stream().filter(member -> owners.isUp(member.index())).count();
+        return voters.outlives(unable) || (!voters.outlives(view.voteless()) && up > active.size() / 2);
+    }
+
+    private String recover(Predicate<Member> included) {
+        return ring.members().all().stream()
+                .filter(member -> !owners.isUp(member.index()) && !ring.isLost(member.index()))
+                .filter(included)
+                .map(Member::name)
+                .collect(Collectors.joining(",", "gramme cluster recover --lost ", ""));
+    }
+
+    private long count(IntPredicate partitions) {
+        return IntStream.range(0, ring.shape().partitions().count())
+                .filter(partitions)
+                .count();
+    }
+}

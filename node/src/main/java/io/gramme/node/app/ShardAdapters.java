@@ -1,0 +1,56 @@
+package io.gramme.node.app;
+
+import io.gramme.node.replication.coordinator.shard.ReadTrust;
+import io.gramme.node.replication.coordinator.shard.TargetMisses;
+import io.gramme.node.replication.purge.PurgeHorizon;
+import io.gramme.node.replication.rebalance.PurgeHorizons;
+import io.gramme.node.replication.rebalance.ShardRebalancer;
+import java.util.function.Consumer;
+
+/** Connects a shard's rebalancer with the services that must not depend on it, or it on them. */
+final class ShardAdapters {
+    private ShardAdapters() {}
+
+    static TargetMisses misses(ShardRebalancer moves) {
+        return new TargetMisses() {
+            @Override
+            public boolean mayMerge(int partition) {
+                return moves.takesRecords(partition);
+            }
+
+            @Override
+            public void note(int partition, Consumer<Boolean> onNoted) {
+                onNoted.accept(moves.noteMissed(partition));
+            }
+        };
+    }
+
+    /** An owner that is still reinstating its retired records must not report them as missing. */
+    static ReadTrust readTrust(ReadTrust disk, ShardRebalancer moves) {
+        return new ReadTrust() {
+            @Override
+            public boolean canVote(int partition) {
+                return disk.canVote(partition);
+            }
+
+            @Override
+            public boolean canVoteNotFound(int partition) {
+                return disk.canVoteNotFound(partition) && !moves.isUnsettled(partition);
+            }
+        };
+    }
+
+    static PurgeHorizons horizons(PurgeHorizon horizon) {
+        return new PurgeHorizons() {
+            @Override
+            public long of(int partition) {
+                return horizon.newest(partition);
+            }
+
+            @Override
+            public void adopt(int partition, long hlc, Runnable onDurable) {
+                horizon.raise(partition, hlc, onDurable);
+            }
+        };
+    }
+}

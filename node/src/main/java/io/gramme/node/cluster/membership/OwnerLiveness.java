@@ -1,0 +1,56 @@
+package io.gramme.node.cluster.membership;
+
+import io.gramme.ring.Member;
+import io.gramme.ring.Ring;
+import java.util.Arrays;
+import java.util.function.IntPredicate;
+
+/**
+ * Combines a ring with the failure detector's verdicts to tell which of a partition's current owners can be expected to
+ * respond. An owner is <em>given up</em> if it was declared lost, or if it is down and a plan is removing it. Pure.
+ */
+public record OwnerLiveness(ClusterView view, Ring ring) {
+    /** Whether a member is this node, or is alive or only suspected and was not declared lost. */
+    public boolean isUp(int node) {
+        return node == view.selfIndex()
+                || (!ring.isLost(node) && view.peer(node).liveness().isPresent());
+    }
+
+    /** Whether a member was declared lost, or is down and leaving. */
+    public boolean isGivenUp(int node) {
+        Member member = ring.member(node);
+        return member != null && !member.activeInRing() && !isUp(node);
+    }
+
+    /** Whether more than half of a partition's owners are up. */
+    public boolean hasMajority(int partition) {
+        return isMajority(partition, this::isUp);
+    }
+
+    /** Whether so many owners are given up that the partition will not have a majority until it has moved. */
+    public boolean isDepleted(int partition) {
+        return !isMajority(partition, node -> !isGivenUp(node));
+    }
+
+    /**
+     * Whether this node must consult another owner before it trusts an old copy of a partition. A leaving owner that is
+     * down is skipped only if another owner can report the partition's purges, because every owner takes part in each
+     * purge.
+     */
+    public boolean mustConsult(int partition, int owner) {
+        if (ring.isLost(owner)) {
+            return false;
+        }
+        // Just after startup, a member that has not been seen yet may well be running.
+        boolean undecided = view.peer(owner).liveness() == Liveness.UNKNOWN && !view.isDiskConfirmed();
+        return undecided
+                || !isGivenUp(owner)
+                || Arrays.stream(ring.current(partition).toArray())
+                        .allMatch(other -> other == view.selfIndex() || isGivenUp(other));
+    }
+
+    private boolean isMajority(int partition, IntPredicate counted) {
+        int[] owners = ring.current(partition).toArray();
+        return Arrays.stream(owners).filter(counted).count() > owners.length / 2;
+    }
+}

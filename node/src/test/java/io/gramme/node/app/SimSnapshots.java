@@ -1,0 +1,51 @@
+package io.gramme.node.app;
+
+import io.gramme.node.base.runtime.sim.SimFiles;
+import io.gramme.node.base.runtime.sim.SimLoop;
+import io.gramme.node.store.storage.engine.Engine;
+import io.gramme.node.store.storage.engine.Restore;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** Takes and restores snapshots of simulated nodes, as {@code gramme snapshot} does. */
+public final class SimSnapshots {
+    private static final String NAME = "backup";
+
+    private SimSnapshots() {}
+
+    /** Starts a snapshot on a node. The returned list receives its directory, or the reason for its failure. */
+    public static List<String> begin(Node node) {
+        List<String> result = new ArrayList<>();
+        Objects.requireNonNull(node.store()).engine().snapshot(NAME, SnapshotCells.ALL, new Engine.SnapshotListener() {
+            @Override
+            public void onTaken(String directory) {
+                result.add(directory);
+            }
+
+            @Override
+            public void onFailed(IOException fault) {
+                result.add(fault.toString());
+            }
+        });
+        return result;
+    }
+
+    /**
+     * Waits for a snapshot and restores it to a new disk.
+     *
+     * @param begun the result of {@link #begin}
+     * @throws IOException if the snapshot failed
+     */
+    public static SimFiles restore(SimLoop loop, List<String> begun, SimFiles disk) throws IOException {
+        loop.runUntil(Duration.ofMinutes(1), Duration.ofMillis(10), () -> !begun.isEmpty());
+        if (!begun.equals(List.of("snapshots/" + NAME))) {
+            throw new IOException("the snapshot failed: " + begun);
+        }
+        SimFiles restored = SimFiles.empty();
+        Restore.copy(disk, begun.get(0), restored);
+        return restored;
+    }
+}
