@@ -94,13 +94,7 @@ public final class ClusterCommand {
 
     private void advise(JsonNode cluster) {
         if (cluster.has("troubles")) {
-            for (JsonNode trouble : cluster.path("troubles")) {
-                String since = trouble.path("since").asText();
-                tool.console().warn(trouble.path("text").asText() + " (since " + since + ")");
-                if (!isAddressTaken(cluster, trouble)) {
-                    tool.console().next(next(cluster, trouble));
-                }
-            }
+            adviseTroubles(tool, cluster);
         } else {
             cluster.path("reasons").forEach(reason -> tool.console().warn(reason.asText()));
         }
@@ -140,7 +134,21 @@ public final class ClusterCommand {
         return false;
     }
 
-    /** The remedy that the node suggests or, for a node of the local cluster, the command that starts it. */
+    /** Prints the problems that a node reports, each with its remedy. */
+    static void adviseTroubles(CliContext tool, JsonNode cluster) {
+        for (JsonNode trouble : cluster.path("troubles")) {
+            String since = trouble.path("since").asText();
+            tool.console().warn(trouble.path("text").asText() + " (since " + since + ")");
+            if (!isAddressTaken(cluster, trouble)) {
+                tool.console().next(next(cluster, trouble));
+            }
+        }
+    }
+
+    /**
+     * The remedy that the node suggests. For a node of the local cluster, it names the command that starts it, and
+     * nothing else unless the node is being removed or a quorum is lost.
+     */
     private static String next(JsonNode cluster, JsonNode trouble) {
         String name = trouble.path("member").asText();
         List<LocalNode> own = ABSENT.contains(trouble.path("reason").asText())
@@ -152,7 +160,12 @@ public final class ClusterCommand {
             String data = member.path("data").asText();
             if (member.path("name").asText().equals(name)
                     && own.stream().anyMatch(node -> node.data().getAuthority().equals(data))) {
-                return "gramme local start " + name;
+                String start = "gramme local start " + name;
+                boolean needsMore = member.has("removal")
+                        || cluster.path("partitions").path("withoutQuorum").asInt() > 0;
+                return needsMore
+                        ? trouble.path("next").asText().replace("gramme node start", start)
+                        : start;
             }
         }
         return trouble.path("next").asText();

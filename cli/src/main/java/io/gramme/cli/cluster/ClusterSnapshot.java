@@ -63,7 +63,9 @@ final class ClusterSnapshot {
         ClusterSnapshot snapshot = new ClusterSnapshot(tool, name);
         AdminClient peek = AdminClient.of(tool);
         for (JsonNode member : ClusterCommand.byName(peek.cluster().path("members"))) {
-            snapshot.begin(peek, member);
+            if (!hasDeparted(member)) {
+                snapshot.begin(peek, member);
+            }
         }
         snapshot.parts.forEach(snapshot::follow);
         snapshot.compare();
@@ -71,12 +73,19 @@ final class ClusterSnapshot {
         return snapshot;
     }
 
+    /** Whether a removed member has handed over its partitions and stopped. The ring lists it for up to a minute. */
+    private static boolean hasDeparted(JsonNode member) {
+        return member.has("removal")
+                && member.path("partitions").asInt() == 0
+                && !member.path("state").asText().equals("alive");
+    }
+
     private void begin(AdminClient peek, JsonNode member) {
         Part part = new Part(member.path("name").asText());
         parts.add(part);
         String state = member.path("state").asText();
         if (!state.equals("alive")) {
-            part.problem = "the node is " + state;
+            part.problem = "the node is " + (state.equals("left") ? "stopped" : state);
             return;
         }
         attempt(part, () -> {

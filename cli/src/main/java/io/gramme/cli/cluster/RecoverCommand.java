@@ -14,11 +14,12 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Forms a new voter group after a majority of the voters is permanently lost. */
+/** Declares nodes permanently lost, and forms a new voter group if they include a majority of the voters. */
 @Command(
         name = "recover",
-        description = "Abandons permanently lost nodes. Use it if the ring can no longer change because a"
-                + " majority of the voters is lost.")
+        description =
+                "Abandons permanently lost nodes. Use it if the ring can no longer change because a"
+                        + " majority of the voters is lost, or if moves cannot end because most owners of a partition are lost.")
 final class RecoverCommand implements Callable<Integer> {
     private static final String RISK =
             "recovery bypasses consensus: if the lost nodes are still running, both sides may"

@@ -41,7 +41,8 @@ final class WaitCommand implements Runnable {
             names = "--for",
             paramLabel = "GOAL",
             converter = GoalName.class,
-            description = "ready, balanced or no-transfers (default: ready).")
+            description = "ready (the default): all members serve requests. no-transfers: no partition is moving."
+                    + " balanced: in addition, all removed nodes have left the ring, so it will not change by itself.")
     Goal goal = Goal.ready;
 
     WaitCommand(CliContext tool) {
@@ -51,18 +52,38 @@ final class WaitCommand implements Runnable {
     @Override
     public void run() {
         NodeHttp http = new NodeHttp(Duration.ofSeconds(2), tool.target().credentials());
-        Await.until(
-                "the cluster is not " + goal.state(),
-                ExitCodes.UNHEALTHY,
-                tool.timeoutOr(PATIENCE),
-                () -> missing(http));
+        try {
+            Await.until(
+                    "the cluster is not " + goal.state(),
+                    ExitCodes.UNHEALTHY,
+                    tool.timeoutOr(PATIENCE),
+                    () -> missing(http));
+        } catch (CommandFailure timeout) {
+            if (goal != Goal.ready && timeout.exitCode() == ExitCodes.UNHEALTHY) {
+                explain(http);
+            }
+            throw timeout;
+        }
         tool.console().done("the cluster is " + goal.state());
+    }
+
+    /** Prints the cluster's problems, which name the members that block moves. */
+    private void explain(NodeHttp http) {
+        try {
+            ClusterCommand.adviseTroubles(tool, AdminClient.of(tool, http, null).cluster());
+        } catch (CommandFailure unavailable) {
+            tool.console().next("gramme cluster status shows whether a node blocks the moves");
+        }
     }
 
     private String missing(NodeHttp http) {
         try {
             JsonNode ring = AdminClient.ring(tool, http);
-            return goal == Goal.ready ? notReady(http, ring.path("members")) : moving(ring);
+            if (goal == Goal.ready) {
+                return notReady(http, ring.path("members"));
+            }
+            String moving = moving(ring);
+            return moving.isEmpty() && goal == Goal.balanced ? notRemoved(ring) : moving;
         } catch (CommandFailure notYet) {
             if (notYet.exitCode() == ExitCodes.AUTH || notYet.exitCode() == ExitCodes.USAGE) {
                 throw notYet;
@@ -123,6 +144,16 @@ final class WaitCommand implements Runnable {
             rows += target.isEmpty() ? 0 : 1;
         }
         return rows == 0 ? "" : rows + " partitions are moving";
+    }
+
+    private static String notRemoved(JsonNode ring) {
+        for (JsonNode member : ring.path("members")) {
+            if (member.has("removal")) {
+                return member.path("name").asText() + " is "
+                        + member.path("removal").asText() + " but is still a ring member";
+            }
+        }
+        return "";
     }
 
     /** Parses a goal from its command-line name. */

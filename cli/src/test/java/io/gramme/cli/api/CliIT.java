@@ -224,6 +224,16 @@ class CliIT {
                             + trouble.formatted("n2", "n2") + "," + trouble.formatted("n3", "n3") + "]}");
             assertThat(run("cluster", "status")).isZero();
             assertThat(said()).contains("it is dead (since 2026", "next: gramme local start n2", "next: look at n3");
+            node.on(
+                    "GET /v1/admin/cluster",
+                    200,
+                    Map.of(),
+                    "{\"partitions\":{\"withoutQuorum\":1},\"members\":[" + alive + "," + here + "],\"troubles\":["
+                            + trouble.formatted("n2", "n2 and recover") + "]}");
+            run("cluster", "status");
+            assertThat(said())
+                    .as("without a quorum, starting it is not the only remedy")
+                    .contains("n2 and recover");
         } finally {
             System.clearProperty("gramme.dir");
         }
