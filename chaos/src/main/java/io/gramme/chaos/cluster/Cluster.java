@@ -108,6 +108,11 @@ public final class Cluster {
         return number;
     }
 
+    /** Replaces the seeds of a machine, which are the initial members by default, effective from its next start. */
+    public void seeds(int number, List<String> machineNames) {
+        hosts.get(number).seeds(machineNames);
+    }
+
     /** Sets the tap that observes every message sent from now on. */
     public void tap(MessageTap newTap) {
         tap = newTap;

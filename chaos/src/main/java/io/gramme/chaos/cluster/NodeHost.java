@@ -14,6 +14,7 @@ import io.gramme.node.store.storage.log.LogSettings;
 import io.gramme.ring.FeatureLevel;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -28,15 +29,20 @@ final class NodeHost implements NodeProgram<RunningNode> {
     private static final FeatureLevel RELEASE = new FeatureLevel(FeatureLevel.NEWEST, "simulated");
 
     private final ClusterShape shape;
-    private final GrammeConfig config;
+    private final int machine;
     private final Simulation simulation;
     private final NodeMetrics metrics;
     private final MessageTap tap;
+    private GrammeConfig config;
     private FeatureLevel speaks;
 
     NodeHost(ClusterShape shape, int machine, Simulation simulation, NodeMetrics metrics, MessageTap tap) {
         this.shape = shape;
-        this.config = config(shape, machine);
+        this.machine = machine;
+        this.config = config(
+                shape,
+                machine,
+                IntStream.range(0, shape.nodes()).mapToObj(ClusterShape::name).toList());
         this.simulation = simulation;
         this.metrics = metrics;
         this.tap = tap;
@@ -52,10 +58,13 @@ final class NodeHost implements NodeProgram<RunningNode> {
         return speaks.equals(RELEASE);
     }
 
-    private static GrammeConfig config(ClusterShape shape, int machine) {
-        String seeds = IntStream.range(0, shape.nodes())
-                .mapToObj(seed -> ClusterShape.name(seed) + ":" + PORT)
-                .collect(Collectors.joining(","));
+    /** Sets the machines that are the node's seeds from its next start. */
+    void seeds(List<String> machines) {
+        config = config(shape, machine, machines);
+    }
+
+    private static GrammeConfig config(ClusterShape shape, int machine, List<String> seedMachines) {
+        String seeds = seedMachines.stream().map(seed -> seed + ":" + PORT).collect(Collectors.joining(","));
         Map<String, String> flags = new HashMap<>(shape.flags());
         flags.put("node.name", ClusterShape.name(machine));
         flags.put("cluster.seeds", seeds);

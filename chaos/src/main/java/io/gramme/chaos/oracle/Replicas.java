@@ -99,6 +99,25 @@ public final class Replicas {
                 : null;
     }
 
+    /** Returns every readable copy of a key on a node: live, retired or stored as a hint. */
+    public static List<KeyRecord> everyCopy(RunningNode node, Key key) {
+        List<KeyRecord> copies = new ArrayList<>();
+        RecordStore records = AckCheck.recordsOf(node, key);
+        Ring ring = node.ring();
+        if (records == null || ring == null) {
+            return copies;
+        }
+        for (Space space : List.of(Space.LIVE, Space.RETIRED)) {
+            if (records.lookup(space, key) instanceof RecordStore.Held held) {
+                copies.add(held.stored().record());
+            }
+        }
+        if (node.inspection().hint(ring.partition(key), key) instanceof HintStore.Held hint) {
+            copies.add(hint.stored().record());
+        }
+        return copies;
+    }
+
     /** Passes the running nodes' records and hints for a key to the oracle. */
     public void show(Key key, Oracle oracle) {
         of(key).forEach((machine, copy) -> {

@@ -3,6 +3,7 @@ package io.gramme.chaos.run;
 import io.gramme.chaos.cluster.BootstrappedDisks;
 import io.gramme.chaos.named.NamedScenarios;
 import io.gramme.chaos.sim.Scenario;
+import io.gramme.chaos.swarm.RecoveryScenario;
 import io.gramme.chaos.swarm.SwarmScenario;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ public final class Scenarios {
         all.add(NamedScenarios.together(founded));
         all.add(new SwarmScenario(founded, false));
         all.add(new SwarmScenario(founded, true));
+        all.add(new RecoveryScenario(founded));
         for (Scenario scenario : all) {
             scenarios.put(scenario.name(), scenario);
         }

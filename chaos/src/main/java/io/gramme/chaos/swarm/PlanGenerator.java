@@ -95,7 +95,8 @@ final class PlanGenerator {
         drawSteps(tempo == null ? slower(drawn) : tempo);
         shape = tempo == null && !undisturbed ? upgraded(shape) : shape;
         steps.sort(null);
-        return new SwarmPlan(seed, shape, victim, crippled, spares, keys, valueBytes, steps, false);
+        boolean losesNodes = tempo == null && random.fork("loss").nextInt(8) == 0;
+        return new SwarmPlan(seed, shape, victim, crippled, spares, keys, valueBytes, steps, false, losesNodes);
     }
 
     /** One seed in eight starts on an older release and performs a rolling upgrade under load. */

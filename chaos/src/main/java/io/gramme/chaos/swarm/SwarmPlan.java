@@ -13,6 +13,7 @@ import java.util.List;
  * @param spares the number of machines with empty disks in addition to the initial members
  * @param keys the number of keys per bucket
  * @param streams whether half of the clients use client streams
+ * @param losesNodes whether the run ends with the permanent loss of nodes and a recovery
  */
 public record SwarmPlan(
         long seed,
@@ -23,7 +24,8 @@ public record SwarmPlan(
         int keys,
         int valueBytes,
         List<Step> steps,
-        boolean streams) {
+        boolean streams,
+        boolean losesNodes) {
     private static final Duration LONGEST_DELAY = Duration.ofMinutes(10);
     private static final Duration SHORT_DELAY = Duration.ofSeconds(3);
     /** A purge ledger retention that exceeds the longest message delay. */
@@ -50,12 +52,17 @@ public record SwarmPlan(
 
     /** Returns a copy with other steps. */
     public SwarmPlan with(List<Step> fewer) {
-        return new SwarmPlan(seed, shape, victim, crippled, spares, keys, valueBytes, fewer, streams);
+        return new SwarmPlan(seed, shape, victim, crippled, spares, keys, valueBytes, fewer, streams, losesNodes);
     }
 
     /** Returns a copy in which half of the clients use client streams. */
     public SwarmPlan overStreams() {
-        return new SwarmPlan(seed, shape, victim, crippled, spares, keys, valueBytes, steps, true);
+        return new SwarmPlan(seed, shape, victim, crippled, spares, keys, valueBytes, steps, true, losesNodes);
+    }
+
+    /** Returns a copy that ends with the permanent loss of nodes. */
+    public SwarmPlan losingNodes() {
+        return new SwarmPlan(seed, shape, victim, crippled, spares, keys, valueBytes, steps, streams, true);
     }
 
     /** Describes the plan, excluding its steps. */

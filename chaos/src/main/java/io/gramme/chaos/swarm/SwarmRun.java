@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Executes one plan in three phases: safety, healing and convergence. */
+/** Executes one plan in three phases: safety, healing and convergence. Some plans add a {@link RecoveryPhase}. */
 final class SwarmRun {
     private static final Duration START = Duration.ofSeconds(30);
     private static final Duration SERVE = Duration.ofMinutes(2);
@@ -89,7 +89,19 @@ final class SwarmRun {
             revive();
         }
         checkDisks();
+        if (oracle.isContent() && plan.losesNodes()) {
+            recover();
+        }
         return oracle.problems();
+    }
+
+    private void recover() {
+        phase = "recovering from the loss of nodes";
+        try {
+            new RecoveryPhase(cluster, simulation.fork("recovery")).run().forEach(oracle::problem);
+        } catch (IOException fault) {
+            oracle.problem("a node failed to start during the recovery: " + fault.getMessage());
+        }
     }
 
     /** Without injected bit rot, no data may become unreadable, even after power failures. */

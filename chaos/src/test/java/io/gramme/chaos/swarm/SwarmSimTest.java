@@ -3,6 +3,7 @@ package io.gramme.chaos.swarm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.chaos.cluster.BootstrappedDisks;
+import io.gramme.chaos.sim.Scenario;
 import io.gramme.chaos.sim.Trace;
 import io.gramme.chaos.sim.Verdict;
 import java.util.Objects;
@@ -17,6 +18,7 @@ class SwarmSimTest {
     /** For more seeds, use {@code ./chaos/run sim}. */
     private static final long LAST_SLOW_SEED = 400;
 
+    private static final long RECOVERY_SEEDS = 40;
     private static final int OPERATIONS = 500;
 
     private static final BootstrappedDisks DISKS = new BootstrappedDisks();
@@ -33,6 +35,18 @@ class SwarmSimTest {
     @Tag("slow")
     void violatesNoInvariantOnFurtherSeeds() {
         assertSeedsPass(LAST_QUICK_SEED + 1, LAST_SLOW_SEED);
+    }
+
+    @Test
+    @Tag("slow")
+    void recoversFromThePermanentLossOfNodes() {
+        RecoveryScenario recovery = new RecoveryScenario(DISKS);
+        assertThat(LongStream.rangeClosed(1, RECOVERY_SEEDS)
+                        .parallel()
+                        .mapToObj(seed -> failure(recovery, seed))
+                        .filter(Objects::nonNull)
+                        .toList())
+                .isEmpty();
     }
 
     @Test
@@ -54,7 +68,7 @@ class SwarmSimTest {
     }
 
     /** Runs one seed. Returns the command that reproduces it and its violations, or {@code null} if it passed. */
-    private static @Nullable String failure(SwarmScenario scenario, long seed) {
+    private static @Nullable String failure(Scenario scenario, long seed) {
         Verdict verdict = scenario.run(seed, OPERATIONS, Trace.hashOnly());
         return verdict.isGreen()
                 ? null

@@ -1,0 +1,187 @@
+package io.gramme.chaos.swarm;
+
+import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.node.api.http.admin.SimHealth;
+import io.gramme.node.app.NodeMetrics;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.cluster.topology.PlanEdit;
+import io.gramme.node.cluster.topology.PlanResult;
+import io.gramme.node.cluster.topology.PlanService;
+import io.gramme.ring.Member;
+import io.gramme.ring.NodeId;
+import io.gramme.ring.Ring;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An operator who changes the ring and recovers from the loss of nodes. It runs {@code cluster recover} only if the
+ * health reasons advise it, and with the nodes that they name, so wrong advice fails the run.
+ */
+final class RecoveryOperator {
+    private static final int MIN_MEMBERS = 3;
+    private static final int MAX_MEMBERS = 6;
+    private static final Duration PATIENCE = Duration.ofSeconds(40);
+
+    private final Cluster cluster;
+    private final Randomness random;
+    private final boolean plansFirst;
+    private final boolean oneAtATime;
+    private final List<String> commands = new ArrayList<>();
+    private long plannedNanos;
+    private boolean planFailed;
+
+    RecoveryOperator(Cluster cluster, Randomness random) {
+        this.cluster = cluster;
+        this.random = random;
+        this.plansFirst = random.nextInt(2) == 0;
+        this.oneAtATime = random.nextInt(4) == 0;
+    }
+
+    /** Returns the newest ring of any running node. */
+    Ring ring() {
+        return cluster.running().stream()
+                .map(RunningNode::ring)
+                .filter(Objects::nonNull)
+                .max(Comparator.comparing(Ring::epoch))
+                .orElseThrow();
+    }
+
+    /** Returns the running nodes that are ring members. */
+    List<RunningNode> members() {
+        Ring ring = ring();
+        return cluster.running().stream()
+                .filter(node ->
+                        node.ring() != null && ring.members().byId(node.id()).isPresent())
+                .toList();
+    }
+
+    /** Returns the commands so far, with their results. */
+    List<String> commands() {
+        return List.copyOf(commands);
+    }
+
+    /** Commits a plan that adds, removes or replaces nodes, and does not wait for its moves. */
+    void changeRing() throws IOException {
+        List<Member> active = ring().members().activeInRing();
+        String chosen = active.get(random.nextInt(active.size())).name();
+        int draw = random.nextInt(4);
+        List<PlanEdit> edits = new ArrayList<>();
+        if (draw == 0 && active.size() > MIN_MEMBERS) {
+            edits.add(new PlanEdit.Leave(chosen));
+        } else if (draw == 1 || active.size() >= MAX_MEMBERS) {
+            edits.add(new PlanEdit.Replace(chosen, newNode().toString()));
+        } else {
+            for (int count = 1 + random.nextInt(2); count > 0; count--) {
+                edits.add(new PlanEdit.Join(newNode().toString()));
+            }
+        }
+        commit(edits);
+    }
+
+    /** Runs the next command of a recovery, if one is due. */
+    void recoverStep() throws IOException {
+        List<Member> unplanned = unplanned();
+        List<String> advised = SimHealth.advisedAsLost(anyMember().node());
+        boolean overdue = cluster.simulation().loop().nowNanos() - plannedNanos > PATIENCE.toNanos();
+        if (!advised.isEmpty() && (unplanned.isEmpty() ? overdue : planFailed || !plansFirst)) {
+            planFailed = false;
+            note("recover " + advised, ask(anyMember(), (plans, then) -> plans.recover(advised, then)));
+        } else if (!unplanned.isEmpty()) {
+            List<PlanEdit> edits = new ArrayList<>();
+            for (Member lost : oneAtATime ? unplanned.subList(0, 1) : unplanned) {
+                edits.add(
+                        random.nextInt(2) == 0
+                                ? new PlanEdit.Leave(lost.name())
+                                : new PlanEdit.Replace(lost.name(), newNode().toString()));
+            }
+            planFailed = !commit(edits);
+            plannedNanos = cluster.simulation().loop().nowNanos();
+        }
+    }
+
+    /** Returns the members that are not running and that no committed plan removes. */
+    private List<Member> unplanned() {
+        Ring ring = ring();
+        List<NodeId> running = members().stream().map(RunningNode::id).toList();
+        return ring.members().all().stream()
+                .filter(member -> !running.contains(member.id()))
+                .filter(member -> member.activeInRing()
+                        || IntStream.range(0, ring.shape().partitions().count())
+                                .anyMatch(p -> ring.ownership().intended(p).contains(member.index())))
+                .toList();
+    }
+
+    private RunningNode anyMember() {
+        List<RunningNode> members = members();
+        return members.get(random.nextInt(members.size()));
+    }
+
+    /** Starts a node on a new machine, with the running members as its seeds. */
+    private NodeId newNode() throws IOException {
+        List<String> seeds = members().stream().map(RunningNode::machine).toList();
+        int machine = cluster.addMachine(NodeMetrics.NONE);
+        cluster.upgrade(machine);
+        cluster.seeds(machine, seeds);
+        cluster.start(machine);
+        cluster.runUntil(PATIENCE, () -> cluster.node(machine).ring() != null);
+        cluster.run(Duration.ofSeconds(2));
+        return cluster.node(machine).id();
+    }
+
+    /** Stages the edits, commits them with {@code --allow-fewer}, and returns whether the plan was decided. */
+    private boolean commit(List<PlanEdit> edits) {
+        RunningNode node = anyMember();
+        node.loops().get(0).execute(() -> node.node().moves().plans().clear());
+        PlanResult result = null;
+        for (PlanEdit edit : edits) {
+            result = ask(node, (plans, then) -> plans.stage(edit, then));
+        }
+        if (result instanceof PlanResult.Staged staged) {
+            result = ask(node, (plans, then) -> plans.commit(staged.plan().etag(), true, then));
+        }
+        note(edits.stream().map(PlanEdit::text).toList().toString(), result);
+        return result instanceof PlanResult.Decided;
+    }
+
+    private @Nullable PlanResult ask(RunningNode node, BiConsumer<PlanService, Consumer<PlanResult>> command) {
+        List<PlanResult> results = new ArrayList<>();
+        node.loops().get(0).execute(() -> command.accept(node.node().moves().plans(), results::add));
+        return cluster.runUntil(Duration.ofMinutes(1), () -> !results.isEmpty()) ? results.get(0) : null;
+    }
+
+    /** Records a command or an event for the report of a failed run. */
+    void note(String what, @Nullable Object result) {
+        String line = what + ": " + result;
+        if (!commands.contains(line)) {
+            commands.add(line);
+        }
+    }
+
+    /** Describes why the recovery has not ended; empty if it has. */
+    List<String> unfinished() {
+        Ring ring = ring();
+        List<String> found = new ArrayList<>();
+        if (ring.ownership().pending() > 0) {
+            found.add(ring.ownership().pending() + " partitions are moving");
+        }
+        ring.members().all().stream()
+                .filter(member -> !member.activeInRing())
+                .forEach(member -> found.add(member.name() + " is " + member.state()));
+        for (RunningNode node : members()) {
+            SimHealth.reasons(node.node()).forEach(reason -> found.add(node.machine() + " reports: " + reason));
+            node.node().moves().transfers().retired().stream()
+                    .filter(partition -> !partition.state().equals("pushed"))
+                    .forEach(partition -> found.add(node.machine() + " has " + partition));
+        }
+        return found;
+    }
+}
