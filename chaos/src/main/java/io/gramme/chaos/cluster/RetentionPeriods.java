@@ -35,6 +35,7 @@ public record RetentionPeriods(Duration purgeAfter, Duration ledgerKeep, Duratio
         GrammeConfig.Repair repair = config.repair();
         return new GrammeConfig(
                 config.cluster(),
+                config.bootstrap(),
                 config.node(),
                 config.listen(),
                 config.tls(),
