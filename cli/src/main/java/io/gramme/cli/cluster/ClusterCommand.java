@@ -163,9 +163,7 @@ public final class ClusterCommand {
                 String start = "gramme local start " + name;
                 boolean needsMore = member.has("removal")
                         || cluster.path("partitions").path("withoutQuorum").asInt() > 0;
-                return needsMore
-                        ? trouble.path("next").asText().replace("gramme node start", start)
-                        : start;
+                return needsMore ? trouble.path("next").asText().replace("gramme node start", start) : start;
             }
         }
         return trouble.path("next").asText();
