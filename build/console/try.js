@@ -152,6 +152,50 @@ const steps = [
     },
   ],
   [
+    "the editor changes only what was typed, even if the browser's clock is wrong",
+    async () => {
+      /** @param {string} key @param {string} text */
+      const store = async (key, text) => {
+        await open(`keys/edits/${key}`);
+        await page.reload();
+        await page.evaluate(() => {
+          const now = Date.now;
+          Date.now = () => now() + 86_400_000;
+        });
+        await press("Change");
+        await page.locator("textarea").fill(text);
+        await press("Store");
+      };
+      /** @param {string} key */
+      const stored = async (key) => {
+        await see(/^Stored, durable/u);
+        const answer = await cluster.ask(`/v1/kv/edits/${key}`);
+        return {bytes: String.fromCharCode(...new Uint8Array(await answer.arrayBuffer())), headers: answer.headers};
+      };
+      await cluster.put("edits/lines?ttl=1h", "\ufeffa\r\nb\nc\r\n");
+      await store("lines", "a\nb\nC\n");
+      const lines = await stored("lines");
+      assert.equal(lines.bytes, "\xef\xbb\xbfa\r\nb\nC\r\n");
+      assert.ok(Number.parseInt(lines.headers.get("Gramme-Ttl") ?? "", 10) > 3_000_000);
+
+      await cluster.put("edits/latin", "tea", "text/plain; charset=iso-8859-1");
+      await store("latin", "€");
+      await see(/cannot encode "€" in iso-8859-1/u);
+      await store("latin", "café");
+      const latin = await stored("latin");
+      assert.equal(latin.bytes, "caf\xe9");
+      assert.equal(latin.headers.get("Content-Type"), "text/plain; charset=iso-8859-1");
+
+      await cluster.put("edits/flag", '{"on":true}', "application/json");
+      await store("flag", '{"on": false,}');
+      await see(/this is not valid JSON/u);
+      assert.equal(await (await cluster.ask("/v1/kv/edits/flag")).text(), '{"on":true}');
+      await press("Store");
+      assert.equal((await stored("flag")).bytes, '{"on": false,}');
+      await page.reload();
+    },
+  ],
+  [
     "a bucket's settings are changed and appear in the audit log",
     async () => {
       await open("buckets");

@@ -1,6 +1,7 @@
 /** The page for listing keys, inspecting a key's values and replicas, and resolving conflicts manually. */
 import {h} from "./lib/preact.module.js";
 import {everywhere, json} from "./api.js";
+import {draftOf} from "./edit.js";
 import {
   arrive,
   choice,
@@ -18,7 +19,7 @@ import {
   visit,
 } from "./parts.js";
 import {mayIn, redraw, shared} from "./state.js";
-import {isDots, list, nothing, read, remove, write} from "./stored.js";
+import {isDots, list, nothing, read, remove, write, writeEdited} from "./stored.js";
 import {bytes, bytesOf, decoded, moment, name, nameIn, segment} from "./text.js";
 import {isLong, value} from "./value.js";
 
@@ -61,7 +62,7 @@ function look(path) {
 
 /** @param {Sight} now @param {Sibling} one */
 const edit = (now, one) => () => {
-  now.draft = one.text ?? "";
+  now.draft = one.draft;
   now.manner = one;
   redraw();
 };
@@ -105,12 +106,12 @@ function card(now, one) {
           {
             type: "button",
             class: "main",
-            onClick: () => void run("write", () => write(now, /** @type {BodyInit} */ (one.bytes), one)),
+            onClick: () => void run("write", () => write(now, one.bytes, one)),
           },
           "Keep this one",
         ),
       writes &&
-        one.editable &&
+        one.draft &&
         h("button", {type: "button", onClick: edit(now, one)}, several ? "Start from this one" : "Change"),
       isLong(one) &&
         !one.whole &&
@@ -132,20 +133,20 @@ function card(now, one) {
 
 /** @param {Sight} now */
 function editor(now) {
-  if (now.draft === null) {
+  const draft = now.draft;
+  if (draft === null) {
     return null;
   }
-  const ends = now.draft.includes("\r\n") ? "\r\n" : "\n";
   return form(
     "write",
-    // Forms normalise line endings, so restore the original ones.
-    (fields) => write(now, fields.text.replace(/\r\n/gu, ends), {...now.manner, type: fields.type}),
-    {class: "card editor", key: "editor", ref: arrive},
+    (fields) => writeEdited(now, draft, fields.text, fields.type),
+    // The key resets the text and type when the user starts from another sibling.
+    {class: "card editor", key: `editor ${now.siblings.findIndex((one) => one.draft === draft)}`, ref: arrive},
     h(
       "label",
       {class: "field"},
       h("span", null, now.siblings.length > 1 ? "The value that replaces all siblings" : "Value"),
-      h("textarea", {name: "text", rows: 10, defaultValue: now.draft, dir: "auto", spellcheck: false}),
+      h("textarea", {name: "text", rows: 10, defaultValue: draft.shown, dir: "auto", spellcheck: false}),
     ),
     choice(
       "Type",
@@ -155,7 +156,14 @@ function editor(now) {
         type || "none",
       ]),
     ),
-    now.manner.expires && h("p", {class: "quiet"}, "It expires at ", moment(now.manner.expires), ", as before."),
+    now.manner.expires &&
+      h(
+        "p",
+        {class: "quiet"},
+        now.manner.deadline === undefined
+          ? "The bucket's TTL starts again."
+          : ["It expires at ", moment(now.manner.expires), ", as before."],
+      ),
     h(
       "p",
       {class: "buttons"},
@@ -248,8 +256,8 @@ function oneKey(now) {
               {
                 type: "button",
                 onClick: () => {
-                  now.draft = "";
                   now.manner = {type: "text/plain; charset=utf-8", meta: {}};
+                  now.draft = draftOf(new Uint8Array(), now.manner.type);
                   redraw();
                 },
               },

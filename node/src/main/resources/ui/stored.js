@@ -1,8 +1,9 @@
 /** Data access for the keys page: lists keys, and reads and writes one key. Contains no rendering. */
 import {LONG, Refusal, json, send} from "./api.js";
+import {bytesToStore, deadlineOf, draftOf, jsonError, ttlQuery} from "./edit.js";
 import {may, redraw} from "./state.js";
 import {count, nameIn} from "./text.js";
-import {differing, isEditable, parting, readable} from "./value.js";
+import {differing, parting, readable} from "./value.js";
 
 const PAGE = 100;
 /** Longer values are not compared line by line. */
@@ -15,6 +16,7 @@ const SIBLINGS = "application/vnd.gramme.siblings+json";
  * @property {string} type
  * @property {Record<string, string>} meta
  * @property {string} [expires] the expiry time
+ * @property {number} [deadline] the expiry time on the clock of `performance.now()`, if a write must keep it
  */
 
 /**
@@ -24,10 +26,11 @@ const SIBLINGS = "application/vnd.gramme.siblings+json";
  * @property {string} at when it was written
  * @property {Uint8Array} bytes
  * @property {string | null} text the formatted text; null if the value is binary
- * @property {boolean} editable
+ * @property {Draft | null} draft null if the value cannot be edited
  * @property {boolean} whole whether to show it untruncated
  */
 
+/** @typedef {import("./edit.js").Draft} Draft */
 /** @typedef {Manner & Found} Sibling */
 
 /**
@@ -44,7 +47,8 @@ const SIBLINGS = "application/vnd.gramme.siblings+json";
  * @property {{lines: Set<string>, place: number}} difference how the siblings differ
  * @property {string} context
  * @property {ExplainDocument | null} replicas
- * @property {string | null} draft the text being edited
+ * @property {Draft | null} draft the value being edited
+ * @property {string} warned the type and text of the invalid JSON that the user was last warned about
  * @property {Manner} manner the draft's metadata
  * @property {boolean} loaded
  */
@@ -63,6 +67,7 @@ export const nothing = () => ({
   context: "",
   replicas: null,
   draft: null,
+  warned: "",
   manner: {type: "", meta: {}},
   loaded: false,
 });
@@ -99,6 +104,7 @@ export async function list(now) {
  */
 async function sibling(now, found, place) {
   const raw = await send(`v1/kv/${keyPath(now)}?sibling=${found.tag}`, {patience: LONG});
+  const deadline = deadlineOf(raw.headers.get("Gramme-Ttl"), performance.now());
   /** @type {Record<string, string>} */
   const meta = {};
   raw.headers.forEach((text, header) => {
@@ -115,9 +121,10 @@ async function sibling(now, found, place) {
     type,
     at: found.lastModified,
     expires: found.expires,
+    deadline,
     bytes,
     text,
-    editable: isEditable(text),
+    draft: draftOf(bytes, type),
     meta,
     whole: false,
   };
@@ -160,13 +167,13 @@ export async function read(now) {
 /**
  * Replaces all siblings shown. A concurrent write by another client is kept as a sibling.
  * @param {Sight} now
- * @param {BodyInit} body
+ * @param {Uint8Array} bytes
  * @param {Manner} manner the metadata; its absolute expiry time is preserved
  */
-export async function write(now, body, {type, meta, expires}) {
+export async function write(now, bytes, {type, meta, deadline}) {
   const headers = {...meta, ...(type && {"Content-Type": type}), ...(now.context && {"Gramme-Context": now.context})};
-  const left = expires && Math.max(1, Math.round((Date.parse(expires) - Date.now()) / 1000));
-  const path = `v1/kv/${keyPath(now)}${left ? `?ttl=${left}s` : ""}`;
+  const path = `v1/kv/${keyPath(now)}${ttlQuery(deadline, performance.now())}`;
+  const body = /** @type {BodyInit} */ (bytes);
   const answer = await send(path, {method: "PUT", headers, body, patience: LONG});
   const durable = Number.parseInt(answer.headers.get("Gramme-Durable") ?? "", 10);
   now.draft = null;
@@ -174,6 +181,26 @@ export async function write(now, body, {type, meta, expires}) {
   redraw();
   const beside = now.siblings.length > 1 ? " Another client wrote concurrently: review the siblings." : "";
   return `Stored, durable on ${count(durable, "node")}.${beside}`;
+}
+
+/**
+ * Stores the editor's text. Invalid JSON is stored only if the user submits it again after a warning.
+ * @param {Sight} now
+ * @param {Draft} draft
+ * @param {string} text
+ * @param {string} type
+ */
+export async function writeEdited(now, draft, text, type) {
+  const bytes = bytesToStore(draft, text, type);
+  const error = jsonError(text, type);
+  if (error !== null && now.warned !== `${type}\n${text}`) {
+    now.warned = `${type}\n${text}`;
+    throw new Error(
+      `Not stored yet: this is not valid JSON (${error}). Correct it, or press Store again to store it as it is.`,
+    );
+  }
+  now.warned = "";
+  return write(now, bytes, {...now.manner, type});
 }
 
 /**

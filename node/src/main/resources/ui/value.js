@@ -1,5 +1,6 @@
 /** Formats stored values for reading and comparing. */
 import {h} from "./lib/preact.module.js";
+import {charsetOf, decode} from "./charset.js";
 import {decoded, number, open, openBytes} from "./text.js";
 
 /** Longer values are truncated until the user expands them, because rendering megabytes is slow. */
@@ -29,6 +30,9 @@ export function indented(text) {
   });
 }
 
+/** @param {string} type */
+export const isJson = (type) => /^[^;]*[/+]json\s*(;|$)/iu.test(type);
+
 /**
  * Decodes a value as text and indents it if it is JSON.
  * @param {Uint8Array} bytes
@@ -36,8 +40,8 @@ export function indented(text) {
  * @returns {string | null} null if the value is binary
  */
 export function readable(bytes, type) {
-  const text = decoded(bytes);
-  if (text === null || !/[/+]json\b/iu.test(type)) {
+  const text = decode(bytes, charsetOf(type, bytes)) ?? decoded(bytes);
+  if (text === null || !isJson(type)) {
     return text;
   }
   try {
@@ -145,7 +149,7 @@ function draw({text, bytes, whole}, {lines, place}) {
 }
 
 /** Whether a textarea preserves the text; it may alter control characters. @param {string | null} text */
-export const isEditable = (text) => text !== null && !/(?!\r\n|[\n\t])\p{Cc}/u.test(text.replaceAll("\r\n", "\n"));
+export const isEditable = (text) => text !== null && !/(?!\r\n|[\n\t])\p{Cc}/u.test(text);
 
 /** @param {{text: string | null, bytes: Uint8Array}} one */
 export const isLong = ({text, bytes}) => (text ?? bytes).length > SHORT;

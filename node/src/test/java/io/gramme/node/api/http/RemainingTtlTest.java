@@ -42,6 +42,17 @@ class RemainingTtlTest {
     }
 
     @Test
+    void aReadOfOneSiblingReportsItsOwnTtl() {
+        put("/v1/kv/b/k?ttl=30m", "1");
+        String siblings = cluster.data(0)
+                .request("GET", "/v1/kv/b/k", Map.of("Accept", "application/vnd.gramme.siblings+json"), new byte[0])
+                .text();
+        String tag = siblings.replaceAll("(?s).*\"tag\":\"([^\"]+)\".*", "$1");
+        put("/v1/kv/b/k", "2");
+        assertThat(ttlMillis("b/k?sibling=" + tag)).isBetween(29 * MINUTE, 30 * MINUTE);
+    }
+
+    @Test
     void isAbsentForTheDefaultTtlOfTheBucketOnly() {
         put("/v1/buckets/carts", "{\"ttl\":\"7d\"}");
         cluster.run(Duration.ofSeconds(5));

@@ -195,6 +195,7 @@ public final class KvRoutes {
                     != ValueResponses.Accepted.ANY) {
                 notAcceptable(exchange, sibling.content().contentType(), "");
             } else {
+                putTtl(exchange, key, List.of(sibling));
                 services.shown().sibling(exchange, key, view, sibling);
             }
             return;
@@ -219,11 +220,15 @@ public final class KvRoutes {
             exchange.empty(304);
             return;
         }
-        long ttl = RemainingTtl.millis(view, services.buckets().settings(key.bucket()), services.clock());
+        putTtl(exchange, key, view.siblings());
+        services.shown().view(exchange, key, view, accepted);
+    }
+
+    private void putTtl(HttpExchange exchange, Key key, List<Sibling> siblings) {
+        long ttl = RemainingTtl.millis(siblings, services.buckets().settings(key.bucket()), services.clock());
         if (ttl > 0) {
             exchange.put(Headers.TTL, ttl + "ms");
         }
-        services.shown().view(exchange, key, view, accepted);
     }
 
     private static void notAcceptable(HttpExchange exchange, String valueType, String also) {

@@ -3,8 +3,8 @@ package io.gramme.node.api.http.data;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.store.causality.Content;
-import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.Sibling;
+import java.util.List;
 
 /**
  * Computes {@code Gramme-Ttl}: the TTL with which a read-modify-write keeps the key's expiry time. The node computes it
@@ -20,9 +20,9 @@ final class RemainingTtl {
      * Returns the time until the last sibling expires, or 0 if a write needs no TTL: a sibling never expires, or it has
      * the bucket's default TTL, which restarts with every write.
      */
-    static long millis(LiveView view, BucketSettings bucket, Clock clock) {
+    static long millis(List<Sibling> siblings, BucketSettings bucket, Clock clock) {
         Content last = null;
-        for (Sibling sibling : view.siblings()) {
+        for (Sibling sibling : siblings) {
             Content content = sibling.content();
             if (content.expiryMillis() == 0) {
                 return 0;
