@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.api.KeyName;
 import io.gramme.client.transport.StoredJson;
+import io.gramme.common.text.JsonSyntax;
 import io.gramme.common.text.Suggestions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -50,6 +51,14 @@ record ImportLine(String path, List<ImportValue> values) {
      * @throws IllegalArgumentException if the line is invalid; the message gives the reason
      */
     static ImportLine read(String line, @Nullable String bucket, Consumer<String> unknown) {
+        if (line.stripLeading().startsWith("[")) {
+            throw new IllegalArgumentException(
+                    "found a JSON array, but an import needs one object per line; convert the file with: jq -c '.[]' FILE");
+        }
+        if (line.strip().equals("{")) {
+            throw new IllegalArgumentException(
+                    "found indented JSON, but an import needs one object per line; convert the file with: jq -c . FILE");
+        }
         JsonNode document = document(line);
         if (!document.isObject()) {
             throw new IllegalArgumentException("not a JSON object; expected {\"bucket\":…,\"key\":…,\"text\":…}");
@@ -79,7 +88,7 @@ record ImportLine(String path, List<ImportValue> values) {
         try {
             return StoredJson.read(line);
         } catch (JsonProcessingException notJson) {
-            throw new IllegalArgumentException("invalid JSON: " + notJson.getOriginalMessage(), notJson);
+            throw new IllegalArgumentException("invalid JSON: " + JsonSyntax.explain(line), notJson);
         } catch (IOException notOne) {
             throw new IllegalArgumentException(notOne.getMessage(), notOne);
         }
@@ -133,10 +142,14 @@ record ImportLine(String path, List<ImportValue> values) {
     }
 
     static byte[] base64(JsonNode object, String field) {
+        String text = string(object, field);
         try {
-            return Base64.getDecoder().decode(string(object, field));
+            return Base64.getDecoder().decode(text);
         } catch (IllegalArgumentException fault) {
-            throw new IllegalArgumentException(field + " is not valid base64: " + fault.getMessage(), fault);
+            throw new IllegalArgumentException(
+                    field
+                            + " is not valid base64; use only A-Z, a-z, 0-9, + and /, with = as padding and no line breaks",
+                    fault);
         }
     }
 

@@ -24,6 +24,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 
 /**
@@ -60,7 +61,16 @@ record InstalledNode(
             return Optional.empty();
         } catch (IOException unreadable) {
             throw new CommandFailure(ExitCodes.ERROR, FileErrors.words(file.toString(), unreadable));
-        } catch (YAMLException | IllegalArgumentException broken) {
+        } catch (YAMLException broken) {
+            // The parser's message quotes the line, which may hold a secret.
+            String line = broken instanceof MarkedYAMLException marked && marked.getProblemMark() != null
+                    ? ":" + (marked.getProblemMark().getLine() + 1)
+                    : "";
+            throw new CommandFailure(
+                    ExitCodes.ERROR,
+                    file + line + " cannot be read: it is not valid YAML",
+                    "gramme config check -c " + file);
+        } catch (IllegalArgumentException broken) {
             throw new CommandFailure(
                     ExitCodes.ERROR,
                     file + " cannot be read: " + broken.getMessage(),

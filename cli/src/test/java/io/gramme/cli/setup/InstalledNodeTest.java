@@ -1,8 +1,10 @@
 package io.gramme.cli.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gramme.cli.api.Credentials;
+import io.gramme.cli.local.ManagedNodeDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,5 +43,13 @@ class InstalledNodeTest {
         Path key = Files.createFile(folder.resolve("node.key"));
         assertThat(InstalledNode.in(folder).orElseThrow().credentials())
                 .isEqualTo(new Credentials(null, null, certificate, key));
+    }
+
+    @Test
+    void reportsTheLineOfInvalidYamlWithoutQuotingIt(@TempDir Path home) throws IOException {
+        Path file = new ManagedNodeDirectory(home).configuration();
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, "cluster:\n  secret: hunter2: x\n");
+        assertThatThrownBy(() -> InstalledNode.in(home)).hasMessage(file + ":2 cannot be read: it is not valid YAML");
     }
 }

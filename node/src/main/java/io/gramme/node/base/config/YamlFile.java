@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
@@ -29,11 +28,6 @@ final class YamlFile {
 
     /** Unicode spaces and invisible characters that YAML treats as text. They often arrive by copy and paste. */
     private static final Pattern HIDDEN = Pattern.compile("[\\p{Zs}\\u200B\\u2060\\uFEFF&&[^ ]]");
-
-    /** The beginnings of the parser's messages that go on to quote more than one character of the document. */
-    private static final Pattern QUOTING = Pattern.compile("found undefined alias|found undefined tag handle"
-            + "|Global tag is not allowed|expected escape sequence of \\d+ hexadecimal numbers"
-            + "|expected URI (escape sequence|in UTF-8)");
 
     private final String name;
     private final List<Fault> faults;
@@ -53,24 +47,12 @@ final class YamlFile {
         options.setMaxAliasesForCollections(10);
         try {
             return new Yaml(new SafeConstructor(options)).compose(new StringReader(text));
-        } catch (MarkedYAMLException broken) {
-            int line = broken.getProblemMark() == null
-                    ? 1
-                    : broken.getProblemMark().getLine() + 1;
-            faults.add(new Fault(name + ":" + line, "", "", "is not valid YAML: " + problem(broken)));
         } catch (YAMLException broken) {
-            faults.add(new Fault(name, "", "", "is not valid YAML: " + broken.getMessage()));
+            int line = YamlErrors.line(broken, text);
+            faults.add(new Fault(
+                    line == 0 ? name : name + ":" + line, "", "", "is not valid YAML: " + YamlErrors.explain(broken)));
         }
         return null;
-    }
-
-    /** The parser's description, without the text that it quotes, which may be an unquoted secret. */
-    private static String problem(MarkedYAMLException broken) {
-        String problem = String.valueOf(broken.getProblem());
-        Matcher quoting = QUOTING.matcher(problem);
-        return quoting.lookingAt()
-                ? quoting.group() + "; put a value with special characters in single quotes"
-                : problem;
     }
 
     /** For a document that has errors, adds one that locates the first invisible character, a likely cause. */

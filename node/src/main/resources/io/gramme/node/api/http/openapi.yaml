@@ -353,7 +353,7 @@ paths:
         "414": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Unavailable"}
       x-examples:
-        - {path: /v1/buckets/sessions, status: 200, type: application/json}
+        - {path: /v1/buckets/presence, status: 200, type: application/json}
         - {path: "/v1/buckets/%", status: 400, problem: invalid-parameter}
     head:
       tags: [buckets]
@@ -361,7 +361,7 @@ paths:
       summary: Same as GET, without the body.
       responses: {"200": {description: Same as GET.}}
       x-examples:
-        - {path: /v1/buckets/sessions, status: 200}
+        - {path: /v1/buckets/presence, status: 200}
     put:
       tags: [buckets]
       operationId: putBucket
@@ -379,11 +379,11 @@ paths:
         "503": {$ref: "#/components/responses/Unavailable"}
         "507": {$ref: "#/components/responses/Problem"}
       x-examples:
-        - {path: /v1/buckets/sessions, body: '{"siblings":"lww","ttl":"30m"}', status: 201, type: application/json}
-        - {path: /v1/buckets/sessions, body: '{"siblings":"lww","ttl":"1h","requireContext":true}', status: 200}
-        - {path: /v1/buckets/sessions, body: '{"r":99}', status: 400, problem: invalid-parameter}
-        - {path: /v1/buckets/sessions, body: '{"siblings":"keep"}', status: 409, problem: conflict}
-        - {path: /v1/buckets/sessions, repeat: 20000, status: 413, problem: value-too-large}
+        - {path: /v1/buckets/presence, body: '{"siblings":"lww","ttl":"30m"}', status: 201, type: application/json}
+        - {path: /v1/buckets/presence, body: '{"siblings":"lww","ttl":"1h","requireContext":true}', status: 200}
+        - {path: /v1/buckets/presence, body: '{"r":99}', status: 400, problem: invalid-parameter}
+        - {path: /v1/buckets/presence, body: '{"siblings":"keep"}', status: 409, problem: conflict}
+        - {path: /v1/buckets/presence, repeat: 20000, status: 413, problem: value-too-large}
     patch:
       tags: [buckets]
       operationId: patchBucket
@@ -401,11 +401,11 @@ paths:
         "503": {$ref: "#/components/responses/Unavailable"}
         "507": {$ref: "#/components/responses/Problem"}
       x-examples:
-        - {path: /v1/buckets/sessions, body: '{"ttl":null}', status: 200}
+        - {path: /v1/buckets/presence, body: '{"ttl":null}', status: 200}
         - {path: /v1/buckets/patched, body: '{"w":3}', status: 201}
-        - {path: /v1/buckets/sessions, body: "[]", status: 400, problem: invalid-parameter}
-        - {path: /v1/buckets/sessions, body: '{"siblings":"keep"}', status: 409, problem: conflict}
-        - {path: /v1/buckets/sessions, repeat: 20000, status: 413, problem: value-too-large}
+        - {path: /v1/buckets/presence, body: "[]", status: 400, problem: invalid-parameter}
+        - {path: /v1/buckets/presence, body: '{"siblings":"keep"}', status: 409, problem: conflict}
+        - {path: /v1/buckets/presence, repeat: 20000, status: 413, problem: value-too-large}
     delete:
       tags: [buckets]
       operationId: deleteBucket
@@ -423,7 +423,7 @@ paths:
         "507": {$ref: "#/components/responses/Problem"}
       x-elsewhere: {statuses: ["409"], test: BucketSpreadSimTest}
       x-examples:
-        - {path: /v1/buckets/sessions, status: 204}
+        - {path: /v1/buckets/presence, status: 204}
         - {path: "/v1/buckets/%", status: 400, problem: invalid-parameter}
 
   /v1/locate/{bucket}/{key}:
@@ -1057,7 +1057,7 @@ components:
     Durable: {schema: {type: string}, description: "Fsynced acknowledgements, such as `3; owners=2; hinted=1`."}
     Siblings: {schema: {type: integer}}
     Expires: {schema: {type: string, format: date-time}, description: "The value's expiry time, if it has a TTL."}
-    Ttl: {schema: {type: string}, description: "The `ttl` with which a write keeps the key's expiry time, such as `1799500ms`; with siblings, that of the last to expire. Absent if that value never expires or has its bucket's default TTL, which restarts with every write."}
+    Ttl: {schema: {type: string}, description: "The `ttl` with which a write keeps the key's expiry time, such as `1799500ms`; with siblings, that of the last to expire, or of the one that `sibling` selects. Absent if that value never expires or has its bucket's default TTL, which restarts with every write."}
   responses:
     Value:
       description: The stored value, or the siblings document if the client accepts only that type.

@@ -69,7 +69,7 @@ public final class OperatorRoutes implements AdminRoutes {
         exchange.body(MAX_DOCUMENT_BYTES, body -> {
             JsonNode json = body.length == 0 ? Json.object() : Json.parse(body);
             if (json == null || !json.isObject()) {
-                exchange.problem(Problem.invalidParameter("the body is not a JSON object"));
+                exchange.problem(Json.notAnObject(body));
             } else {
                 then.accept(json);
             }

@@ -94,7 +94,7 @@ public final class PlanRoutes implements AdminRoutes {
         exchange.body(MAX_DOCUMENT_BYTES, body -> {
             JsonNode json = Json.parse(body);
             if (json == null || !json.isObject()) {
-                exchange.problem(Problem.invalidParameter("the body is not a JSON object"));
+                exchange.problem(Json.notAnObject(body));
             } else {
                 then.apply(json);
             }

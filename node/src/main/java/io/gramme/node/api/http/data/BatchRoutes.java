@@ -13,6 +13,7 @@ import io.gramme.node.api.http.exchange.VerbatimJson;
 import io.gramme.node.base.requests.Phases;
 import io.gramme.node.base.requests.SlowRequest;
 import io.gramme.node.base.requests.SpanNames;
+import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -60,7 +61,7 @@ public final class BatchRoutes {
                 ? List.of(JsonLines.TYPE, Headers.JSON.toString())
                 : List.of(Headers.JSON.toString(), JsonLines.TYPE);
         String type = Negotiation.best(exchange.header(HttpHeaders.ACCEPT), offered);
-        exchange.body(MAX_BODY_BYTES, body -> {
+        exchange.body(MAX_BODY_BYTES, BatchRoutes::tooLarge, body -> {
             if (query.problem() != null) {
                 exchange.problem(query.problem());
             } else if (type == null) {
@@ -69,6 +70,11 @@ public final class BatchRoutes {
                 run(exchange, body, lines, budget, type);
             }
         });
+    }
+
+    private static String tooLarge(String size) {
+        return "the batch has " + size + ", but a batch may have at most " + MAX_BODY_BYTES
+                + ", including the Base64 encoding of its values; send the operations in several batches";
     }
 
     /** @throws VerbatimJson.Unreadable if the body is not a list of operations */
@@ -96,7 +102,8 @@ public final class BatchRoutes {
             return;
         }
         if (operations.size() > MOST) {
-            exchange.problem(Problem.invalidParameter("the batch has more than " + MOST + " operations"));
+            exchange.problem(Problem.invalidParameter(
+                    "the batch has more than " + MOST + " operations; send them in several batches"));
         } else {
             new Batch(exchange, operations, budget, type).start();
         }
@@ -155,10 +162,11 @@ public final class BatchRoutes {
             Key key = operation.key();
             Problem problem = operation.problem();
             if (problem == null && key != null && operation.isPut()) {
-                int most = services.maxValueBytes(services.buckets().settings(key.bucket()));
-                problem = operation.valueBytes() > most
-                        ? Problem.of(413, "value-too-large", "the value has more than the " + most + " bytes allowed")
-                        : null;
+                BucketSettings bucket = services.buckets().settings(key.bucket());
+                if (operation.valueBytes() > services.maxValueBytes(bucket)) {
+                    String detail = services.valueTooLarge(key, bucket, operation.valueBytes() + " bytes");
+                    problem = Problem.of(413, "value-too-large", detail);
+                }
             }
             if (problem != null || key == null) {
                 Problem fault = problem == null ? Problem.invalidParameter("no key") : problem;
@@ -219,7 +227,8 @@ public final class BatchRoutes {
 
         private void get(int at, BatchOperation operation, Key key) {
             if (resultBytes > MAX_RESULT_BYTES) {
-                String detail = "the earlier results of this batch already exceed 32 MiB";
+                String detail =
+                        "the earlier results of this batch already exceed 32 MiB; read this key in another batch";
                 end(at, key, failed(operation, Problem.of(413, "response-too-large", detail)));
                 return;
             }

@@ -12,7 +12,6 @@ import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.cluster.buckets.BucketEditor;
 import io.gramme.node.cluster.buckets.BucketEditor.Edited;
 import io.gramme.node.cluster.buckets.BucketSettings;
-import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import io.vertx.core.http.HttpHeaders;
 
@@ -82,15 +81,20 @@ public final class BucketRoutes {
         exchange.body(MAX_DOCUMENT_BYTES, body -> {
             JsonNode json = Json.parse(body);
             if (json == null || !json.isObject()) {
-                exchange.problem(Problem.of(400, "invalid-parameter", "the body is not a JSON object"));
+                exchange.problem(Json.notAnObject(body));
                 return;
             }
-            if (json.has("n") && json.path("n").asInt() != replicas()) {
+            Ring ring = services.views().current().ring();
+            if (ring == null) {
+                exchange.problem(Problem.noRing());
+                return;
+            }
+            int replicas = ring.shape().replicas();
+            if (json.has("n") && json.path("n").asInt() != replicas) {
                 exchange.problem(Problem.invalidParameter("n is fixed for the whole cluster at bootstrap: it is "
-                        + replicas() + ", not " + json.path("n")));
+                        + replicas + ", not " + json.path("n")));
                 return;
             }
-            int replicas = replicas();
             BucketDocument document = BucketDocument.apply(BucketSettings.NONE, json, replicas);
             if (document.problem() != null) {
                 exchange.problem(Problem.invalidParameter(document.problem()));
@@ -102,11 +106,6 @@ public final class BucketRoutes {
                             patch ? BucketDocument.apply(before, json, replicas).settings() : document.settings(),
                     exchange.safely(edited -> changed(exchange, bucket, edited)));
         });
-    }
-
-    private int replicas() {
-        Ring ring = services.views().current().ring();
-        return ring == null ? Key.MAX_BUCKET_BYTES : ring.shape().replicas();
     }
 
     private void changed(HttpExchange exchange, byte[] bucket, Edited edited) {

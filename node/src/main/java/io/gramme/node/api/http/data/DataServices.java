@@ -16,6 +16,7 @@ import io.gramme.node.replication.coordinator.Coordinator;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.ring.Key;
 import io.vertx.core.http.HttpHeaders;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
@@ -57,6 +58,16 @@ public record DataServices(
     int maxValueBytes(BucketSettings bucket) {
         Integer own = bucket.maxValueBytes();
         return Math.min(own == null ? settings.maxValueBytes() : own, HttpSettings.HARD_VALUE_BYTES);
+    }
+
+    /** Describes a value that exceeds {@link #maxValueBytes}, with the setting that applies. */
+    String valueTooLarge(Key key, BucketSettings bucket, String size) {
+        String name = new String(key.bucket(), StandardCharsets.UTF_8);
+        int limit = maxValueBytes(bucket);
+        String setting = bucket.maxValueBytes() == null ? "the node's limits.maxValue" : "its maxValueBytes";
+        return "the value has " + size + ", but the bucket " + name + " accepts at most " + limit + " (" + setting
+                + "); split the value across several keys"
+                + (limit < HttpSettings.HARD_VALUE_BYTES ? ", or raise the bucket's maxValueBytes, up to 8MiB" : "");
     }
 
     /** Responds with a failure, including its context and the current ETag if it has them. */

@@ -65,7 +65,7 @@ final class KvWrites {
         }
         Problem refused = problem != null ? problem : WriteOptions.checkMetadata(metadata);
         BucketSettings bucket = services.buckets().settings(key.bucket());
-        exchange.body(services.maxValueBytes(bucket), body -> {
+        exchange.body(services.maxValueBytes(bucket), size -> services.valueTooLarge(key, bucket, size), body -> {
             if (refused != null) {
                 exchange.problem(refused);
                 return;

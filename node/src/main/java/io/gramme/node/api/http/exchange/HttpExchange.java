@@ -16,6 +16,7 @@ import io.vertx.core.http.HttpServerResponse;
 import java.util.Locale;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -397,7 +398,12 @@ public final class HttpExchange {
      * @param limit the maximum size in bytes
      */
     public void body(int limit, Consumer<byte[]> onBody) {
-        new Body(limit, onBody).read();
+        body(limit, size -> "the request body has " + size + ", but this route accepts at most " + limit, onBody);
+    }
+
+    /** @param tooLarge words the rejection, given the size of the body, such as {@code 20000 bytes} */
+    public void body(int limit, UnaryOperator<String> tooLarge, Consumer<byte[]> onBody) {
+        new Body(limit, tooLarge, onBody).read();
     }
 
     /** Shared and never written to. */
@@ -405,12 +411,14 @@ public final class HttpExchange {
 
     private final class Body implements Call.BodyReader {
         private final int limit;
+        private final UnaryOperator<String> detail;
         private final Consumer<byte[]> onBody;
         private Buffer gathered = NOTHING;
         private long length;
 
-        Body(int limit, Consumer<byte[]> onBody) {
+        Body(int limit, UnaryOperator<String> detail, Consumer<byte[]> onBody) {
             this.limit = limit;
+            this.detail = detail;
             this.onBody = onBody;
         }
 
@@ -418,7 +426,7 @@ public final class HttpExchange {
             if (call.waitsWithMoreThan(limit)) {
                 // The client may still send the body, so the connection cannot be reused.
                 call.put(HttpHeaders.CONNECTION, "close");
-                tooLarge();
+                tooLarge(header(HttpHeaders.CONTENT_LENGTH) + " bytes");
                 call.hangUp();
             } else {
                 call.read(this);
@@ -441,7 +449,7 @@ public final class HttpExchange {
             gathered = NOTHING;
             if (length > HttpSettings.DISCARDED_BODY_BYTES && !answered) {
                 call.put(HttpHeaders.CONNECTION, "close");
-                tooLarge();
+                tooLarge("more than " + HttpSettings.DISCARDED_BODY_BYTES + " bytes");
                 call.hangUp();
             }
         }
@@ -452,7 +460,7 @@ public final class HttpExchange {
                 return;
             }
             if (length > limit) {
-                tooLarge();
+                tooLarge(length + " bytes");
             } else {
                 give(gathered.getBytes());
             }
@@ -462,7 +470,7 @@ public final class HttpExchange {
         public void onWhole(byte[] body) {
             pass.charge(body.length);
             if (body.length > limit) {
-                tooLarge();
+                tooLarge(body.length + " bytes");
             } else {
                 give(body);
             }
@@ -478,9 +486,8 @@ public final class HttpExchange {
             }
         }
 
-        private void tooLarge() {
-            problem(Problem.of(
-                    TOO_LARGE, "value-too-large", "the body has more than the " + limit + " bytes allowed here"));
+        private void tooLarge(String size) {
+            problem(Problem.of(TOO_LARGE, "value-too-large", detail.apply(size)));
         }
     }
 }

@@ -13,6 +13,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
+import io.gramme.common.text.JsonSyntax;
+import io.gramme.common.text.TextDecoding;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -73,6 +75,17 @@ public final class Json {
         } catch (IOException notJson) {
             return null;
         }
+    }
+
+    /** Returns the problem for a body that should be a JSON object, with its syntax error if it has one. */
+    public static Problem notAnObject(byte[] body) {
+        String reason;
+        try {
+            reason = parse(body) == null ? ": " + JsonSyntax.explain(TextDecoding.of(body)) : "";
+        } catch (IOException notText) {
+            reason = ": " + notText.getMessage();
+        }
+        return Problem.invalidParameter("the body is not a JSON object" + reason);
     }
 
     /** Decodes UTF-8; returns {@code null} if the bytes are not valid UTF-8. */

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.POJONode;
 import com.fasterxml.jackson.databind.util.RawValue;
+import io.gramme.common.text.JsonSyntax;
 import io.gramme.common.text.TextDecoding;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -93,7 +94,7 @@ public final class VerbatimJson {
             }
             return document;
         } catch (JsonProcessingException notJson) {
-            throw new Unreadable("it is not valid JSON: " + notJson.getOriginalMessage());
+            throw new Unreadable("it is not valid JSON: " + JsonSyntax.explain(text));
         } catch (IOException impossible) {
             throw new IllegalStateException("reading from a string cannot fail", impossible);
         }

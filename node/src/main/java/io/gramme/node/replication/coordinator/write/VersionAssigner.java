@@ -164,7 +164,11 @@ final class VersionAssigner {
                 refused(Reason.DISK_FULL, store.records().storage().room(), 0);
             case HINTS_FULL -> refused(Reason.DISK_FULL, "no space left for hints", BUSY_MILLIS);
             case OVERLOADED -> refused(Reason.OVERLOADED, "too many writes are waiting for the disk", BUSY_MILLIS);
-            case TOO_LARGE -> refused(Reason.VALUE_TOO_LARGE, "the record would exceed the maximum record size", 0);
+            case TOO_LARGE ->
+                refused(
+                        Reason.VALUE_TOO_LARGE,
+                        "the key's values would exceed the largest record that this node's disk accepts (32 MiB, less on a small volume); resolve the key's siblings, or split the value across several keys",
+                        0);
             case STOPPED, UNREADABLE -> refused(Reason.DRAINING, "the node is stopping", 0);
         };
     }
