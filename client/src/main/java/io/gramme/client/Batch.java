@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends up to 1000 reads and writes in one request. A batch is not atomic: each operation has its own result.
- * Operations on the same key run in order; operations on different keys run concurrently.
+ * Operations on the same key run in order; operations on different keys run concurrently. A batch that
+ * exceeds the 16 MiB that a node accepts is sent as several requests, one after another.
  *
  * <p>A batch can be sent only once. Like any request, it may be retried on another node; its writes carry idempotency
  * keys, so a retry does not duplicate them.
@@ -37,13 +38,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Batch {
     private static final int MOST = 1000;
+    private static final String START = "{\"operations\":[";
+    private static final String END = "]}";
+    /** The room for operations in the largest body that a node accepts. */
+    private static final int MAX_OPERATIONS_BYTES = (16 << 20) - START.length() - END.length();
 
     private final Calls calls;
     private final List<Operation> operations = new ArrayList<>();
     private boolean sent;
 
     /** An operation and its handler, which receives the result and the node that returned it. */
-    private record Operation(JsonObject json, BiConsumer<Json, URI> onResult, CompletableFuture<?> future) {}
+    private record Operation(String json, int bytes, BiConsumer<Json, URI> onResult, CompletableFuture<?> future) {}
 
     Batch(Calls calls) {
         this.calls = calls;
@@ -147,14 +152,23 @@ public final class Batch {
         if (operations.size() == MOST) {
             throw new IllegalStateException("a batch holds at most " + MOST + " operations");
         }
-        operations.add(new Operation(json, onResult, future));
+        String text = json.toString();
+        int bytes = text.getBytes(StandardCharsets.UTF_8).length + ",".length();
+        if (bytes > MAX_OPERATIONS_BYTES) {
+            String detail = "the operation has " + bytes
+                    + " bytes in Base64, but no bucket accepts a value of more than 8 MiB; split the value across several keys";
+            future.completeExceptionally(
+                    new InvalidRequestException(Failure.local("value-too-large", detail, Outcome.NONE, false)));
+        } else {
+            operations.add(new Operation(text, bytes, onResult, future));
+        }
     }
 
     /**
      * Sends the batch. Each operation's future then succeeds or fails individually.
      *
-     * @return a future that completes once every operation has its result; if the request as a whole fails, this future
-     *     and those of all operations fail
+     * @return a future that completes once every operation has its result; if a request as a whole fails, this future
+     *     and those of all operations without a result fail
      * @throws IllegalStateException if the batch has already been sent
      */
     public CompletableFuture<Void> send() {
@@ -162,29 +176,40 @@ public final class Batch {
             throw new IllegalStateException("the batch has been sent");
         }
         sent = true;
-        if (operations.isEmpty()) {
-            return CompletableFuture.completedFuture(null);
+        return operations.isEmpty() ? CompletableFuture.completedFuture(null) : sendFrom(0);
+    }
+
+    /** Sends as many operations as fit into one request, and then the rest, which keeps the order for each key. */
+    private CompletableFuture<Void> sendFrom(int from) {
+        int to = from;
+        int room = MAX_OPERATIONS_BYTES;
+        while (to < operations.size() && operations.get(to).bytes <= room) {
+            room -= operations.get(to++).bytes;
         }
+        int next = to;
+        CompletableFuture<Void> part = calls.ask(
+                        "batch", null, call(operations.subList(from, next)), answered -> results(answered, next - from))
+                .handle((results, failure) -> end(from, results, failure));
+        return next == operations.size() ? part : part.thenCompose(done -> sendFrom(next));
+    }
+
+    private Call call(List<Operation> part) {
         Map<String, String> headers = new HashMap<>(calls.requests().settings().commonHeaders());
         headers.put("Content-Type", "application/json");
         headers.put("Accept", "application/json");
-        String all = operations.stream()
-                .map(operation -> operation.json.toString())
-                .collect(Collectors.joining(",", "{\"operations\":[", "]}"));
-        byte[] body = all.getBytes(StandardCharsets.UTF_8);
-        Call call = new Call("POST", "/v1/batch", "", headers, body, null);
-        return calls.ask("batch", null, call, this::results).handle(this::end);
+        String all = part.stream().map(Operation::json).collect(Collectors.joining(",", START, END));
+        return new Call("POST", "/v1/batch", "", headers, all.getBytes(StandardCharsets.UTF_8), null);
     }
 
     /** The results of a batch and the node that returned them. */
     private record Results(List<Json> all, URI node) {}
 
-    private Results results(FinalResponse answered) {
+    private static Results results(FinalResponse answered, int expected) {
         if (answered.answer().status() != 200) {
             throw answered.exception();
         }
         List<Json> results = BatchResults.of(answered.answer());
-        if (results.size() != operations.size()) {
+        if (results.size() != expected) {
             throw new TransportException(Failure.local(
                             "bad-answer",
                             "the number of results does not match the number of operations",
@@ -195,14 +220,16 @@ public final class Batch {
         return new Results(results, answered.node());
     }
 
-    private @Nullable Void end(@Nullable Results results, @Nullable Throwable failure) {
+    private @Nullable Void end(int from, @Nullable Results results, @Nullable Throwable failure) {
         if (results == null) {
             Throwable cause = Bucket.cause(Objects.requireNonNull(failure));
-            operations.forEach(operation -> operation.future.completeExceptionally(cause));
+            operations
+                    .subList(from, operations.size())
+                    .forEach(operation -> operation.future.completeExceptionally(cause));
             throw cause instanceof RuntimeException known ? known : new IllegalStateException(cause);
         }
-        for (int i = 0; i < operations.size(); i++) {
-            take(operations.get(i), results.all.get(i), results.node);
+        for (int i = 0; i < results.all.size(); i++) {
+            take(operations.get(from + i), results.all.get(i), results.node);
         }
         return null;
     }

@@ -11,6 +11,7 @@ import io.gramme.client.transport.RawRequest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,6 +66,56 @@ class ManyKeysTest {
         VirtualWire wire = wire(request -> Fate.answer(1, 200, Map.of("gramme-coverage", "partial"), "{\"keys\":[]}"));
         assertThat(wire.run(bucket(client(wire)).async().keys(KeyQuery.all())).join())
                 .isEqualTo(new KeyPage<>(List.of(), Optional.empty(), false));
+    }
+
+    @Test
+    void aLargeBatchIsSplitAndAFailedRequestKeepsTheEarlierResults() {
+        String written =
+                "{\"op\":\"put\",\"status\":204,\"context\":\"c\",\"etag\":\"e\",\"durable\":2,\"owners\":2,\"hinted\":0}";
+        List<Integer> sizes = new ArrayList<>();
+        VirtualWire wire = wire(request -> {
+            sizes.add(request.body().length);
+            return sizes.size() == 1
+                    ? Fate.answer(1, 200, Map.of(), "{\"results\":[" + written + "," + written + "]}")
+                    : Fate.answer(1, 400, Map.of(), "{\"type\":\"x/invalid-parameter\"}");
+        });
+        GrammeClient client = client(wire);
+        Batch batch = client.batch();
+        CompletableFuture<WriteResult> huge = batch.put(bucket(client), "huge", "x".repeat(13 << 20), Context.none());
+        List<CompletableFuture<WriteResult>> puts = new ArrayList<>();
+        for (int i = 0; i < 5; i++) {
+            puts.add(batch.put(bucket(client), "k" + i, "x".repeat(5 << 20), Context.none()));
+        }
+        assertThat(wire.run(batch.send())).isCompletedExceptionally();
+        assertThat(sizes).hasSize(2).allMatch(size -> size <= 16 << 20);
+        assertThat(puts).allMatch(CompletableFuture::isDone);
+        assertThat(puts)
+                .extracting(CompletableFuture::isCompletedExceptionally)
+                .containsExactly(false, false, true, true, true);
+        assertThatThrownBy(huge::join)
+                .hasCauseInstanceOf(InvalidRequestException.class)
+                .hasMessageContaining("8 MiB");
+    }
+
+    @Test
+    void aThousandValuesOfTwentyKilobytesAreAllWritten() {
+        String written =
+                "{\"op\":\"put\",\"status\":204,\"context\":\"c\",\"etag\":\"e\",\"durable\":2,\"owners\":2,\"hinted\":0}";
+        VirtualWire wire = wire(request -> {
+            assertThat(request.body().length).isLessThanOrEqualTo(16 << 20);
+            int count = new String(request.body(), StandardCharsets.UTF_8).split("\"op\"", -1).length - 1;
+            return Fate.answer(
+                    1, 200, Map.of(), "{\"results\":[" + String.join(",", Collections.nCopies(count, written)) + "]}");
+        });
+        GrammeClient client = client(wire);
+        Batch batch = client.batch();
+        List<CompletableFuture<WriteResult>> puts = new ArrayList<>();
+        for (int i = 0; i < 1000; i++) {
+            puts.add(batch.put(bucket(client), "k" + i, "x".repeat(20_000), Context.none()));
+        }
+        wire.run(batch.send()).join();
+        assertThat(puts).allSatisfy(put -> assertThat(put).isCompleted());
+        assertThat(wire.data()).hasSize(2);
     }
 
     @Test
