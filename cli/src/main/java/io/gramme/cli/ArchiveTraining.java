@@ -14,6 +14,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +31,7 @@ import picocli.CommandLine.Command;
 
 /**
  * Runs common commands so that the build can put the classes they load into a class data archive (docs/adr/0018).
- * Connects only to loopback addresses and prints nothing.
+ * Connects only to its own loopback sockets and prints nothing.
  */
 @Command(
         name = "archive-training",
@@ -51,12 +52,20 @@ final class ArchiveTraining implements Runnable {
             run("put", "b/k", "v", "-e", here);
             run("locate", "b/k", "-e", here);
             run("cluster", "status", "-e", here, "--admin", here);
-            run("get", "b/k", "-e", "127.0.0.1:9");
+            refused();
             run("--help");
             overTls();
         } catch (IOException noSocket) {
             throw new CommandFailure(
                     ExitCodes.ERROR, "cannot open a socket for the training run: " + noSocket.getMessage());
+        }
+    }
+
+    /** Runs a read that cannot connect. The port is bound but not listening, so no other program can have it. */
+    private static void refused() throws IOException {
+        try (Socket reserved = new Socket()) {
+            reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            run("get", "b/k", "-e", "127.0.0.1:" + reserved.getLocalPort());
         }
     }
 
