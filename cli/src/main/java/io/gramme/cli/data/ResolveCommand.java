@@ -12,17 +12,18 @@ import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.ShellQuoting;
 import io.gramme.cli.output.Json;
 import io.gramme.client.transport.StoredJson;
+import io.gramme.common.text.JsonSyntax;
 import io.gramme.common.text.TextDecoding;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class ResolveCommand implements Callable<Integer> {
     private static final String MARK = "<<<<<<< sibling ";
+    private static final String TTL = "Gramme-Ttl";
 
     private final CliContext tool;
 
@@ -83,8 +85,16 @@ public final class ResolveCommand implements Callable<Integer> {
         this.tool = tool;
     }
 
-    /** The resolved value to write. */
-    private record Chosen(byte[] value, @Nullable String contentType, Map<String, String> meta) {}
+    /**
+     * The resolved value to write.
+     *
+     * @param ttl the remaining TTL as the node reported it, if the write needs one
+     */
+    private record Chosen(
+            byte[] value,
+            @Nullable String contentType,
+            Map<String, String> meta,
+            @Nullable String ttl) {}
 
     @Override
     public Integer call() {
@@ -101,7 +111,7 @@ public final class ResolveCommand implements Callable<Integer> {
             tool.console().done(name + " has only one value; nothing to resolve");
             return ExitCodes.OK;
         }
-        Chosen chosen = chosen(name, siblings);
+        Chosen chosen = chosen(name, siblings, answer.header(TTL));
         if (chosen == null) {
             JsonNode document = answer.storedJson();
             tool.console().document(document, () -> GetCommand.table(document));
@@ -114,7 +124,7 @@ public final class ResolveCommand implements Callable<Integer> {
         return ExitCodes.OK;
     }
 
-    private @Nullable Chosen chosen(KeyName name, List<JsonNode> siblings) {
+    private @Nullable Chosen chosen(KeyName name, List<JsonNode> siblings, @Nullable String ttl) {
         if (how.pick != null) {
             return exactly(name, picked(siblings, how.pick));
         }
@@ -122,9 +132,9 @@ public final class ResolveCommand implements Callable<Integer> {
             return exactly(name, newest(siblings));
         }
         if (how.union) {
-            return union(siblings);
+            return union(siblings, ttl);
         }
-        return how.editor ? edited(siblings) : null;
+        return how.editor ? edited(siblings, ttl) : null;
     }
 
     private static JsonNode picked(List<JsonNode> siblings, String tag) {
@@ -154,7 +164,7 @@ public final class ResolveCommand implements Callable<Integer> {
         return newest;
     }
 
-    /** Fetches a sibling's exact bytes, content type and metadata. */
+    /** Fetches a sibling's exact bytes, content type, metadata and TTL. */
     private Chosen exactly(KeyName name, JsonNode sibling) {
         QueryStringBuilder query =
                 new QueryStringBuilder().add("sibling", sibling.path("tag").asText());
@@ -167,64 +177,135 @@ public final class ResolveCommand implements Callable<Integer> {
                 meta.put(header, value);
             }
         });
-        return new Chosen(raw.body(), raw.header("Content-Type"), meta);
+        return new Chosen(raw.body(), raw.header("Content-Type"), meta, raw.header(TTL));
     }
 
-    private static Chosen union(List<JsonNode> siblings) {
-        if (siblings.stream().allMatch(one -> one.has("value"))) {
-            Optional<JsonNode> united = UnionMerge.json(
-                    siblings.stream().map(ResolveCommand::parsed).toList());
-            JsonNode value = united.orElseThrow(() -> new CommandFailure(
-                    ExitCodes.CONFLICT,
-                    "the siblings have conflicting values that a union cannot merge",
-                    "resolve with --editor"));
-            return new Chosen(Json.compact(value).getBytes(StandardCharsets.UTF_8), "application/json", Map.of());
+    private static Chosen union(List<JsonNode> siblings, @Nullable String ttl) {
+        List<SiblingText> texts = texts(siblings);
+        boolean json = texts.stream().allMatch(SiblingText::isJson);
+        if (texts.size() < siblings.size() || (!json && texts.stream().anyMatch(SiblingText::isJson))) {
+            throw new CommandFailure(ExitCodes.CONFLICT, "--union requires the siblings to be all JSON or all text");
         }
-        if (siblings.stream().allMatch(one -> one.has("text"))) {
-            String lines = UnionMerge.lines(
-                    siblings.stream().map(one -> one.path("text").asText()).toList());
-            String type = siblings.get(0).path("contentType").asText("text/plain");
-            return new Chosen(lines.getBytes(StandardCharsets.UTF_8), type, Map.of());
+        String united;
+        if (json) {
+            united = Json.compact(UnionMerge.json(texts.stream()
+                            .map(one -> parsed(one.text(), "a sibling"))
+                            .toList())
+                    .orElseThrow(() -> new CommandFailure(
+                            ExitCodes.CONFLICT,
+                            "the siblings have conflicting values that a union cannot merge",
+                            "resolve with --editor")));
+        } else {
+            united = UnionMerge.lines(texts.stream().map(SiblingText::text).toList());
         }
-        throw new CommandFailure(ExitCodes.CONFLICT, "--union requires the siblings to be all JSON or all text");
+        return new Chosen(texts.get(0).encode(united), texts.get(0).type(), metadata(siblings), ttl);
     }
 
-    private static JsonNode parsed(JsonNode sibling) {
+    private static List<SiblingText> texts(List<JsonNode> siblings) {
+        return siblings.stream().flatMap(one -> SiblingText.of(one).stream()).toList();
+    }
+
+    /** Combines the siblings' metadata as headers; the later sibling wins where it differs. */
+    private static Map<String, String> metadata(List<JsonNode> siblings) {
+        Map<String, String> headers = new LinkedHashMap<>();
+        siblings.stream()
+                .sorted(Comparator.comparing(one -> one.path("lastModified").asText()))
+                .flatMap(one -> one.path("metadata").properties().stream())
+                .forEach(entry -> headers.put(
+                        "Gramme-Meta-" + entry.getKey(), entry.getValue().asText()));
+        return headers;
+    }
+
+    private static JsonNode parsed(String json, String what) {
         try {
-            return Json.read(String.valueOf(StoredJson.inline(sibling)));
-        } catch (IOException impossible) {
-            throw new IllegalStateException("cannot parse an inline JSON value", impossible);
+            JsonNode value = Json.readWhole(json);
+            if (!value.isMissingNode()) {
+                return value;
+            }
+        } catch (IOException invalid) {
+            // Reported below, without the parser's own message.
         }
+        throw new CommandFailure(
+                ExitCodes.ERROR, "nothing was written: " + what + " is not valid JSON: " + JsonSyntax.explain(json));
     }
 
-    private Chosen edited(List<JsonNode> siblings) {
+    private static Chosen edited(List<JsonNode> siblings, @Nullable String ttl) {
+        long start = System.nanoTime();
         try {
             Path file = Files.createTempFile("gramme-", ".txt");
+            String saved = saved(file, siblings);
             try {
-                StringBuilder text = new StringBuilder();
-                for (JsonNode sibling : siblings) {
-                    text.append(MARK).append(sibling.path("tag").asText()).append('\n');
-                    text.append(
-                            sibling.has("value")
-                                    ? Json.pretty(parsed(sibling))
-                                    : sibling.path("text").asText(GetCommand.value(sibling)));
-                    text.append('\n');
-                }
-                Files.writeString(file, text);
-                edit(file);
-                String saved = TextDecoding.of(Files.readAllBytes(file));
-                if (saved.contains(MARK) || saved.isBlank()) {
-                    throw new CommandFailure(
-                            ExitCodes.ERROR, "nothing was written: the text is empty or still has lines with " + MARK);
-                }
-                String type = siblings.get(0).path("contentType").asText("text/plain");
-                return new Chosen(saved.strip().getBytes(StandardCharsets.UTF_8), type, Map.of());
-            } finally {
+                Chosen chosen = fromSaved(saved, siblings, remaining(ttl, (System.nanoTime() - start) / 1_000_000));
                 Files.deleteIfExists(file);
+                return chosen;
+            } catch (CommandFailure refused) {
+                throw new CommandFailure(
+                        refused.exitCode(), refused.getMessage() + "; your text is in " + file, refused.next());
             }
         } catch (IOException failed) {
             throw new CommandFailure(ExitCodes.ERROR, "the editor failed: " + failed.getMessage());
         }
+    }
+
+    /** Runs the editor on all siblings and returns the saved text. Deletes the file if the user gave up. */
+    private static String saved(Path file, List<JsonNode> siblings) throws IOException {
+        try {
+            StringBuilder text = new StringBuilder();
+            for (JsonNode sibling : siblings) {
+                String ending =
+                        SiblingText.of(sibling).map(SiblingText::lineEnding).orElse("\n");
+                text.append(MARK)
+                        .append(sibling.path("tag").asText())
+                        .append(ending)
+                        .append(editable(sibling));
+            }
+            Files.writeString(file, text);
+            edit(file);
+            String saved = TextDecoding.of(Files.readAllBytes(file));
+            if (saved.contains(MARK) || saved.isBlank()) {
+                throw new CommandFailure(
+                        ExitCodes.ERROR, "nothing was written: the text is empty or still has lines with " + MARK);
+            }
+            return saved;
+        } catch (IOException | CommandFailure failed) {
+            Files.deleteIfExists(file);
+            throw failed;
+        }
+    }
+
+    private static String editable(JsonNode sibling) {
+        return SiblingText.of(sibling)
+                .map(SiblingText::editable)
+                .orElseGet(() -> "base64 " + Base64.getEncoder().encodeToString(StoredJson.bytes(sibling)) + "\n");
+    }
+
+    /** A sibling that the user kept unchanged keeps its bytes; other text takes the form of the first text sibling. */
+    private static Chosen fromSaved(String saved, List<JsonNode> siblings, @Nullable String ttl) {
+        for (JsonNode sibling : siblings) {
+            if (saved.equals(editable(sibling))) {
+                return new Chosen(
+                        StoredJson.bytes(sibling), sibling.path("contentType").asText(), metadata(siblings), ttl);
+            }
+        }
+        String type = siblings.get(0).path("contentType").asText();
+        SiblingText form =
+                texts(siblings).stream().findFirst().orElse(new SiblingText(type, "", StandardCharsets.UTF_8, false));
+        if (form.isJson()) {
+            parsed(saved, "the text");
+        }
+        return new Chosen(form.encode(form.restored(saved)), form.type(), metadata(siblings), ttl);
+    }
+
+    /** Subtracts the time spent in the editor from a TTL. */
+    private static @Nullable String remaining(@Nullable String ttl, long elapsedMillis) {
+        if (ttl == null) {
+            return null;
+        }
+        long millis = Long.parseLong(ttl.replace("ms", "")) - elapsedMillis;
+        if (millis <= 0) {
+            throw new CommandFailure(ExitCodes.ERROR, "nothing was written: the siblings expired during the edit");
+        }
+        return millis + "ms";
     }
 
     private static void edit(Path file) throws IOException {
@@ -250,13 +331,11 @@ public final class ResolveCommand implements Callable<Integer> {
         write.context = read.header("Gramme-Context");
         Map<String, String> headers = write.headers(tool);
         headers.putAll(chosen.meta());
-        if (chosen.contentType() != null) {
+        if (chosen.contentType() != null && !chosen.contentType().isEmpty()) {
             headers.put("Content-Type", chosen.contentType());
         }
-        QueryStringBuilder query = new QueryStringBuilder()
-                .add("w", w)
-                .add("ttl", read.header("Gramme-Ttl"))
-                .add("timeout", tool.timeout);
+        QueryStringBuilder query =
+                new QueryStringBuilder().add("w", w).add("ttl", chosen.ttl()).add("timeout", tool.timeout);
         CliResponse answer = tool.http()
                 .send(tool.bases(), new CliRequest("PUT", "/v1/kv/" + name.path() + query, headers, chosen.value()))
                 .orFail();

@@ -59,7 +59,7 @@ public final class UnionMerge {
         return Optional.of(united);
     }
 
-    /** Merges texts, keeping each distinct line once, in order of first occurrence. */
+    /** Merges texts, keeping each distinct line once, in order of first occurrence. CRLF is kept if any text has it. */
     public static String lines(List<String> texts) {
         Set<String> lines = new LinkedHashSet<>();
         boolean ended = true;
@@ -67,6 +67,7 @@ public final class UnionMerge {
             text.lines().forEach(lines::add);
             ended &= text.endsWith("\n");
         }
-        return String.join("\n", lines) + (ended ? "\n" : "");
+        String ending = texts.stream().anyMatch(text -> text.contains("\r\n")) ? "\r\n" : "\n";
+        return String.join(ending, lines) + (ended ? ending : "");
     }
 }

@@ -40,6 +40,11 @@ public final class Json {
         return MAPPER.readTree(text);
     }
 
+    /** Like {@link #read(String)}, but rejects content after the document. */
+    public static JsonNode readWhole(String text) throws IOException {
+        return MAPPER.reader(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).readTree(text);
+    }
+
     /** Formats a document on one line. */
     public static String compact(JsonNode json) {
         try {

@@ -12,7 +12,11 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -124,6 +128,76 @@ class ResolveIT {
         assertThat(err.toString(StandardCharsets.UTF_8))
                 .contains("exited with code 3")
                 .contains("still has lines");
+    }
+
+    /** Serves two siblings of one type with metadata and a TTL. Each value has one character per byte. */
+    private void serve(String type, String first, String second) {
+        String sibling = "{\"tag\":\"T%d\",\"contentType\":\"%s\",\"lastModified\":\"2026-01-01T00:00:0%1$dZ\","
+                + "\"metadata\":{\"by\":\"w%1$d\",\"only%1$d\":\"x\"},\"base64\":\"%s\"}";
+        Base64.Encoder base64 = Base64.getEncoder();
+        String one = sibling.formatted(1, type, base64.encodeToString(first.getBytes(StandardCharsets.ISO_8859_1)));
+        String two = sibling.formatted(2, type, base64.encodeToString(second.getBytes(StandardCharsets.ISO_8859_1)));
+        Map<String, String> headers = Map.of("Gramme-Context", "CTX", "Gramme-Ttl", "9000000ms");
+        node.on("GET /v1/kv/b/k", 200, headers, "{\"siblings\":[" + two + "," + one + "]}");
+    }
+
+    @Test
+    void aUnionKeepsTheTypeCharsetLineEndingsMetadataAndTtl() {
+        serve("text/plain; charset=utf-16le", "a\0\r\0\n\0", "b\0\r\0\n\0");
+        assertThat(run("--union")).isZero();
+        assertThat(put().body()).isEqualTo("b\0\r\0\n\0a\0\r\0\n\0");
+        assertThat(put().line()).endsWith("?ttl=9000000ms");
+        assertThat(put().headers())
+                .containsEntry("Gramme-Meta-By", "w2")
+                .containsKeys("Gramme-Meta-Only1", "Gramme-Meta-Only2");
+        serve("application/cart+json", "[1]", "[2]");
+        assertThat(run("--union")).isZero();
+        assertThat(put().headers()).containsEntry("Content-Type", "application/cart+json");
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void theEditorChangesOnlyWhatTheUserEdited() throws IOException {
+        editor("sed -e 1d -e '/^<<</,$d' -e s/b/c/ \"$1\" > \"$1.new\" && mv \"$1.new\" \"$1\"");
+        serve("text/plain; charset=utf-16le", "a\0", " \0b\0\r\0\n\0");
+        assertThat(run("--editor")).isZero();
+        assertThat(put().body()).isEqualTo(" \0c\0\r\0\n\0");
+        assertThat(put().headers()).containsEntry("Gramme-Meta-By", "w2");
+        assertThat(put().line()).matches(".*ttl=8\\d{6}ms");
+        serve("application/json", "1", "{\"b \\\" ,\":[1e3,{}]}");
+        assertThat(run("--editor")).isZero();
+        assertThat(put().body()).isEqualTo("{\"c \\\" ,\":[1e3,{}]}");
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void aBinarySiblingThatIsKeptInTheEditorKeepsItsBytes() throws IOException {
+        serve("image/png", "\1\2", "\3");
+        editor("echo 'base64 AQI=' > \"$1\"");
+        assertThat(run("--editor")).isZero();
+        assertThat(put().body()).isEqualTo("\1\2");
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void textThatDoesNotFitTheTypeIsRefusedAndKept() throws IOException {
+        editor("echo '[\"€\",]' > \"$1\"");
+        for (String type : List.of("application/json", "text/plain; charset=iso-8859-1")) {
+            serve(type, "1", "2");
+            assertThat(run("--editor")).isEqualTo(ExitCodes.ERROR);
+        }
+        String errors = err.toString(StandardCharsets.UTF_8);
+        assertThat(errors).contains("JSON allows no comma before ]").contains("ISO-8859-1");
+        List<MatchResult> kept = Pattern.compile("your text is in (.+)")
+                .matcher(errors)
+                .results()
+                .toList();
+        assertThat(kept).hasSize(2);
+        for (MatchResult file : kept) {
+            assertThat(Files.readString(Path.of(file.group(1)))).contains("€");
+            Files.delete(Path.of(file.group(1)));
+        }
+        assertThat(node.requests).noneMatch(request -> request.line().startsWith("PUT"));
     }
 
     private void editor(String body) throws IOException {
