@@ -17,9 +17,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends up to 1000 reads and writes in one request. A batch is not atomic: each operation has its own result.
+ * Sends up to 1000 reads and writes together. A batch is not atomic: each operation has its own result.
  * Operations on the same key run in order; operations on different keys run concurrently. A batch that
- * exceeds the 16 MiB that a node accepts is sent as several requests, one after another.
+ * exceeds 1 MiB is sent as several requests, one after another, each with its own timeout.
  *
  * <p>A batch can be sent only once. Like any request, it may be retried on another node; its writes carry idempotency
  * keys, so a retry does not duplicate them.
@@ -42,6 +42,8 @@ public final class Batch {
     private static final String END = "]}";
     /** The room for operations in the largest body that a node accepts. */
     private static final int MAX_OPERATIONS_BYTES = (16 << 20) - START.length() - END.length();
+    /** The size at which a batch is split, so that each request fits into a timeout that suits single values. */
+    private static final int PART_BYTES = 1 << 20;
 
     private final Calls calls;
     private final List<Operation> operations = new ArrayList<>();
@@ -181,8 +183,8 @@ public final class Batch {
 
     /** Sends as many operations as fit into one request, and then the rest, which keeps the order for each key. */
     private CompletableFuture<Void> sendFrom(int from) {
-        int to = from;
-        int room = MAX_OPERATIONS_BYTES;
+        int to = from + 1;
+        int room = PART_BYTES - operations.get(from).bytes;
         while (to < operations.size() && operations.get(to).bytes <= room) {
             room -= operations.get(to++).bytes;
         }

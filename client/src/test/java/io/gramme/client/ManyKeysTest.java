@@ -84,10 +84,10 @@ class ManyKeysTest {
         CompletableFuture<WriteResult> huge = batch.put(bucket(client), "huge", "x".repeat(13 << 20), Context.none());
         List<CompletableFuture<WriteResult>> puts = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
-            puts.add(batch.put(bucket(client), "k" + i, "x".repeat(5 << 20), Context.none()));
+            puts.add(batch.put(bucket(client), "k" + i, "x".repeat(300_000), Context.none()));
         }
         assertThat(wire.run(batch.send())).isCompletedExceptionally();
-        assertThat(sizes).hasSize(2).allMatch(size -> size <= 16 << 20);
+        assertThat(sizes).hasSize(2).allMatch(size -> size <= 1 << 20);
         assertThat(puts).allMatch(CompletableFuture::isDone);
         assertThat(puts)
                 .extracting(CompletableFuture::isCompletedExceptionally)
@@ -102,7 +102,7 @@ class ManyKeysTest {
         String written =
                 "{\"op\":\"put\",\"status\":204,\"context\":\"c\",\"etag\":\"e\",\"durable\":2,\"owners\":2,\"hinted\":0}";
         VirtualWire wire = wire(request -> {
-            assertThat(request.body().length).isLessThanOrEqualTo(16 << 20);
+            assertThat(request.body().length).isLessThanOrEqualTo(1 << 20);
             int count = new String(request.body(), StandardCharsets.UTF_8).split("\"op\"", -1).length - 1;
             return Fate.answer(
                     1, 200, Map.of(), "{\"results\":[" + String.join(",", Collections.nCopies(count, written)) + "]}");
@@ -115,7 +115,7 @@ class ManyKeysTest {
         }
         wire.run(batch.send()).join();
         assertThat(puts).allSatisfy(put -> assertThat(put).isCompleted());
-        assertThat(wire.data()).hasSize(2);
+        assertThat(wire.data()).hasSize(26);
     }
 
     @Test
