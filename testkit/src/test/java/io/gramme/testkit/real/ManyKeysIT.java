@@ -11,7 +11,9 @@ import io.gramme.client.KeyQuery;
 import io.gramme.client.Sibling;
 import io.gramme.client.Siblings;
 import io.gramme.client.WriteResult;
+import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.WithGramme;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -26,6 +28,29 @@ class ManyKeysIT {
 
     private static Bucket<String, String> bucket(GrammeClient gramme, String name) {
         return gramme.bucket(name, Codec.utf8(), Codec.utf8());
+    }
+
+    @Test
+    void aBatchLargerThanOneRequestIsWrittenAndRead(RealCluster cluster) {
+        Duration patient = Duration.ofMinutes(1);
+        try (GrammeClient gramme = cluster.clientBuilder()
+                .requestTimeout(patient)
+                .attemptTimeout(patient)
+                .build()) {
+            Bucket<String, String> bucket = bucket(gramme, "large-batch");
+            String value = "x".repeat(20_000);
+            Batch writes = gramme.batch();
+            Batch reads = gramme.batch();
+            List<CompletableFuture<Siblings<String>>> read = new ArrayList<>();
+            for (int i = 0; i < 1000; i++) {
+                writes.put(bucket, "k" + i, value, Context.none());
+                read.add(reads.get(bucket, "k" + i));
+            }
+            writes.send().join();
+            reads.send().join();
+            read.forEach(one ->
+                    assertThat(one.join().all()).extracting(Sibling::value).containsExactly(value));
+        }
     }
 
     @Test
