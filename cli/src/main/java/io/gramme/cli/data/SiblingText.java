@@ -26,7 +26,7 @@ record SiblingText(String type, String text, Charset charset, boolean bom) {
 
     /** Decodes an entry of a siblings document; empty if it is binary or not valid in its charset. */
     static Optional<SiblingText> of(JsonNode sibling) {
-        String type = sibling.path("contentType").asText();
+        String type = sibling.path("contentType").asText(sibling.has("value") ? "application/json" : "");
         Matcher named = CHARSET.matcher(type);
         boolean hasCharset = named.find();
         if (sibling.has("base64") && !hasCharset && !JSON.matcher(type).matches()) {
