@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -197,7 +198,7 @@ public final class ClusterViewPublisher {
                                 .filter(one -> one.meta().has(MemberFlag.NO_VOTE))
                                 .isPresent())
                         .map(Member::index)
-                        .collect(Collectors.toUnmodifiableSet());
+                        .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private void lookForTrouble() {

@@ -7,8 +7,8 @@ import io.gramme.ring.Epoch;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +62,7 @@ final class OtherClusterMonitor implements OtherClusterListener {
     }
 
     private void publish() {
-        OtherClusters now = new OtherClusters(caller, Set.copyOf(occupiedMillis.keySet()));
+        OtherClusters now = new OtherClusters(caller, new TreeSet<>(occupiedMillis.keySet()));
         if (!now.equals(published)) {
             published = now;
             onChange.accept(now);
