@@ -128,14 +128,14 @@ scene_scaling() {
   [ "$(founder_ids)" = "$before" ] || fail "scaling restarted the other pods"
 }
 
-replacement() { gramme cluster status 2>&1 | grep -o -m 1 'shop-gramme-1~[0-9a-z]*'; }
+find_replacement() { gramme cluster status 2>&1 | grep -o 'shop-gramme-1~[0-9a-z]*' >"$work/replacement"; }
 
 replace_disk() {
   local name
   quietly kubectl delete pvc data-shop-gramme-1 --wait=false
   quietly kubectl delete pod shop-gramme-1
-  await 600 replacement
-  name=$(replacement | head -n 1)
+  await 600 find_replacement
+  read -r name <"$work/replacement"
   # Longer than the DNS cache and several readiness probes.
   refused 'timed out' kubectl wait --for condition=Ready pod/shop-gramme-1 --timeout 45s
   refused 'disruption budget' evict shop-gramme-2
