@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.client.GrammeClient;
+import io.gramme.common.text.Redaction;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -57,6 +58,7 @@ class TerminalIT {
                         JsonFactory.class,
                         JsonInclude.class,
                         Yaml.class,
+                        Redaction.class,
                         GrammeClient.class)
                 .map(type ->
                         type.getProtectionDomain().getCodeSource().getLocation().getPath())
