@@ -15,11 +15,12 @@ public final class HostSyntax {
 
     /**
      * Whether the text is a host name, an IPv4 address, or an IPv6 address without brackets. A text of only digits and
-     * dots must be an IPv4 address.
+     * dots must be an IPv4 address. Digits without a dot are a name, because a container's generated name can be a number.
      */
     public static boolean isValid(String host) {
         if (host.indexOf(':') < 0) {
-            return (DnsCache.isAddress(host) ? IPV4 : NAME).matcher(host).matches();
+            boolean dottedNumbers = host.indexOf('.') >= 0 && DnsCache.isAddress(host);
+            return (dottedNumbers ? IPV4 : NAME).matcher(host).matches();
         }
         try {
             return IPV6.matcher(host).matches()
