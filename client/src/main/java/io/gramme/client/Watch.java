@@ -158,9 +158,9 @@ public final class Watch implements AutoCloseable {
         synchronized (this) {
             failed.add(node);
             long now = requests.wire().nanos();
-            failingSinceNanos = failures == 0 ? now : failingSinceNanos;
-            boolean lasting = now - failingSinceNanos
-                    >= requests.settings().requestTimeout().toNanos();
+            boolean lasting = failures > 0
+                    && now - failingSinceNanos
+                            >= requests.settings().requestTimeout().toNanos();
             // A rejection replaces a report of unavailability, but not the reverse, so that reports do not alternate.
             report = reported == null ? rejected || lasting : rejected && reported.retryable();
             reported = report ? failure : reported;
