@@ -100,9 +100,7 @@ class SecondClusterSimTest {
     void aRecordedMemberWaitsWhileItsPeersAreDownAndJoinsWhenTheyReturn() throws Exception {
         List<Process> nodes = grown(ONE_SEED, 3);
         nodes.forEach(Process::kill);
-        Spec wiped = spec(1, ONE_SEED);
-        wiped.former = RECORDED;
-        Process empty = cluster.start(wiped);
+        Process empty = startFirstWithOnlyItsMemberFile();
         cluster.run(Duration.ofSeconds(30));
 
         assertThat(codes(empty)).containsExactly("bootstrap");
@@ -185,9 +183,7 @@ class SecondClusterSimTest {
     void aNodeStopsCallingItsFormerPeersOnceItHasBootstrapped() throws Exception {
         List<Process> nodes = grown(ONE_SEED, 3);
         nodes.forEach(Process::kill);
-        Spec wiped = spec(1, ONE_SEED);
-        wiped.former = RECORDED;
-        Process second = cluster.start(wiped);
+        Process second = startFirstWithOnlyItsMemberFile();
         cluster.run(Duration.ofSeconds(10));
         allow(second);
         cluster.runUntil("it has bootstrapped", () -> codes(second).isEmpty());
@@ -214,5 +210,11 @@ class SecondClusterSimTest {
         cluster.run(Duration.ofSeconds(5));
 
         assertThat(reason(first)).contains("waiting for the initial members at 10.0.0.3:7072;");
+    }
+
+    private Process startFirstWithOnlyItsMemberFile() throws Exception {
+        Spec wiped = spec(1, ONE_SEED);
+        wiped.former = RECORDED;
+        return cluster.start(wiped);
     }
 }
