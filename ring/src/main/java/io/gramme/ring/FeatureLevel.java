@@ -13,9 +13,9 @@ public record FeatureLevel(int number, String release) {
     /** The level of the first release, which predates feature levels. */
     public static final FeatureLevel FIRST = new FeatureLevel(1, "");
     /** The highest level that this build supports. */
-    public static final int NEWEST = 3;
+    public static final int NEWEST = 4;
     /** The highest supported level, with the first release that supported it. */
-    public static final FeatureLevel SPOKEN = new FeatureLevel(NEWEST, "0.3.0");
+    public static final FeatureLevel SPOKEN = new FeatureLevel(NEWEST, "0.4.0");
 
     static final int MAX = 64;
     public static final int MAX_RELEASE = 64;
