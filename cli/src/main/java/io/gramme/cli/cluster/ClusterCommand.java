@@ -24,6 +24,8 @@ import picocli.CommandLine.Command;
         name = "cluster",
         description = "Shows the status, members and ring of a cluster; runs cluster-wide operations.")
 public final class ClusterCommand {
+    private static final List<String> ABSENT = List.of("dead", "stopped", "unknown");
+
     private final CliContext tool;
 
     public ClusterCommand(CliContext tool) {
@@ -92,11 +94,7 @@ public final class ClusterCommand {
 
     private void advise(JsonNode cluster) {
         if (cluster.has("troubles")) {
-            for (JsonNode trouble : cluster.path("troubles")) {
-                String since = trouble.path("since").asText();
-                tool.console().warn(trouble.path("text").asText() + " (since " + since + ")");
-                tool.console().next(next(cluster, trouble));
-            }
+            adviseTroubles(tool, cluster);
         } else {
             cluster.path("reasons").forEach(reason -> tool.console().warn(reason.asText()));
         }
@@ -115,11 +113,45 @@ public final class ClusterCommand {
         adviseUnjoinedNodes(cluster);
     }
 
-    /** The remedy that the node suggests or, for a node of the local cluster, the command that starts it. */
+    /** Whether a member is absent because another node runs at its address, so that starting it is no remedy. */
+    private static boolean isAddressTaken(JsonNode cluster, JsonNode trouble) {
+        if (!ABSENT.contains(trouble.path("reason").asText())) {
+            return false;
+        }
+        JsonNode name = trouble.path("member");
+        for (JsonNode other : cluster.path("troubles")) {
+            if (other.path("member").equals(name)
+                    && other.path("reason").asText().equals("other-cluster")) {
+                return true;
+            }
+        }
+        List<JsonNode> unjoined = cluster.path("withoutSeat").findValues("peer");
+        for (JsonNode member : cluster.path("members")) {
+            if (member.path("name").equals(name) && unjoined.contains(member.path("peer"))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Prints the problems that a node reports, each with its remedy. */
+    static void adviseTroubles(CliContext tool, JsonNode cluster) {
+        for (JsonNode trouble : cluster.path("troubles")) {
+            String since = trouble.path("since").asText();
+            tool.console().warn(trouble.path("text").asText() + " (since " + since + ")");
+            if (!isAddressTaken(cluster, trouble)) {
+                tool.console().next(next(cluster, trouble));
+            }
+        }
+    }
+
+    /**
+     * The remedy that the node suggests. For a node of the local cluster, it names the command that starts it, and
+     * nothing else unless the node is being removed or a quorum is lost.
+     */
     private static String next(JsonNode cluster, JsonNode trouble) {
         String name = trouble.path("member").asText();
-        List<LocalNode> own = List.of("dead", "stopped", "unknown")
-                        .contains(trouble.path("reason").asText())
+        List<LocalNode> own = ABSENT.contains(trouble.path("reason").asText())
                 ? LocalCluster.open(CliDirectory.local())
                         .map(LocalCluster::nodes)
                         .orElse(List.of())
@@ -128,7 +160,10 @@ public final class ClusterCommand {
             String data = member.path("data").asText();
             if (member.path("name").asText().equals(name)
                     && own.stream().anyMatch(node -> node.data().getAuthority().equals(data))) {
-                return "gramme local start " + name;
+                String start = "gramme local start " + name;
+                boolean needsMore = member.has("removal")
+                        || cluster.path("partitions").path("withoutQuorum").asInt() > 0;
+                return needsMore ? trouble.path("next").asText().replace("gramme node start", start) : start;
             }
         }
         return trouble.path("next").asText();

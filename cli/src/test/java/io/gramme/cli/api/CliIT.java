@@ -224,9 +224,34 @@ class CliIT {
                             + trouble.formatted("n2", "n2") + "," + trouble.formatted("n3", "n3") + "]}");
             assertThat(run("cluster", "status")).isZero();
             assertThat(said()).contains("it is dead (since 2026", "next: gramme local start n2", "next: look at n3");
+            node.on(
+                    "GET /v1/admin/cluster",
+                    200,
+                    Map.of(),
+                    "{\"partitions\":{\"withoutQuorum\":1},\"members\":[" + alive + "," + here + "],\"troubles\":["
+                            + trouble.formatted("n2", "n2 and recover") + "]}");
+            run("cluster", "status");
+            assertThat(said())
+                    .as("without a quorum, starting it is not the only remedy")
+                    .contains("n2 and recover");
         } finally {
             System.clearProperty("gramme.dir");
         }
+    }
+
+    @Test
+    void doesNotAdviseStartingAMemberWhoseAddressAnEmptyNodeHasTaken() {
+        String member = "{\"name\":\"%s\",\"state\":\"%s\",\"data\":\"%s\",\"admin\":\"%3$s\",\"peer\":\"%s\"}";
+        String alive = member.formatted("n1", "alive", node.address(), "10.0.0.1:7072");
+        String dead = member.formatted("n2", "dead", ClosedPort.ADDRESS, "10.0.0.2:7072");
+        node.on("GET /v1/ring", 200, Map.of(), "{\"members\":[" + alive + "]}");
+        node.on("GET /v1/admin/cluster", 200, Map.of(), """
+                {"members": [%s, %s], "withoutSeat": [{"name": "n2~ab12", "peer": "10.0.0.2:7072"}],
+                 "troubles": [{"member": "n2", "reason": "dead", "text": "n2 is dead", "next": "start it"}]}
+                """.formatted(alive, dead));
+
+        assertThat(run("cluster", "status")).isZero();
+        assertThat(said()).contains("next: gramme plan replace n2 n2~ab12").doesNotContain("start it");
     }
 
     @Test

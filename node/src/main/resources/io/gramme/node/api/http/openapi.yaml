@@ -353,7 +353,7 @@ paths:
         "414": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Unavailable"}
       x-examples:
-        - {path: /v1/buckets/sessions, status: 200, type: application/json}
+        - {path: /v1/buckets/presence, status: 200, type: application/json}
         - {path: "/v1/buckets/%", status: 400, problem: invalid-parameter}
     head:
       tags: [buckets]
@@ -361,7 +361,7 @@ paths:
       summary: Same as GET, without the body.
       responses: {"200": {description: Same as GET.}}
       x-examples:
-        - {path: /v1/buckets/sessions, status: 200}
+        - {path: /v1/buckets/presence, status: 200}
     put:
       tags: [buckets]
       operationId: putBucket
@@ -379,11 +379,11 @@ paths:
         "503": {$ref: "#/components/responses/Unavailable"}
         "507": {$ref: "#/components/responses/Problem"}
       x-examples:
-        - {path: /v1/buckets/sessions, body: '{"siblings":"lww","ttl":"30m"}', status: 201, type: application/json}
-        - {path: /v1/buckets/sessions, body: '{"siblings":"lww","ttl":"1h","requireContext":true}', status: 200}
-        - {path: /v1/buckets/sessions, body: '{"r":99}', status: 400, problem: invalid-parameter}
-        - {path: /v1/buckets/sessions, body: '{"siblings":"keep"}', status: 409, problem: conflict}
-        - {path: /v1/buckets/sessions, repeat: 20000, status: 413, problem: value-too-large}
+        - {path: /v1/buckets/presence, body: '{"siblings":"lww","ttl":"30m"}', status: 201, type: application/json}
+        - {path: /v1/buckets/presence, body: '{"siblings":"lww","ttl":"1h","requireContext":true}', status: 200}
+        - {path: /v1/buckets/presence, body: '{"r":99}', status: 400, problem: invalid-parameter}
+        - {path: /v1/buckets/presence, body: '{"siblings":"keep"}', status: 409, problem: conflict}
+        - {path: /v1/buckets/presence, repeat: 20000, status: 413, problem: value-too-large}
     patch:
       tags: [buckets]
       operationId: patchBucket
@@ -401,11 +401,11 @@ paths:
         "503": {$ref: "#/components/responses/Unavailable"}
         "507": {$ref: "#/components/responses/Problem"}
       x-examples:
-        - {path: /v1/buckets/sessions, body: '{"ttl":null}', status: 200}
+        - {path: /v1/buckets/presence, body: '{"ttl":null}', status: 200}
         - {path: /v1/buckets/patched, body: '{"w":3}', status: 201}
-        - {path: /v1/buckets/sessions, body: "[]", status: 400, problem: invalid-parameter}
-        - {path: /v1/buckets/sessions, body: '{"siblings":"keep"}', status: 409, problem: conflict}
-        - {path: /v1/buckets/sessions, repeat: 20000, status: 413, problem: value-too-large}
+        - {path: /v1/buckets/presence, body: "[]", status: 400, problem: invalid-parameter}
+        - {path: /v1/buckets/presence, body: '{"siblings":"keep"}', status: 409, problem: conflict}
+        - {path: /v1/buckets/presence, repeat: 20000, status: 413, problem: value-too-large}
     delete:
       tags: [buckets]
       operationId: deleteBucket
@@ -423,7 +423,7 @@ paths:
         "507": {$ref: "#/components/responses/Problem"}
       x-elsewhere: {statuses: ["409"], test: BucketSpreadSimTest}
       x-examples:
-        - {path: /v1/buckets/sessions, status: 204}
+        - {path: /v1/buckets/presence, status: 204}
         - {path: "/v1/buckets/%", status: 400, problem: invalid-parameter}
 
   /v1/locate/{bucket}/{key}:
@@ -962,7 +962,7 @@ paths:
     post:
       tags: [operations]
       operationId: recover
-      summary: Forms a new group of voters after a majority of the old group is permanently lost. Read about the risks first, in `docs/how-to/recover-a-lost-majority.md`.
+      summary: Declares nodes permanently lost if they include a majority of the voters or of the owners of a partition. Read about the risks first, in `docs/how-to/recover-a-lost-majority.md`.
       requestBody: {content: {application/json: {schema: {type: object, required: [lost], properties: {lost: {type: array, items: {type: string}}}}}}}
       responses: {"200": {description: The result of the recovery.}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "504": {$ref: "#/components/responses/Problem"}}
       x-elsewhere: {statuses: ["200"], test: PlanServiceSimTest}
@@ -1057,7 +1057,7 @@ components:
     Durable: {schema: {type: string}, description: "Fsynced acknowledgements, such as `3; owners=2; hinted=1`."}
     Siblings: {schema: {type: integer}}
     Expires: {schema: {type: string, format: date-time}, description: "The value's expiry time, if it has a TTL."}
-    Ttl: {schema: {type: string}, description: "The `ttl` with which a write keeps the key's expiry time, such as `1799500ms`; with siblings, that of the last to expire. Absent if that value never expires or has its bucket's default TTL, which restarts with every write."}
+    Ttl: {schema: {type: string}, description: "The `ttl` with which a write keeps the key's expiry time, such as `1799500ms`; with siblings, that of the last to expire, or of the one that `sibling` selects. Absent if that value never expires or has its bucket's default TTL, which restarts with every write."}
   responses:
     Value:
       description: The stored value, or the siblings document if the client accepts only that type.
@@ -1153,7 +1153,7 @@ components:
         partitions: {type: integer}
         n: {type: integer}
         hash: {type: string}
-        members: {type: array, items: {type: object}}
+        members: {type: array, items: {type: object}, description: "A member that is being removed from the ring has the field `removal`, with the value `leaving` or `lost`."}
         rows: {type: array, items: {type: array, items: {type: integer}}, description: "The replica set of each partition, as indexes of members."}
         targets: {type: array, items: {type: array, items: {type: integer}}, description: The target replica sets. Present only while partitions are moving.}
     Plan:

@@ -94,7 +94,7 @@ public final class PlanRoutes implements AdminRoutes {
         exchange.body(MAX_DOCUMENT_BYTES, body -> {
             JsonNode json = Json.parse(body);
             if (json == null || !json.isObject()) {
-                exchange.problem(Problem.invalidParameter("the body is not a JSON object"));
+                exchange.problem(Json.notAnObject(body));
             } else {
                 then.apply(json);
             }
@@ -138,7 +138,7 @@ public final class PlanRoutes implements AdminRoutes {
                 exchange.problem(
                         Problem.invalidParameter("the body must list the lost nodes: {\"lost\": [\"n1\", ...]}"));
             } else {
-                answer(exchange, desk.recover(lost));
+                desk.recover(lost, answer -> answer(exchange, answer));
             }
             return null;
         });
