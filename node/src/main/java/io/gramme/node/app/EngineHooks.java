@@ -5,20 +5,22 @@ import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.base.requests.SlowSyncs;
 import io.gramme.node.replication.repair.DamageReports;
 import io.gramme.node.store.storage.engine.BackgroundThrottle;
+import io.gramme.node.store.storage.engine.RecoveryProgress;
+import java.util.function.Consumer;
 
 /**
  * The services that the engine needs before the node exists: corruption reporting, the background budget and slow fsync
  * tracking.
  */
 record EngineHooks(DamageReports damage, BackgroundBudget budget, SlowSyncs syncs) {
-    static EngineHooks of(GrammeConfig config, NodePorts ports) {
+    static EngineHooks of(GrammeConfig config, NodePorts ports, Consumer<RecoveryProgress> onRecovery) {
         BackgroundBudget.Ports outside = new BackgroundBudget.Ports(
                 ports.clock(),
                 ports.control().loop(),
                 ports.control().timers(),
                 ports.metrics().background());
         return new EngineHooks(
-                new DamageReports(ports.control().loop()),
+                new DamageReports(ports.control().loop(), onRecovery),
                 new BackgroundBudget(outside, config.repair().throttleBytesPerSecond()),
                 new SlowSyncs(ports.clock(), ports.control().loop()));
     }

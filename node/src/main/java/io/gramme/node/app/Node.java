@@ -41,6 +41,7 @@ import io.gramme.node.replication.restore.QuarantineFiles;
 import io.gramme.node.store.causality.ActorIdentity;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.engine.Engine;
+import io.gramme.node.store.storage.engine.RecoveryProgress;
 import io.gramme.ring.Addresses;
 import io.gramme.ring.ClusterId;
 import io.gramme.ring.Epoch;
@@ -48,6 +49,7 @@ import io.gramme.ring.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -141,7 +143,11 @@ public final class Node {
      *     differs from the configuration; the message gives the remedy
      */
     public static Node open(GrammeConfig config, NodePorts ports) throws IOException {
-        EngineHooks hooks = EngineHooks.of(config, ports);
+        return open(config, ports, progress -> {});
+    }
+
+    static Node open(GrammeConfig config, NodePorts ports, Consumer<RecoveryProgress> onRecovery) throws IOException {
+        EngineHooks hooks = EngineHooks.of(config, ports, onRecovery);
         NodeDisk disk = NodeDisk.open(config, ports, hooks);
         return new Node(config, ports, disk, hooks);
     }

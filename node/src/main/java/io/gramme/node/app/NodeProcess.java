@@ -247,7 +247,10 @@ final class NodeProcess {
         HttpTls tls = new HttpTls(config.tls().mode());
         HttpServers servers = new HttpServers(vertx, contexts, parts, shares.operators(), tls);
         Address early = listenWhileOpening(servers, tls);
-        Node node = Node.open(config, ports(disk.apply(new NioFiles(directory))));
+        Node node = Node.open(
+                config,
+                ports(disk.apply(new NioFiles(directory))),
+                new RecoveryReports(clock, parts::progress, LOG::info));
         WireTransport transport = (WireTransport) node.transport();
         transport.start();
         PeerAddress peer = started(

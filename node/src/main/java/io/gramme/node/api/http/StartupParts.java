@@ -27,11 +27,17 @@ public final class StartupParts implements HttpParts {
 
     private final StaticServices offers;
     private volatile @Nullable HttpAssembly node;
+    private volatile String waitingFor = "the store to open";
     /** Confined to the control loop. */
     private @Nullable Consumer<HttpServerRequest> routes;
 
     public StartupParts(StaticServices offers) {
         this.offers = offers;
+    }
+
+    /** Sets the progress that the readiness probe reports. Thread-safe. */
+    public void progress(String text) {
+        waitingFor = "the store to open: " + text;
     }
 
     /** Switches to the node's routes. Call on the control loop, before the data port opens. */
@@ -59,14 +65,14 @@ public final class StartupParts implements HttpParts {
         };
     }
 
-    private static void starting(HttpExchange exchange) {
+    private void starting(HttpExchange exchange) {
         boolean forAnotherNode = String.valueOf(exchange.query()).contains("node=");
         String probe = forAnotherNode ? "" : exchange.path();
         if (probe.equals("/health/live")) {
             exchange.json(200, Json.object().put("status", "up"));
         } else if (probe.equals("/health/ready")) {
             ObjectNode json = Json.object().put("status", "starting");
-            json.putArray("waitingFor").add("the store to open, which takes long if its index is rebuilt");
+            json.putArray("waitingFor").add(waitingFor);
             json.putArray("codes").add("starting");
             exchange.json(503, json);
         } else {

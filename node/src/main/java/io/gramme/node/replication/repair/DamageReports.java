@@ -3,23 +3,28 @@ package io.gramme.node.replication.repair;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.store.storage.IndexDamage;
 import io.gramme.node.store.storage.engine.EngineEvents;
+import io.gramme.node.store.storage.engine.RecoveryProgress;
 import io.gramme.node.store.storage.log.DiskSpaceState;
 import io.gramme.node.store.storage.log.LogDamage;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Forwards the storage engine's damage reports to the control loop, and buffers them until the node is assembled. */
 public final class DamageReports implements EngineEvents {
     private final SerialExecutor control;
+    private final Consumer<RecoveryProgress> onRecovery;
     private final Set<Integer> groups = new TreeSet<>();
     private @Nullable Runnable onLogDamage;
     private @Nullable DiskMonitor watch;
     private @Nullable DiskSpaceState room;
     private boolean found;
 
-    public DamageReports(SerialExecutor control) {
+    /** @param onRecovery called directly, because the node does not exist yet during recovery */
+    public DamageReports(SerialExecutor control, Consumer<RecoveryProgress> onRecovery) {
         this.control = control;
+        this.onRecovery = onRecovery;
     }
 
     /**
@@ -39,6 +44,11 @@ public final class DamageReports implements EngineEvents {
                 people.onRoom(room);
             }
         });
+    }
+
+    @Override
+    public void onRecovery(RecoveryProgress progress) {
+        onRecovery.accept(progress);
     }
 
     @Override

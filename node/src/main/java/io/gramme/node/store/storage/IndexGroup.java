@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The index of one group, a small LSM tree: a sorted delta on the heap over immutable sorted runs on disk. The newest
- * entry of a key wins. At most one flush and one merge are in progress.
+ * entry of a key wins. At most one flush is in progress. Several merges may be, each of runs that are newer than
+ * those of the merges before it, so that new runs do not pile up during a long merge.
  *
  * <p>The group does not decide which runs are durable. The engine writes {@link #runs()} to the manifest and deletes
  * the runs returned by {@link #install} only once that manifest is durable.
@@ -20,13 +21,15 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the shard's event loop. A {@link RunBuild} runs on another executor and is then handed back.
  */
 public final class IndexGroup implements AutoCloseable {
+    private static final int MAX_MERGES = 4;
+
     private final RunStore store;
     private final MergePolicy policy;
     private final List<SharedRun> runs = new ArrayList<>();
     private IndexDelta delta = new IndexDelta();
     private @Nullable IndexDelta frozen;
     private @Nullable RunBuild flush;
-    private @Nullable RunBuild merge;
+    private final List<RunBuild> merges = new ArrayList<>();
     private long nextNumber;
 
     private IndexGroup(RunStore store, MergePolicy policy) {
@@ -51,6 +54,20 @@ public final class IndexGroup implements AutoCloseable {
         for (String name : names) {
             group.nextNumber = Math.max(group.nextNumber, numberOf(name) + 1);
             group.runs.add(new SharedRun(store.open(name)));
+        }
+        return group;
+    }
+
+    /**
+     * Deletes all runs and starts an empty index.
+     *
+     * @param listed the runs that the manifest still lists. Their names are not reused, so that a start after a crash
+     *     finds them missing and cannot mistake a partly rebuilt index for them
+     */
+    public static IndexGroup replacing(RunStore store, MergePolicy policy, List<String> listed) throws IOException {
+        IndexGroup group = open(store, policy, List.of());
+        for (String name : listed) {
+            group.nextNumber = Math.max(group.nextNumber, numberOf(name) + 1);
         }
         return group;
     }
@@ -120,6 +137,34 @@ public final class IndexGroup implements AutoCloseable {
         return flush;
     }
 
+    /**
+     * Writes the delta to a run and merges runs as the policy requires, all on the calling thread. For recovery, before
+     * any other flush or merge. After a failure the index is still complete.
+     *
+     * @param listed the number of oldest runs that the manifest lists, which are left as they are
+     * @return {@link RunBuild.Done} or the failure
+     */
+    public RunBuild.Progress spill(int listed) throws IOException {
+        RunBuild build = RunBuild.ofDelta(store, nextName(), delta);
+        RunBuild.Progress progress = build.complete();
+        if (!build.isDone()) {
+            return progress;
+        }
+        delta = new IndexDelta();
+        flush = build;
+        install(build);
+        RunBuild merge = planMergeFrom(listed, RunBuild.RemovalGate.KEEP_ALL);
+        if (merge != null) {
+            progress = merge.complete();
+            if (merge.isDone()) {
+                delete(install(merge));
+            } else {
+                abandon(merge);
+            }
+        }
+        return progress;
+    }
+
     /** Restarts the flush of the frozen delta after {@link #abandon}. */
     public RunBuild freezeAgain() {
         Invariants.check(flush == null, "a flush is in progress");
@@ -128,17 +173,27 @@ public final class IndexGroup implements AutoCloseable {
     }
 
     /**
-     * Plans a merge if the run sizes require one and none is in progress; otherwise returns {@code null}.
+     * Plans a merge if the runs that are newer than all runs being merged require one; otherwise returns {@code null}.
      *
      * @param gate consulted only if the merge includes the oldest run; otherwise all removals are kept
      */
     public @Nullable RunBuild planMerge(RunBuild.RemovalGate gate) {
-        if (merge != null) {
-            return null;
+        if (merges.isEmpty()) {
+            return planMergeFrom(0, gate);
         }
-        MergePolicy.Range range = policy.choose(
-                runs.stream().mapToLong(shared -> shared.run.bytes()).toArray());
-        return range == null ? null : planMerge(range, gate);
+        List<String> taken = merges.get(merges.size() - 1).inputs();
+        int firstFree = runs().indexOf(taken.get(taken.size() - 1)) + 1;
+        return merges.size() < MAX_MERGES ? planMergeFrom(firstFree, gate) : null;
+    }
+
+    private @Nullable RunBuild planMergeFrom(int first, RunBuild.RemovalGate gate) {
+        MergePolicy.Range range = policy.choose(runs.stream()
+                .skip(first)
+                .mapToLong(shared -> shared.run.bytes())
+                .toArray());
+        return range == null
+                ? null
+                : planMerge(new MergePolicy.Range(first + range.first(), first + range.last()), gate);
     }
 
     /**
@@ -149,7 +204,7 @@ public final class IndexGroup implements AutoCloseable {
      * @param gate must allow at least those removals to be dropped
      */
     public @Nullable RunBuild planMergeOfRemovals(int oldestSegment, RunBuild.RemovalGate gate) {
-        if (merge != null) {
+        if (!merges.isEmpty()) {
             return null;
         }
         MergePolicy.Range range = policy.chooseForRemovals(
@@ -167,12 +222,14 @@ public final class IndexGroup implements AutoCloseable {
 
     /** Plans a merge of all runs, or returns {@code null} if there are fewer than two or a merge is in progress. */
     public @Nullable RunBuild planFullMerge(RunBuild.RemovalGate gate) {
-        return merge != null || runs.size() < 2 ? null : planMerge(new MergePolicy.Range(0, runs.size() - 1), gate);
+        return !merges.isEmpty() || runs.size() < 2 ? null : planMerge(new MergePolicy.Range(0, runs.size() - 1), gate);
     }
 
     private RunBuild planMerge(MergePolicy.Range range, RunBuild.RemovalGate gate) {
         List<String> inputs = runs().subList(range.first(), range.last() + 1);
-        merge = RunBuild.ofRuns(store, nextName(), inputs, range.first() == 0 ? gate : RunBuild.RemovalGate.KEEP_ALL);
+        RunBuild merge =
+                RunBuild.ofRuns(store, nextName(), inputs, range.first() == 0 ? gate : RunBuild.RemovalGate.KEEP_ALL);
+        merges.add(merge);
         return merge;
     }
 
@@ -192,8 +249,7 @@ public final class IndexGroup implements AutoCloseable {
             }
             return List.of();
         }
-        Invariants.check(build == merge, "run %s was not planned here", build.name());
-        merge = null;
+        Invariants.check(merges.remove(build), "run %s was not planned here", build.name());
         int at = runs().indexOf(build.inputs().get(0));
         for (int i = 0; i < build.inputs().size(); i++) {
             SharedRun old = runs.remove(at);
@@ -211,7 +267,7 @@ public final class IndexGroup implements AutoCloseable {
      * files are deleted when the group is next opened.
      */
     public void abandon(RunBuild build) {
-        Invariants.check(build == flush || build == merge, "run %s was not planned here", build.name());
+        Invariants.check(build == flush || merges.contains(build), "run %s was not planned here", build.name());
         if (build.isDone()) {
             IndexRun built = build.built();
             if (built != null) {
@@ -221,7 +277,7 @@ public final class IndexGroup implements AutoCloseable {
         if (build == flush) {
             flush = null;
         } else {
-            merge = null;
+            merges.remove(build);
         }
     }
 
@@ -245,6 +301,14 @@ public final class IndexGroup implements AutoCloseable {
     /** The number of entries in all runs, including removals and overwritten entries. */
     public long runEntries() {
         return runs.stream().mapToLong(shared -> shared.run.entries()).sum();
+    }
+
+    /** The number of entries in the runs that a planned merge replaces. */
+    public long inputEntries(RunBuild merge) {
+        return runs.stream()
+                .filter(shared -> merge.inputs().contains(shared.run.name()))
+                .mapToLong(shared -> shared.run.entries())
+                .sum();
     }
 
     /** The runs that are entirely unreadable, which make the engine rebuild the group from the log. */

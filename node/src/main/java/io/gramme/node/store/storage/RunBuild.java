@@ -94,6 +94,15 @@ public final class RunBuild {
         }
     }
 
+    /** Runs the build to its end on the calling thread. */
+    Progress complete() {
+        Progress progress = step(Integer.MAX_VALUE);
+        while (progress instanceof Working) {
+            progress = step(Integer.MAX_VALUE);
+        }
+        return progress;
+    }
+
     /** The name of the new run. */
     public String name() {
         return name;

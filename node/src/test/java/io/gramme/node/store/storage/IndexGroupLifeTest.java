@@ -114,6 +114,33 @@ class IndexGroupLifeTest {
         assertThat(openRuns).isZero();
     }
 
+    @Test
+    void mergesNewRunsWhileALongMergeIsInProgress() throws Exception {
+        IndexGroup group = IndexGroup.open(store, new MergePolicy(2), List.of());
+        for (int i = 0; i < 3; i++) {
+            keys.forEach(key -> group.put(key, IndexKeys.entry(random)));
+            flush(group);
+        }
+        RunBuild slow = group.planMerge(removal -> true);
+        IndexEntry removal = IndexKeys.removal(random);
+
+        for (byte[] key : keys.subList(0, 20)) {
+            group.put(key, removal);
+            flush(group);
+            RunBuild quick = group.planMerge(dropped -> true);
+            if (quick != null) {
+                IndexKeys.drive(quick);
+                group.delete(group.install(quick));
+            }
+        }
+
+        assertThat(group.runs()).hasSizeLessThanOrEqualTo(5);
+        IndexKeys.drive(slow);
+        group.delete(group.install(slow));
+        keys.subList(0, 20).forEach(key -> assertThat(group.get(key)).isEqualTo(new IndexLookup.Removed(removal)));
+        assertThat(group.get(keys.get(20))).isInstanceOf(IndexLookup.Hit.class);
+    }
+
     private void flush(IndexGroup group) {
         RunBuild flush = group.freeze();
         assertThat(IndexKeys.drive(flush)).isEqualTo(new RunBuild.Done());

@@ -24,6 +24,7 @@ final class EngineContext {
     private final LogWriter writer;
     private final ManifestWriter manifest;
     private final SegmentCatalog segments;
+    private final MergeQueue merges;
     private final Set<String> reportedPages = new HashSet<>();
     private final StorageMetrics metrics;
     private final List<Runnable> heldDeletions = new ArrayList<>();
@@ -42,6 +43,7 @@ final class EngineContext {
         this.writer = writer;
         this.manifest = manifest;
         this.segments = segments;
+        this.merges = new MergeQueue(settings.smallMergeEntries());
         this.metrics = ports.meter().metrics().get();
         writer.onRoom(ports.events()::onRoom);
         manifest.whereFull(this::lacksRoom, this::afterAWhile);
@@ -75,6 +77,11 @@ final class EngineContext {
     /** Background executor only. */
     SegmentCatalog segments() {
         return segments;
+    }
+
+    /** Background executor only. */
+    MergeQueue merges() {
+        return merges;
     }
 
     SerialExecutor background() {

@@ -32,6 +32,9 @@ public interface EngineEvents {
      */
     void onIndexDamage(int group, IndexDamage damage);
 
+    /** Recovery is about to read the next segment. Called on the thread that opens the engine. */
+    default void onRecovery(RecoveryProgress progress) {}
+
     /** The disk has filled up, or has free space again. */
     default void onRoom(DiskSpaceState room) {}
 }

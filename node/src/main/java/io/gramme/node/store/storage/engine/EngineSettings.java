@@ -75,6 +75,11 @@ public record EngineSettings(
                 .withLog(log.withAtMostOutstanding(directBytes / 4 / shards));
     }
 
+    /** The size up to which merges run without waiting. The filter of such a merge takes a sixth of a delta's heap. */
+    long smallMergeEntries() {
+        return deltaBytes / 8;
+    }
+
     public EngineSettings withLog(LogSettings settings) {
         return new EngineSettings(
                 partitions, treeKey, shards, settings, merge, deltaBytes, flushAgeBytes, stepEntries, liveRatio);

@@ -28,7 +28,9 @@ final class GroupMaintenance {
 
     private int looks = FULL_LOOKS;
     private boolean flushing;
-    private boolean merging;
+    /** Whether recovery wrote runs that the manifest does not list yet. Only a flush may publish them. */
+    private boolean spilled;
+
     private boolean damaged;
     private boolean stopped;
 
@@ -38,6 +40,7 @@ final class GroupMaintenance {
         this.log = log;
         this.context = context;
         this.installed = manifest;
+        this.spilled = !manifest.runs().equals(group.index().runs());
         this.oldestSegment = context.segments().oldest();
     }
 
@@ -46,7 +49,7 @@ final class GroupMaintenance {
         if (flushing || stopped) {
             return;
         }
-        boolean old = age() >= context.settings().flushAgeBytes();
+        boolean old = spilled || age() >= context.settings().flushAgeBytes();
         boolean leavings = group.hasLetGoBefore(oldestSegment);
         if (leavings || group.index().deltaBytes() >= context.settings().deltaBytes()) {
             flush();
@@ -113,7 +116,7 @@ final class GroupMaintenance {
         context.writer()
                 .barrier(() -> context.background().execute(() -> {
                     context.saveTrees(group.number, trees);
-                    step(build, new Built(context.nowNanos(), state), 0);
+                    step(build, new Built(context.nowNanos(), state, 0), 0);
                 }));
     }
 
@@ -121,8 +124,9 @@ final class GroupMaintenance {
      * A build in progress.
      *
      * @param flushed the group's state once the run is installed; {@code null} for a merge
+     * @param entries the size of a merge's inputs, by which it is queued
      */
-    private record Built(long beganNanos, @Nullable GroupState flushed) {}
+    private record Built(long beganNanos, @Nullable GroupState flushed, long entries) {}
 
     /** Runs on the background executor. */
     private void step(RunBuild build, Built built, long bytesBefore) {
@@ -131,6 +135,9 @@ final class GroupMaintenance {
             return;
         }
         RunBuild.Progress progress = build.step(context.settings().stepEntries());
+        if (built.flushed() == null && !(progress instanceof RunBuild.Working)) {
+            context.background().execute(() -> context.merges().onEnded(built.entries()));
+        }
         if (progress instanceof RunBuild.Working working) {
             Runnable next = () -> step(build, built, working.bytes());
             if (built.flushed() == null) {
@@ -157,7 +164,7 @@ final class GroupMaintenance {
         }
         group.index().abandon(build);
         if (built.flushed() == null) {
-            onMerged();
+            mergeIfDue();
         } else {
             RunBuild next = group.index().freezeAgain();
             context.background().execute(() -> step(next, built, 0));
@@ -183,11 +190,12 @@ final class GroupMaintenance {
         installed = installed.withRuns(group.index().runs());
         context.manifest().publish(installed, () -> {
             context.deleteRuns(group, replaced);
-            context.onLoop(group.number, this::onMerged);
+            context.onLoop(group.number, this::mergeIfDue);
         });
     }
 
     private void installFlushed(GroupState flushed) {
+        spilled = false;
         installed = flushed.withRuns(group.index().runs());
         context.manifest().publish(installed, () -> context.onLoop(group.number, this::onFlushed));
     }
@@ -202,11 +210,6 @@ final class GroupMaintenance {
         }
     }
 
-    private void onMerged() {
-        merging = false;
-        mergeIfDue();
-    }
-
     /** Records that all segments before this one have been deleted. */
     void onOldestSegment(int segment) {
         oldestSegment = segment;
@@ -215,7 +218,7 @@ final class GroupMaintenance {
     }
 
     private void mergeIfDue() {
-        if (merging || damaged || stopped || !hasRoomToMerge()) {
+        if (spilled || damaged || stopped || !hasRoomToMerge()) {
             return;
         }
         RunBuild.RemovalGate gate = removal -> !context.segments().exists(removal.segment());
@@ -225,8 +228,9 @@ final class GroupMaintenance {
         }
         if (build != null) {
             RunBuild planned = build;
-            merging = true;
-            context.background().execute(() -> step(planned, new Built(context.nowNanos(), null), 0));
+            long entries = group.index().inputEntries(planned);
+            Runnable start = () -> step(planned, new Built(context.nowNanos(), null, entries), 0);
+            context.background().execute(() -> context.merges().submit(entries, start));
         }
     }
 
@@ -234,7 +238,6 @@ final class GroupMaintenance {
     private void onInputDamaged(RunBuild build, IndexDamage damage) {
         group.index().abandon(build);
         damaged = true;
-        merging = false;
         context.onIndexDamage(group.number, damage);
     }
 

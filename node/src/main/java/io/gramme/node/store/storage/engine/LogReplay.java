@@ -3,41 +3,55 @@ package io.gramme.node.store.storage.engine;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.store.storage.IndexEntry;
 import io.gramme.node.store.storage.IndexKey;
+import io.gramme.node.store.storage.RunBuild;
 import io.gramme.node.store.storage.log.Frame;
 import io.gramme.node.store.storage.log.LogPosition;
 import io.gramme.node.store.storage.log.ShardLog;
 import io.gramme.ring.Partitions;
+import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies frames to the groups' indexes in log order during recovery.
  *
  * <p>A group with sorted runs receives the frames after its position. Later frames win, and a moved frame applies only
- * if the entry still points to its source. A group that is being rebuilt receives all frames, and the highest sequence
- * number wins for each key, because compaction may have moved or deleted older frames.
+ * if the entry still points to its source. A group that is being rebuilt receives all frames. There, a moved frame
+ * applies unless the key has a frame with a higher sequence number, because its source has usually been deleted.
+ *
+ * <p>A delta that reaches its size limit is written to a sorted run, so the heap does not grow with the number of keys.
+ * No manifest lists these runs until the group's first flush, so a crash before that only repeats the replay.
  */
 final class LogReplay {
+    private final EngineSettings settings;
     private final Partitions partitions;
+    private final Manifest manifest;
     private final List<GroupStore> groups;
+    private final Set<Integer> rebuilt;
+    private final SegmentCatalog segments;
     private final long[] positions = new long[Groups.COUNT];
-    private final Map<Integer, TreeMap<byte[], Long>> sequences = new TreeMap<>();
     private final long start;
+    private @Nullable String spillFailure;
 
     /** @param rebuilt the groups that are rebuilt from the log alone */
-    LogReplay(Partitions partitions, Manifest manifest, List<GroupStore> groups, Set<Integer> rebuilt) {
-        this.partitions = partitions;
+    LogReplay(
+            EngineSettings settings,
+            Manifest manifest,
+            List<GroupStore> groups,
+            Set<Integer> rebuilt,
+            SegmentCatalog segments) {
+        this.settings = settings;
+        this.partitions = settings.partitions();
+        this.manifest = manifest;
         this.groups = groups;
+        this.rebuilt = rebuilt;
+        this.segments = segments;
         long least = Long.MAX_VALUE;
         for (GroupState state : manifest.groups()) {
             boolean fromStart = rebuilt.contains(state.group());
             positions[state.group()] = fromStart ? LogPosition.START : state.position();
             least = Math.min(least, positions[state.group()]);
-            if (fromStart) {
-                sequences.put(state.group(), new TreeMap<>(IndexKey::compare));
-            }
         }
         this.start = least;
     }
@@ -47,7 +61,13 @@ final class LogReplay {
         return start;
     }
 
-    void visit(Frame frame) {
+    /** Why the deltas could not be written and now grow beyond their limit, or {@code null}. */
+    @Nullable
+    String spillFailure() {
+        return spillFailure;
+    }
+
+    void visit(Frame frame) throws IOException {
         long hash = frame.key().hash();
         int number = Groups.ofPartition(partitions.of(hash));
         if (frame.position() < positions[number]) {
@@ -56,12 +76,39 @@ final class LogReplay {
         GroupStore group = groups.get(number);
         group.sawSequence(frame.sequence());
         byte[] indexKey = IndexKey.of(partitions, frame.space(), frame.key());
-        TreeMap<byte[], Long> greatest = sequences.get(number);
-        if (greatest == null) {
+        if (!rebuilt.contains(number)) {
             replay(group, indexKey, frame);
-        } else if (frame.sequence() >= greatest.getOrDefault(indexKey, Long.MIN_VALUE)) {
-            greatest.put(indexKey, frame.sequence());
+        } else if (!frame.type().isMoved() || isNewest(group, indexKey, frame)) {
             group.apply(indexKey, entry(frame));
+        }
+        if (spillFailure == null && group.index().deltaBytes() >= settings.deltaBytes()) {
+            spill(group);
+        }
+    }
+
+    /**
+     * Whether a moved frame is at least as new as its key's frames so far. Its source was the newest frame when it was
+     * copied, so only a frame between the source and the copy can be newer. That is rare, and only then is the log read.
+     */
+    private boolean isNewest(GroupStore group, byte[] indexKey, Frame moved) throws IOException {
+        IndexEntry current = GroupStore.entryOf(group.lookup(indexKey));
+        return current == null
+                || LogPosition.of(current.segment(), current.offset()) <= moved.source()
+                || Frame.sequenceAt(segments.get(current.segment()).file, current.offset()) <= moved.sequence();
+    }
+
+    /** A node with a full disk must still start if its heap allows, so that data can be deleted. */
+    private void spill(GroupStore group) throws IOException {
+        int listed = rebuilt.contains(group.number)
+                ? 0
+                : manifest.groups().get(group.number).runs().size();
+        RunBuild.Progress progress = group.index().spill(listed);
+        if (progress instanceof RunBuild.InputDamaged found) {
+            throw new IOException("an index run that was just written is unreadable ("
+                    + found.damage().reason() + "); check the disk, then start the node again");
+        }
+        if (progress instanceof RunBuild.DiskFailed failure) {
+            spillFailure = String.valueOf(failure.cause().getMessage());
         }
     }
 

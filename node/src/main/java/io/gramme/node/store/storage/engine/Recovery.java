@@ -119,7 +119,7 @@ final class Recovery {
         rebuilt.add(group);
         GroupState state = manifest.groups().get(group);
         IndexGroup index =
-                IndexGroup.open(ports.runStores().apply(Groups.directory(group)), settings.merge(), List.of());
+                IndexGroup.replacing(ports.runStores().apply(Groups.directory(group)), settings.merge(), state.runs());
         GroupState empty = GroupState.empty(group);
         return new GroupStore(
                 new GroupState(group, empty.runs(), empty.position(), state.sequence(), empty.live()),
@@ -135,11 +135,16 @@ final class Recovery {
         for (int segment : segments) {
             catalog.opened(segment, ports.files().open(SegmentFile.path(segment)));
         }
-        LogReplay replay = new LogReplay(settings.partitions(), manifest, groups, rebuilt);
+        LogReplay replay = new LogReplay(settings, manifest, groups, rebuilt, catalog);
         int first = LogPosition.segment(replay.start());
         reportGaps(segments, first);
         long end = replay.start();
+        int total = (int) segments.stream().filter(segment -> segment >= first).count();
+        int done = 0;
         for (int segment : segments) {
+            if (segment >= first) {
+                ports.events().onRecovery(new RecoveryProgress(rebuilt.size(), done++, total, replay.spillFailure()));
+            }
             boolean last = segment == segments.get(segments.size() - 1);
             int bytes = segment < first
                     ? endOfOld(segment)

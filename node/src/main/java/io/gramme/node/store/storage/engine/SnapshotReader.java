@@ -69,7 +69,9 @@ public final class SnapshotReader implements AutoCloseable {
                 BackgroundThrottle.UNLIMITED,
                 events,
                 (message, cause) -> {});
-        EngineSettings settings = EngineSettings.of(partitions, new TreeKey(0, 0), 1);
+        // Nothing can be written here, so the replayed entries stay on the heap.
+        EngineSettings settings =
+                EngineSettings.of(partitions, new TreeKey(0, 0), 1).withFlush(Long.MAX_VALUE, Long.MAX_VALUE);
         // The log was sealed before the snapshot was taken.
         return new SnapshotReader(partitions, new Recovery(settings, ports, cell).recover(true), damages);
     }

@@ -1,8 +1,10 @@
 package io.gramme.node.store.storage.log;
 
+import io.gramme.node.base.runtime.Files;
 import io.gramme.node.store.storage.Header;
 import io.gramme.node.store.storage.Space;
 import io.gramme.ring.Key;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,7 @@ public record Frame(
         @Nullable Header header,
         @Nullable ByteBuffer record) {
     private static final Space[] SPACES = Space.values();
+    private static final int SEQUENCE_AT = 9;
 
     /** A copy of the record's bytes; only for frames that carry one. */
     public byte[] recordBytes() {
@@ -58,6 +61,13 @@ public record Frame(
         return header;
     }
 
+    /** Reads the sequence number of a frame that a scan has already verified. */
+    public static long sequenceAt(Files.ReadFile segment, int offset) throws IOException {
+        ByteBuffer header = ByteBuffer.allocate(FrameFormat.HEADER_BYTES);
+        segment.read(offset, header);
+        return header.getLong(SEQUENCE_AT);
+    }
+
     /**
      * Whether a complete frame with a correct checksum begins at {@code start}.
      *
@@ -82,7 +92,7 @@ public record Frame(
      */
     static @Nullable Frame parse(ByteBuffer bytes, int start, long position) {
         FrameType type = FrameType.of(bytes.get(start + 8));
-        long sequence = bytes.getLong(start + 9);
+        long sequence = bytes.getLong(start + SEQUENCE_AT);
         int frameBytes = FrameFormat.HEADER_BYTES + bytes.getInt(start);
         ByteBuffer payload = bytes.duplicate();
         payload.limit(start + frameBytes).position(start + FrameFormat.HEADER_BYTES);

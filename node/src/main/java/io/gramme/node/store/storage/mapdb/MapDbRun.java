@@ -18,25 +18,33 @@ import org.mapdb.SortedTableMap;
 final class MapDbRun implements IndexRun {
     private final String name;
     private final Files.ReadFile pagesFile;
+    /** The side file, while its filter is mapped. */
+    private final Files.@Nullable ReadFile mappedSide;
+
     private final SideFile side;
     private final ReadVolume volume;
     private final SortedTableMap<RunKey, IndexEntry> table;
     private final RunKey wanted = new RunKey();
     private final long bytes;
+    private boolean filterLost;
     private boolean closed;
 
-    /** @param sideBytes the length of the side file */
-    MapDbRun(String name, Files.ReadFile pagesFile, long sideBytes, SideFile side) throws IOException {
+    /** Takes ownership of both files. */
+    MapDbRun(String name, Files.ReadFile pagesFile, Files.ReadFile sideFile, SideFile side) throws IOException {
         this.name = name;
         this.pagesFile = pagesFile;
         this.side = side;
-        this.bytes = pagesFile.size() + sideBytes;
+        this.bytes = pagesFile.size() + sideFile.size();
         this.volume = new ReadVolume(name, pagesFile, side);
         KeyColumn keys = new KeyColumn(side.firstKeys());
         keys.opening(true);
         this.table = SortedTableMap.open(volume, keys, new EntryColumn());
         keys.opening(false);
         volume.opened();
+        this.mappedSide = side.isFilterMapped() ? sideFile : null;
+        if (mappedSide == null) {
+            MapDbRuns.closeQuietly(sideFile);
+        }
     }
 
     @Override
@@ -62,7 +70,7 @@ final class MapDbRun implements IndexRun {
     @Override
     public IndexLookup get(byte[] key) {
         Invariants.check(!closed, "run %s is closed", name);
-        if (!side.filter().mayContain(key)) {
+        if (isFilteredOut(key)) {
             return IndexLookup.Missing.MISSING;
         }
         wanted.pointTo(key);
@@ -76,6 +84,23 @@ final class MapDbRun implements IndexRun {
             return new IndexLookup.Damaged(volume.onNotGiven());
         } catch (RuntimeException strange) {
             return new IndexLookup.Damaged(volume.damageBehind(strange));
+        }
+    }
+
+    /** Whether the filter rules the key out. A filter that the disk cannot read rules nothing out. */
+    private boolean isFilteredOut(byte[] key) {
+        if (filterLost) {
+            return false;
+        }
+        try {
+            boolean absent = !side.filter().mayContain(key);
+            if (mappedSide != null) {
+                ReadVolume.requireGiven();
+            }
+            return absent;
+        } catch (InternalError notGiven) {
+            filterLost = true;
+            return false;
         }
     }
 
@@ -101,6 +126,7 @@ final class MapDbRun implements IndexRun {
             closed = true;
             volume.close();
             MapDbRuns.closeQuietly(pagesFile);
+            MapDbRuns.closeQuietly(mappedSide);
         }
     }
 

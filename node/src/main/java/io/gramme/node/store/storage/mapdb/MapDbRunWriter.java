@@ -73,7 +73,7 @@ final class MapDbRunWriter implements RunStore.Writer {
     private void writeSide(SideFile content) throws IOException {
         Files.AppendFile side = files.create(unfinished(RunFormat.SIDE_SUFFIX));
         open = side;
-        side.append(content.encode());
+        content.writeTo(side);
         side.force();
         side.close();
         open = null;

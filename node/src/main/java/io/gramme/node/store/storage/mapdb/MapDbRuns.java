@@ -4,7 +4,6 @@ import io.gramme.node.base.runtime.Files;
 import io.gramme.node.store.storage.IndexRun;
 import io.gramme.node.store.storage.RunStore;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -34,31 +33,23 @@ public final class MapDbRuns implements RunStore {
 
     @Override
     public IndexRun open(String name) {
+        Files.ReadFile side = null;
         Files.ReadFile pages = null;
+        String trouble;
         try {
-            ByteBuffer side = read(path(name, RunFormat.SIDE_SUFFIX));
-            SideFile content = SideFile.decode(side);
+            side = files.open(path(name, RunFormat.SIDE_SUFFIX));
+            SideFile content = SideFile.read(side);
             pages = files.open(path(name, RunFormat.RUN_SUFFIX));
-            String trouble =
-                    content == null ? "the side file does not match its checksum" : troubleWith(pages, content);
+            trouble = content == null ? "the side file does not match its checksum" : troubleWith(pages, content);
             if (content != null && trouble == null) {
-                return new MapDbRun(name, pages, side.capacity(), content);
+                return new MapDbRun(name, pages, side, content);
             }
-            closeQuietly(pages);
-            return new UnreadableRun(name, String.valueOf(trouble));
         } catch (IOException failed) {
-            closeQuietly(pages);
-            return new UnreadableRun(name, String.valueOf(failed.getMessage()));
+            trouble = failed.getMessage();
         }
-    }
-
-    /** Reads a whole file instead of mapping it, because checksumming a mapped bad sector crashes the process. */
-    private ByteBuffer read(String path) throws IOException {
-        try (Files.ReadFile file = files.open(path)) {
-            ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
-            file.read(0, bytes);
-            return bytes.flip();
-        }
+        closeQuietly(side);
+        closeQuietly(pages);
+        return new UnreadableRun(name, String.valueOf(trouble));
     }
 
     @Override

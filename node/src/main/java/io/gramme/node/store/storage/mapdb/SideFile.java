@@ -1,9 +1,12 @@
 package io.gramme.node.store.storage.mapdb;
 
+import io.gramme.node.base.runtime.Files;
 import io.gramme.node.store.storage.RunRemovals;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,59 +34,98 @@ record SideFile(long entries, int[] pageChecksums, List<RunKey> firstKeys, KeyFi
     private static final long MAGIC = MAGIC_1 + 1;
     private static final int FIXED_BYTES = 32;
     private static final int ALIGNMENT = 64;
+    private static final int CHUNK_BYTES = 256 << 10;
+    /** The filter of about 50,000 keys. A smaller one is not worth a file descriptor. */
+    private static final int MAX_HEAP_FILTER_BYTES = 64 << 10;
 
-    /** All bytes of the file, from position 0. */
-    ByteBuffer encode() {
+    /** Writes the file without copying the filter. */
+    void writeTo(Files.AppendFile file) throws IOException {
         int keyBytes =
                 firstKeys.stream().mapToInt(key -> 2 + key.array().length).sum();
         ByteBuffer bits = filter.bytes();
-        int filterAt = filterAt(pageChecksums.length, keyBytes);
-        ByteBuffer bytes = ByteBuffer.allocate(filterAt + bits.remaining() + removals.bytes() + Integer.BYTES);
-        bytes.putLong(MAGIC).putInt(RunFormat.PAGE_BYTES).putInt(pageChecksums.length);
-        bytes.putLong(entries).putInt(keyBytes).putInt(bits.remaining());
+        ByteBuffer head = ByteBuffer.allocate(filterAt(pageChecksums.length, keyBytes));
+        head.putLong(MAGIC).putInt(RunFormat.PAGE_BYTES).putInt(pageChecksums.length);
+        head.putLong(entries).putInt(keyBytes).putInt(bits.remaining());
         for (int checksum : pageChecksums) {
-            bytes.putInt(checksum);
+            head.putInt(checksum);
         }
         for (RunKey key : firstKeys) {
-            bytes.putShort((short) key.array().length).put(key.array());
+            head.putShort((short) key.array().length).put(key.array());
         }
-        bytes.position(filterAt).put(bits);
-        removals.encode(bytes);
-        bytes.putInt(RunFormat.crc(bytes.duplicate().flip()));
-        return bytes.flip();
+        head.clear();
+        ByteBuffer tail = ByteBuffer.allocate(removals.bytes() + Integer.BYTES);
+        removals.encode(tail);
+        CRC32C crc = new CRC32C();
+        crc.update(head.duplicate());
+        crc.update(bits.duplicate());
+        crc.update(tail.duplicate().flip());
+        tail.putInt((int) crc.getValue()).flip();
+        for (ByteBuffer part : List.of(head, bits, tail)) {
+            // The JDK copies each write into a direct buffer of the same size, and keeps that buffer.
+            for (int at = 0; at < part.limit(); at += CHUNK_BYTES) {
+                file.append(part.slice(at, Math.min(CHUNK_BYTES, part.limit() - at)));
+            }
+        }
     }
 
-    /** Decodes the file, or returns {@code null} if it is corrupt. The filter is not copied. */
-    static @Nullable SideFile decode(ByteBuffer bytes) {
-        int end = bytes.remaining() - Integer.BYTES;
-        if (end < FIXED_BYTES) {
+    /**
+     * Reads the file, or returns {@code null} if it is corrupt. A large filter is mapped ({@link #isFilterMapped}) and
+     * is valid only until the file is closed.
+     */
+    static @Nullable SideFile read(Files.ReadFile file) throws IOException {
+        int end = Math.toIntExact(file.size()) - Integer.BYTES;
+        if (end < FIXED_BYTES || !isIntact(file, end)) {
             return null;
         }
-        ByteBuffer all = bytes.slice();
-        if (RunFormat.crc(all.slice(0, end)) != all.getInt(end)) {
+        ByteBuffer fixed = read(file, 0, FIXED_BYTES);
+        long magic = fixed.getLong();
+        if ((magic != MAGIC && magic != MAGIC_1) || fixed.getInt() != RunFormat.PAGE_BYTES) {
             return null;
         }
-        long magic = all.getLong();
-        if ((magic != MAGIC && magic != MAGIC_1) || all.getInt() != RunFormat.PAGE_BYTES) {
-            return null;
-        }
-        int pages = all.getInt();
-        long entries = all.getLong();
-        int keyBytes = all.getInt();
-        int filterBytes = all.getInt();
-        int filterAt = filterAt(pages, keyBytes);
+        int pages = fixed.getInt();
+        long entries = fixed.getLong();
+        int filterAt = filterAt(pages, fixed.getInt());
+        int filterBytes = fixed.getInt();
         int filterEnd = filterAt + filterBytes;
         if (filterEnd > end || (magic == MAGIC_1 && filterEnd < end)) {
             return null;
         }
+        ByteBuffer head = read(file, FIXED_BYTES, filterAt - FIXED_BYTES);
         int[] checksums = new int[pages];
         for (int page = 0; page < pages; page++) {
-            checksums[page] = all.getInt();
+            checksums[page] = head.getInt();
         }
-        List<RunKey> keys = readKeys(all, pages);
+        List<RunKey> keys = readKeys(head, pages);
         RunRemovals removals =
-                magic == MAGIC_1 ? RunRemovals.NONE : RunRemovals.decode(all.slice(filterEnd, end - filterEnd));
-        return new SideFile(entries, checksums, keys, KeyFilter.over(all.slice(filterAt, filterBytes)), removals);
+                magic == MAGIC_1 ? RunRemovals.NONE : RunRemovals.decode(read(file, filterEnd, end - filterEnd));
+        ByteBuffer bits = filterBytes > MAX_HEAP_FILTER_BYTES
+                ? file.map(filterAt, filterBytes)
+                : read(file, filterAt, filterBytes);
+        return new SideFile(entries, checksums, keys, KeyFilter.over(bits), removals);
+    }
+
+    /** Whether {@link #read} mapped the filter. Reading it can then fail as described in {@link ReadVolume}. */
+    boolean isFilterMapped() {
+        return filter.bytes().capacity() > MAX_HEAP_FILTER_BYTES;
+    }
+
+    /** Reads the file instead of mapping it, because checksumming a mapped bad sector crashes the process. */
+    private static boolean isIntact(Files.ReadFile file, int end) throws IOException {
+        CRC32C crc = new CRC32C();
+        ByteBuffer chunk = ByteBuffer.allocate(Math.min(CHUNK_BYTES, end));
+        for (int at = 0; at < end; at += CHUNK_BYTES) {
+            file.read(at, chunk.clear().limit(Math.min(CHUNK_BYTES, end - at)));
+            crc.update(chunk.flip());
+        }
+        return (int) crc.getValue() == read(file, end, Integer.BYTES).getInt();
+    }
+
+    private static ByteBuffer read(Files.ReadFile file, int position, int length) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(length);
+        for (int at = 0; at < length; at += CHUNK_BYTES) {
+            file.read((long) position + at, bytes.slice(at, Math.min(CHUNK_BYTES, length - at)));
+        }
+        return bytes;
     }
 
     private static List<RunKey> readKeys(ByteBuffer from, int pages) {

@@ -32,6 +32,7 @@ final class EngineOnDisk {
     final List<String> fatal = new ArrayList<>();
     final List<LogDamage> logDamage = new ArrayList<>();
     final List<IndexDamage> indexDamage = new ArrayList<>();
+    final List<RecoveryProgress> progress = new ArrayList<>();
     private final int shards;
 
     EngineOnDisk(SimFiles files, long seed) {
@@ -65,6 +66,11 @@ final class EngineOnDisk {
             @Override
             public void onIndexDamage(int group, IndexDamage damage) {
                 indexDamage.add(damage);
+            }
+
+            @Override
+            public void onRecovery(RecoveryProgress now) {
+                progress.add(now);
             }
         };
         EnginePorts ports = new EnginePorts(

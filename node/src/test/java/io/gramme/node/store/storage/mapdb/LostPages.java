@@ -27,9 +27,11 @@ final class LostPages {
     private static final int WARMING = 200_000;
 
     private final Path directory;
+    private final int keyCount;
     private final NavigableMap<byte[], IndexEntry> expected = new TreeMap<>(IndexKey::compare);
 
-    private LostPages(Path directory) {
+    private LostPages(Path directory, int keyCount) {
+        this.keyCount = keyCount;
         this.directory = directory;
     }
 
@@ -44,10 +46,10 @@ final class LostPages {
     /**
      * Prints what came of it.
      *
-     * @param arguments a directory, the {@link Moment}, the suffix of the file to cut
+     * @param arguments a directory, the {@link Moment}, the suffix of the file to cut, the number of keys
      */
     public static void main(String[] arguments) throws Exception {
-        LostPages lost = new LostPages(Path.of(arguments[0]));
+        LostPages lost = new LostPages(Path.of(arguments[0]), Integer.parseInt(arguments[3]));
         lost.play(Moment.valueOf(arguments[1]), arguments[2]);
     }
 
@@ -88,7 +90,7 @@ final class LostPages {
     private String build(MapDbRuns runs) throws IOException {
         Random random = new Random(11);
         IndexGroup group = IndexGroup.open(runs, MergePolicy.DEFAULT, List.of());
-        for (byte[] key : IndexKeys.pool(random, 2_000)) {
+        for (byte[] key : IndexKeys.pool(random, keyCount)) {
             IndexEntry entry = IndexKeys.entry(random);
             group.put(key, entry);
             expected.put(key, entry);

@@ -31,8 +31,18 @@ class LostPagesIT {
                 .isEqualTo("right true, damaged false, wrong 0, scan END");
     }
 
-    /** In a process of its own, since this one wants to live. */
+    @Test
+    void lookupsStayCorrectWhenAMappedFilterBecomesUnreadable() throws Exception {
+        assertThat(played(Moment.AFTER_MANY_READS, RunFormat.SIDE_SUFFIX, 60_000))
+                .isEqualTo("right true, damaged false, wrong 0, scan END");
+    }
+
     private String played(Moment moment, String suffix) throws Exception {
+        return played(moment, suffix, 2_000);
+    }
+
+    /** In a process of its own, since this one wants to live. */
+    private String played(Moment moment, String suffix, int keys) throws Exception {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:-CreateCoredumpOnCrash",
@@ -42,7 +52,8 @@ class LostPagesIT {
                         LostPages.class.getName(),
                         directory.toString(),
                         moment.name(),
-                        suffix)
+                        suffix,
+                        String.valueOf(keys))
                 .redirectErrorStream(true)
                 .start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
