@@ -19,7 +19,6 @@ import io.gramme.ring.Partitions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,8 +90,10 @@ final class PartitionContents {
         long[] versionHashes = new long[AntiEntropyMessage.MAX_KEYS];
         int count = 0;
         for (int leaf : leaves) {
-            try (Cursor cursor = storage.scanLeaf(partition, leaf)) {
-                while (cursor.next()) {
+            boolean seeks = resumes && partitions.of(after) == partition && partitions.leaf(after) == leaf;
+            try (Cursor cursor =
+                    seeks ? storage.scanFrom(Space.LIVE, partition, after) : storage.scanLeaf(partition, leaf)) {
+                while (cursor.next() && partitions.leaf(cursor.key().hash()) == leaf) {
                     long hash = cursor.key().hash();
                     if (resumes && Long.compareUnsigned(hash, after) <= 0) {
                         continue;
@@ -128,7 +129,7 @@ final class PartitionContents {
         int unreadable = 0;
         for (int i = 0; i < keyHashes.length; i++) {
             long wanted = keyHashes[i];
-            for (Candidate each : keysWhere(partition, partitions.leaf(wanted), hash -> hash == wanted)) {
+            for (Candidate each : keysOf(partition, wanted)) {
                 if (i > 0 && bytes + each.payloadBytes > AntiEntropyMessage.MAX_RECORD_BYTES) {
                     return new RecordList(whole(records, wanted), i, unreadable);
                 }
@@ -155,15 +156,15 @@ final class PartitionContents {
     /** A key whose record may have to be sent. */
     record Candidate(Key key, long versionHash, int payloadBytes) {}
 
-    /** Returns the keys of a leaf whose hashes match the predicate. */
-    List<Candidate> keysWhere(int partition, int leaf, LongPredicate wanted) throws Interrupted {
+    /** Returns the keys with a hash. The hash may come from a peer, so it need not belong to the partition. */
+    List<Candidate> keysOf(int partition, long keyHash) throws Interrupted {
         List<Candidate> keys = new ArrayList<>();
-        try (Cursor cursor = storage.scanLeaf(partition, leaf)) {
-            while (cursor.next()) {
-                Key key = cursor.key();
-                if (wanted.test(key.hash())) {
-                    keys.add(new Candidate(key, cursor.header().versionHash(), cursor.payloadBytes()));
-                }
+        if (partitions.of(keyHash) != partition) {
+            return keys;
+        }
+        try (Cursor cursor = storage.scanFrom(Space.LIVE, partition, keyHash)) {
+            while (cursor.next() && cursor.key().hash() == keyHash) {
+                keys.add(new Candidate(cursor.key(), cursor.header().versionHash(), cursor.payloadBytes()));
             }
             check(cursor);
         }
@@ -189,10 +190,6 @@ final class PartitionContents {
     /** Whether the key no longer has a record. */
     boolean isGone(Key key) {
         return storage.header(Space.LIVE, key) instanceof Storage.Absent;
-    }
-
-    int leaf(long keyHash) {
-        return partitions.leaf(keyHash);
     }
 
     Partitions partitions() {

@@ -12,9 +12,7 @@ import io.gramme.node.replication.repair.PartitionContents.Interrupted;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /** Sends this node's records of the given keys to the peer as replica writes, one batch at a time. */
 final class PushOperation {
@@ -58,17 +56,12 @@ final class PushOperation {
         }
     }
 
-    /** Looks up the next leaf's keys that the peer lacks. Returns {@code false} if none are left. */
+    /** Looks up the next keys that the peer lacks. Returns {@code false} if none are left. */
     private boolean prepare() throws Interrupted {
         while (ready.isEmpty() && !left.isEmpty()) {
-            int leaf = exchange.contents.leaf(left.element().keyHash());
-            Map<Long, Push> wanted = new HashMap<>();
-            while (!left.isEmpty() && exchange.contents.leaf(left.element().keyHash()) == leaf) {
-                wanted.put(left.element().keyHash(), left.remove());
-            }
-            for (Candidate each : exchange.contents.keysWhere(exchange.terms.partition(), leaf, wanted::containsKey)) {
-                Push push = wanted.get(each.key().hash());
-                if (push != null && !push.isThere(each.versionHash())) {
+            Push push = left.remove();
+            for (Candidate each : exchange.contents.keysOf(exchange.terms.partition(), push.keyHash())) {
+                if (!push.isThere(each.versionHash())) {
                     ready.add(each);
                 }
             }

@@ -1,7 +1,6 @@
 package io.gramme.node.replication.repair;
 
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
-import io.gramme.node.store.storage.IndexKey;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
@@ -50,6 +49,8 @@ public final class Scrubber {
     private boolean stopped;
     private long done;
     private long records;
+    /** When the next step is due, on the monotonic clock. */
+    private long dueNanos;
 
     /** Receives the findings, on the shard's event loop. */
     public interface Listener {
@@ -88,7 +89,8 @@ public final class Scrubber {
         if (!running && own.length > 0) {
             running = true;
             at = ports.randomness().nextInt(own.length);
-            later(stepMillis());
+            dueNanos = ports.clock().monotonicNanos();
+            pause(division, LEAVES_A_TURN);
         }
     }
 
@@ -148,18 +150,16 @@ public final class Scrubber {
         }
     }
 
-    private void later(long millis) {
-        after(millis, this::step);
-    }
-
-    /** Returns the delay between steps. It aims slightly below the interval, because the steps take time too. */
-    private long stepMillis() {
-        ScrubTarget now = stand;
-        if (now == null) {
-            return LEAST_STEP_MILLIS;
-        }
-        long steps = Math.max(1L, (long) partitions.length * now.partitions.leaves() / LEAVES_A_TURN);
-        return Math.max(LEAST_STEP_MILLIS, interval.toMillis() * 9 / 10 / steps);
+    /**
+     * Schedules the next step. The leaves just covered get their share of nine tenths of the interval, including the
+     * time that was spent on them. A scrub that was delayed catches up by at most the remaining tenth.
+     */
+    private void pause(Partitions division, int leavesCovered) {
+        long now = ports.clock().monotonicNanos();
+        long tenth = interval.toNanos() / 10;
+        long perLeaf = tenth * 9 / Math.max(1L, (long) partitions.length * division.leaves());
+        dueNanos = now + Math.max(dueNanos - now, -tenth) + perLeaf * leavesCovered;
+        after(Math.max(LEAST_STEP_MILLIS, (dueNanos - now) / 1_000_000), this::step);
     }
 
     private void step() {
@@ -177,11 +177,13 @@ public final class Scrubber {
     /** A range of leaves whose records are being read. */
     private static final class LeafRange {
         private final int partition;
+        private final int first;
         private final int end;
         private int leaf;
 
         LeafRange(Walk walk, int first, int end) {
             this.partition = walk.partition;
+            this.first = first;
             this.leaf = first;
             this.end = end;
         }
@@ -235,7 +237,7 @@ public final class Scrubber {
         List<Key> batch = new ArrayList<>();
         Key resume = gather(now, stretch, after, batch);
         if (batch.isEmpty()) {
-            endOfStretch(now);
+            endOfStretch(now, stretch);
             return;
         }
         long bytes = batch.stream().mapToLong(key -> bytesOf(now, key)).sum();
@@ -263,11 +265,10 @@ public final class Scrubber {
                 resume = null;
                 continue;
             }
-            try (Cursor cursor = now.storage.scanLeaf(stretch.partition, stretch.leaf)) {
-                while (cursor.next()) {
-                    if (resume != null && !isAfter(now, cursor.key(), resume)) {
-                        continue;
-                    }
+            try (Cursor cursor = resume == null
+                    ? now.storage.scanLeaf(stretch.partition, stretch.leaf)
+                    : now.storage.scan(Space.LIVE, stretch.partition, resume)) {
+                while (cursor.next() && now.partitions.leaf(cursor.key().hash()) <= stretch.leaf) {
                     if (batch.size() >= RECORDS_A_TURN || bytes >= BYTES_A_TURN) {
                         return batch.get(batch.size() - 1);
                     }
@@ -279,12 +280,6 @@ public final class Scrubber {
             resume = null;
         }
         return null;
-    }
-
-    private static boolean isAfter(ScrubTarget now, Key key, Key other) {
-        return IndexKey.compare(
-                        IndexKey.of(now.partitions, Space.LIVE, key), IndexKey.of(now.partitions, Space.LIVE, other))
-                > 0;
     }
 
     private void grant(long bytes, Runnable then) {
@@ -304,7 +299,7 @@ public final class Scrubber {
         }
     }
 
-    private void endOfStretch(ScrubTarget now) {
+    private void endOfStretch(ScrubTarget now, LeafRange stretch) {
         Walk walk = current;
         if (walk != null && walk.leaf >= now.partitions.leaves()) {
             tell(walk);
@@ -312,6 +307,6 @@ public final class Scrubber {
             at = (at + 1) % partitions.length;
             done++;
         }
-        later(stepMillis());
+        pause(now.partitions, stretch.end - stretch.first);
     }
 }

@@ -164,6 +164,10 @@ final class CompactStore implements Storage, Trees {
 
     @Override
     public Cursor scanLeaf(int partition, int leaf) {
+        return new ListCursor(new ArrayList<>(entries(partition, leaf).entrySet()));
+    }
+
+    private TreeMap<byte[], Entry> entries(int partition, int leaf) {
         Partitions division = keys.partitions;
         int shift = 64 - division.bits() - division.leafBits();
         long first = division.firstHash(partition) + ((long) leaf << shift);
@@ -182,7 +186,7 @@ final class CompactStore implements Storage, Trees {
                     found.remove(key);
                     entry.ifPresent(value -> found.put(key, value));
                 });
-        return new ListCursor(new ArrayList<>(found.entrySet()));
+        return found;
     }
 
     private static final class ListCursor implements Cursor {
@@ -235,9 +239,12 @@ final class CompactStore implements Storage, Trees {
         throw new UnsupportedOperationException("an exchange scans leaves");
     }
 
+    /** Ends with the hash's leaf, because an exchange reads no further. */
     @Override
     public Cursor scanFrom(Space space, int partition, long fromHash) {
-        throw new UnsupportedOperationException("an exchange scans leaves");
+        return new ListCursor(new ArrayList<>(entries(partition, keys.partitions.leaf(fromHash))
+                .tailMap(IndexKey.hashBound(keys.partitions, space, fromHash))
+                .entrySet()));
     }
 
     @Override
