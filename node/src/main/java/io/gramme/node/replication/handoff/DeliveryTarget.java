@@ -5,6 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The progress of hint delivery to one node. Confined to the shard's event loop. */
 final class DeliveryTarget {
+    private static final long LEAST_SWEEP_MILLIS = 60_000;
+
     final int node;
 
     /** Whether hints are currently being delivered to this node. */
@@ -20,15 +22,30 @@ final class DeliveryTarget {
 
     private int at;
 
-    /** Whether the pass looks for droppable hints even if the node is unreachable. */
-    boolean sweeps;
+    /** Whether a hint was dropped since the last sweep for space began. */
+    boolean freedSpace;
 
-    private boolean sweptOnce;
-    private long sweptNanos;
+    private final Sweep forAge = new Sweep();
+    private final Sweep forSpace = new Sweep();
     private boolean wellSeen;
     private long wellSinceNanos;
     private boolean resting;
     private long restUntilNanos;
+
+    /** A recurring search for droppable hints, which runs even if the node is unreachable. */
+    private static final class Sweep {
+        private boolean active;
+        private boolean ranOnce;
+        private long beganNanos;
+
+        void plan(boolean wanted, long intervalMillis, long nowNanos) {
+            active = wanted && (!ranOnce || (nowNanos - beganNanos) / 1_000_000 >= intervalMillis);
+            if (active) {
+                ranOnce = true;
+                beganNanos = nowNanos;
+            }
+        }
+    }
 
     DeliveryTarget(int node) {
         this.node = node;
@@ -59,15 +76,25 @@ final class DeliveryTarget {
     }
 
     /** Starts a pass over the given partitions, in order. */
-    void begin(int[] partitions, boolean hasDroppable, long sweepNanos, long nowNanos) {
+    void begin(int[] partitions) {
         order = partitions;
         at = 0;
         after = null;
-        sweeps = hasDroppable && (!sweptOnce || nowNanos - sweptNanos >= sweepNanos);
-        if (sweeps) {
-            sweptOnce = true;
-            sweptNanos = nowNanos;
-        }
+    }
+
+    /**
+     * Decides whether the new pass is a sweep. A sweep for age reads all of the node's hints, so it runs at most ten
+     * times per maximum age. A sweep for space is repeated without delay for as long as it frees some.
+     */
+    void planSweep(boolean pastAge, boolean crowded, HandoffSettings settings, long nowNanos) {
+        forAge.plan(pastAge, Math.max(LEAST_SWEEP_MILLIS, settings.maxAgeMillis() / 10), nowNanos);
+        forSpace.plan(crowded, freedSpace ? 0 : LEAST_SWEEP_MILLIS, nowNanos);
+        freedSpace &= !forSpace.active;
+    }
+
+    /** Whether the pass still looks for droppable hints. */
+    boolean sweeps(boolean crowded) {
+        return forAge.active || (forSpace.active && crowded);
     }
 
     /** Returns the current partition, or -1 at the end of the pass. */

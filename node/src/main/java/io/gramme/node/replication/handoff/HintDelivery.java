@@ -43,6 +43,10 @@ import org.jspecify.annotations.Nullable;
  * hint first, and ends after the last partition or at a failure; a back-off follows. Reordering and duplicates are
  * harmless, because records are merged. An acknowledgement applies only to the version that was sent, not to a hint
  * that has changed meanwhile.
+ *
+ * <p>A hint that is too old, or that fills the store, may be dropped only once enough owners have acknowledged its
+ * record. While its own target is unreachable, it is therefore offered to the partition's other owners, which usually
+ * have the record already.
  */
 public final class HintDelivery {
     static final long TICK_MILLIS = 200;
@@ -53,9 +57,6 @@ public final class HintDelivery {
     private static final long REST_NANOS = 1_000_000_000L;
     /** The back-off for a node that acknowledges without an fsync although this node requires one. */
     private static final long LONG_REST_NANOS = 10_000_000_000L;
-
-    /** The interval between scans of an unreachable node's hints for droppable ones. */
-    private static final long SWEEP_NANOS = 60_000_000_000L;
 
     private static final int[] OWNER = {};
 
@@ -123,10 +124,13 @@ public final class HintDelivery {
     /** Updates which target nodes are reachable. */
     void onView(ClusterView view) {
         for (DeliveryTarget target : targets.values()) {
-            PeerView peer = view.peer(target.node);
-            boolean well = target.node == view.selfIndex() || (peer.liveness() == Liveness.ALIVE && peer.reachable());
-            target.seen(well, now());
+            target.seen(isWell(view, target.node), now());
         }
+    }
+
+    private static boolean isWell(ClusterView view, int node) {
+        PeerView peer = view.peer(node);
+        return node == view.selfIndex() || (peer.liveness() == Liveness.ALIVE && peer.reachable());
     }
 
     private long now() {
@@ -146,11 +150,8 @@ public final class HintDelivery {
                 target.active = true;
                 if (target.passOver) {
                     target.passOver = false;
-                    target.begin(
-                            hints.counts().oldestFirst(target.node),
-                            hints.mayHaveDroppable(target.node),
-                            SWEEP_NANOS,
-                            now());
+                    target.begin(hints.counts().oldestFirst(target.node));
+                    target.planSweep(hints.hasPastAge(target.node), hints.isCrowded(), settings, now());
                 }
                 lastTurn = target.node;
                 free--;
@@ -185,7 +186,7 @@ public final class HintDelivery {
             return 0;
         }
         boolean owns = ring.isOwnerOrTarget(partition, target.node);
-        if (owns && !target.sweeps && !target.isWellFor(WELL_NANOS, now())) {
+        if (owns && !target.sweeps(hints.isCrowded()) && !target.isWellFor(WELL_NANOS, now())) {
             target.nextPartition();
             return 0;
         }
@@ -224,11 +225,36 @@ public final class HintDelivery {
         }
         int partition = target.partition();
         HintDeliveryState terms = hint.hint().terms();
-        Drop drop = hints.wouldDrop(terms);
-        if (drop != null && HintRecipients.isCovered(ring, partition, terms)) {
-            hints.drop(drop, key, partition, hint);
-        } else if (!ring.isOwnerOrTarget(partition, target.node) || target.isWellFor(WELL_NANOS, now())) {
+        if (dropIfCovered(ring, target, key, hint, terms)) {
+            return;
+        }
+        if (!ring.isOwnerOrTarget(partition, target.node) || target.isWellFor(WELL_NANOS, now())) {
             deliver(ring, target, key, hint);
+        } else if (hints.wouldDrop(terms) != null) {
+            offerToOtherOwners(ring, target, key, hint);
+        }
+    }
+
+    /** @param terms the hint's terms, including an acknowledgement that is not stored yet */
+    private boolean dropIfCovered(
+            Ring ring, DeliveryTarget target, Key key, Hints.Current hint, HintDeliveryState terms) {
+        int partition = ring.partition(key);
+        Drop drop = hints.wouldDrop(terms);
+        if (drop == null || !HintRecipients.isCovered(ring, partition, terms)) {
+            return false;
+        }
+        hints.drop(drop, key, partition, hint);
+        target.freedSpace = true;
+        return true;
+    }
+
+    private void offerToOtherOwners(Ring ring, DeliveryTarget target, Key key, Hints.Current hint) {
+        int partition = target.partition();
+        ClusterView view = ports.views().current();
+        NodeSet owners = HintRecipients.toCover(
+                ring, partition, hint.hint().terms(), node -> node != target.node && isWell(view, node));
+        for (int owner : owners.toArray()) {
+            send(ring, target, new HintTransfer(owner, partition, key, encode(hint)));
         }
     }
 
@@ -329,7 +355,7 @@ public final class HintDelivery {
     private void onAck(DeliveryTarget target, HintTransfer transfer, WriteAck ack) {
         if (ack.status().isStored()) {
             if (ack.durable() || !settings.needsDurable()) {
-                removeRecipient(transfer);
+                recordAck(target, transfer);
             } else {
                 target.rest(now() + LONG_REST_NANOS);
             }
@@ -343,10 +369,10 @@ public final class HintDelivery {
         }
     }
 
-    /** Removes an acknowledging node from the hint, unless the hint's record has changed since it was sent. */
-    private void removeRecipient(HintTransfer transfer) {
+    /** Records that a node has the hint's record, unless the record has changed since it was sent. */
+    private void recordAck(DeliveryTarget target, HintTransfer transfer) {
         Hints.Current hint = hints.current(transfer.key());
-        if (hint == null || !hint.hint().terms().owners().contains(transfer.node())) {
+        if (hint == null || hint.hint().terms().acknowledged().contains(transfer.node())) {
             return;
         }
         if (!Arrays.equals(encode(hint), transfer.record())) {
@@ -356,8 +382,12 @@ public final class HintDelivery {
         NodeSet left = terms.owners().without(NodeSet.of(transfer.node()));
         if (left.isEmpty()) {
             hints.removeDelivered(transfer.key(), transfer.partition(), hint);
-        } else {
-            hints.amend(transfer.key(), transfer.partition(), hint, terms.acknowledgedBy(transfer.node()));
+            return;
+        }
+        HintDeliveryState next = terms.acknowledgedBy(transfer.node());
+        Ring ring = ports.views().current().ring();
+        if (ring == null || !dropIfCovered(ring, target, transfer.key(), hint, next)) {
+            hints.amend(transfer.key(), transfer.partition(), hint, next);
         }
     }
 }

@@ -54,7 +54,7 @@ record HintDeliveryState(NodeSet owners, NodeSet acknowledged, int needed, long 
         return new HintDeliveryState(newOwners, acknowledged.without(newOwners), needed, createdMillis);
     }
 
-    /** Records the acknowledgement of one of several owners. */
+    /** Records the acknowledgement of a node that is not the last one to need the record. */
     HintDeliveryState acknowledgedBy(int node) {
         NodeSet one = NodeSet.of(node);
         NodeSet known = acknowledged.size() < HintStore.MAX_OWNERS ? acknowledged.with(one) : acknowledged;

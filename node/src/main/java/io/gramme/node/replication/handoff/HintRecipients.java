@@ -2,6 +2,7 @@ package io.gramme.node.replication.handoff;
 
 import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
+import java.util.function.IntPredicate;
 
 /** Chooses a hint's recipients under the current ring. Dynamo 2007 §4.6 does not cover changing replica sets. */
 final class HintRecipients {
@@ -27,8 +28,20 @@ final class HintRecipients {
 
     /** Whether the owners that acknowledged satisfy the hint's W and form a majority of the replica set. */
     static boolean isCovered(Ring ring, int partition, HintDeliveryState terms) {
+        return isEnough(ring.current(partition), terms.acknowledged(), terms.needed());
+    }
+
+    /**
+     * Returns the reachable owners whose acknowledgements would make a hint {@linkplain #isCovered covered}, or none if
+     * there are too few.
+     */
+    static NodeSet toCover(Ring ring, int partition, HintDeliveryState terms, IntPredicate reachable) {
         ReplicaSet current = ring.current(partition);
-        int holding = terms.acknowledged().where(current::contains).size();
-        return holding >= Math.max(terms.needed(), current.size() / 2 + 1);
+        NodeSet more = NodeSet.of(current.toArray()).where(reachable).without(terms.acknowledged());
+        return isEnough(current, terms.acknowledged().with(more), terms.needed()) ? more : NodeSet.EMPTY;
+    }
+
+    private static boolean isEnough(ReplicaSet current, NodeSet holders, int needed) {
+        return holders.where(current::contains).size() >= Math.max(needed, current.size() / 2 + 1);
     }
 }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This store does not know which owners received a write from its coordinator. An expired hint, or any hint once the
  * store is 90% full, is therefore dropped only if the acknowledgements that this node received satisfy its W and form a
- * majority of the replica set. {@link HintDelivery} finds such hints; all others stay until they are delivered.
+ * majority of the replica set. {@link HintDelivery} collects them; all other hints stay until they are delivered.
  */
 public final class Hints implements HintStore {
     private static final OnDurable NOBODY_WAITS = durability -> {};
@@ -350,9 +350,9 @@ public final class Hints implements HintStore {
         return isCrowded() ? Drop.ROOM : null;
     }
 
-    /** Whether {@link #wouldDrop} may return a reason for any of this node's hints. */
-    boolean mayHaveDroppable(int node) {
-        return isCrowded() || isPastAge(counts.oldestMillis(node));
+    /** Whether a node's oldest hint has exceeded the maximum age. */
+    boolean hasPastAge(int node) {
+        return isPastAge(counts.oldestMillis(node));
     }
 
     private boolean isPastAge(long createdMillis) {
@@ -360,7 +360,7 @@ public final class Hints implements HintStore {
     }
 
     /** Whether the store is 90% full, so that space is freed before hints have to be rejected. */
-    private boolean isCrowded() {
+    boolean isCrowded() {
         return counts.bytes() > settings.maxBytes() - settings.maxBytes() / 10;
     }
 }
