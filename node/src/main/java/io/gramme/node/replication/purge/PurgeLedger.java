@@ -34,6 +34,11 @@ import org.jspecify.annotations.Nullable;
  * owners whose ledgers are readable. Confined to the shard's event loop.
  */
 public final class PurgeLedger implements LedgerLookup {
+    /** Limits on the entries scanned and returned per event loop task. */
+    private static final int SCANNED_AT_ONCE = 2_048;
+
+    static final int EXPIRED_AT_ONCE = 256;
+
     private final Storage storage;
     private final Partitions partitions;
     private final Clock clock;
@@ -133,29 +138,39 @@ public final class PurgeLedger implements LedgerLookup {
     /** An entry whose retention has ended. */
     record Expired(Key key, long hlc) {}
 
-    /** Returns the first expired entries of a partition, in key order. */
-    List<Expired> expired(int partition, int most) {
+    /**
+     * The expired entries among a run of consecutive ones.
+     *
+     * @param resume the key after which to continue, or {@code null} at the end of the partition
+     */
+    record Page(
+            List<Expired> expired, int scanned, @Nullable Key resume) {}
+
+    /** Scans the next entries of a partition for those that had expired at the given wall-clock time. */
+    Page expired(int partition, @Nullable Key after, long cutoffMillis) {
         List<Expired> expired = new ArrayList<>();
         if (isEmpty(partition)) {
-            return expired;
+            return new Page(expired, 0, null);
         }
-        long now = clock.wallMillis();
-        try (Cursor cursor = storage.scan(Space.LEDGER, partition, null)) {
-            while (expired.size() < most && cursor.next()) {
-                if (cursor.header().expiryMillis() <= now) {
+        int scanned = 0;
+        try (Cursor cursor = storage.scan(Space.LEDGER, partition, after)) {
+            while (cursor.next()) {
+                if (cursor.header().expiryMillis() <= cutoffMillis) {
                     expired.add(new Expired(cursor.key(), cursor.header().hlc()));
+                }
+                if (++scanned == SCANNED_AT_ONCE || expired.size() == EXPIRED_AT_ONCE) {
+                    return new Page(expired, scanned, cursor.key());
                 }
             }
         }
-        return expired;
+        return new Page(expired, scanned, null);
     }
 
-    /** Removes the given entries, except those that were renewed meanwhile. */
-    void forget(int partition, List<Expired> entries) {
-        long now = clock.wallMillis();
+    /** Removes the given entries, except those that were renewed beyond the cutoff meanwhile. */
+    void forget(int partition, List<Expired> entries, long cutoffMillis) {
         for (Expired entry : entries) {
             boolean over = storage.header(Space.LEDGER, entry.key()) instanceof HeaderFound found
-                    && found.header().expiryMillis() <= now;
+                    && found.header().expiryMillis() <= cutoffMillis;
             if (over && storage.reserve(WriteKind.RELIEF, 0) instanceof Reserved room) {
                 storage.remove(room.reservation(), Space.LEDGER, entry.key(), durability -> {});
             }

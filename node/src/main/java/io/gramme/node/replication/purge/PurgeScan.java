@@ -30,6 +30,7 @@ final class PurgeScan {
     private long nextDueMillis = PurgeRules.NEVER;
     private List<PurgeItem> found = new ArrayList<>();
     private int foundBytes;
+    private long scanned;
 
     /** @param ageMillis how long a record must have been dead */
     PurgeScan(RecordStore records, int partition, long nowMillis, long ageMillis) {
@@ -50,6 +51,7 @@ final class PurgeScan {
                     break;
                 }
                 looked++;
+                scanned++;
                 after = cursor.key();
                 if (PurgeRules.dueAtMillis(cursor.header(), ageMillis) > nowMillis) {
                     nextDueMillis = Math.min(nextDueMillis, PurgeRules.dueAtMillis(cursor.header(), ageMillis));
@@ -99,6 +101,11 @@ final class PurgeScan {
         found = new ArrayList<>();
         foundBytes = 0;
         return taken;
+    }
+
+    /** Returns the number of headers scanned so far. */
+    long scanned() {
+        return scanned;
     }
 
     boolean isOver() {

@@ -7,8 +7,6 @@ import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.ClusterViews;
-import io.gramme.node.cluster.transport.PurgeMessage.HoldingsReport;
-import io.gramme.node.cluster.transport.PurgeMessage.HoldingsRequest;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
 import io.gramme.node.replication.purge.HoldingsPoll.Blocked;
 import io.gramme.node.store.storage.RecordStore;
@@ -22,7 +20,7 @@ import java.util.function.IntToLongFunction;
 /**
  * Continuously purges one shard's partitions, one at a time. Due records go through purge rounds, and then expired
  * ledger entries are dropped. No progress is saved, because the stored records are the remaining work. An unchanged
- * partition is not rescanned until a record in it is due.
+ * partition is not rescanned until a record in it is due, and the pause between passes grows with the store.
  *
  * <p>A partition's first owner purges it; the other owners take over later if it does not. Concurrent purges are
  * harmless. Confined to the shard's event loop.
@@ -31,7 +29,6 @@ public final class PurgeService {
     private static final long START_MILLIS = 2_000;
     private static final long TURN_MILLIS = 1;
     private static final long BUSY_MILLIS = 1_000;
-    private static final int FORGET_AT_ONCE = 1_024;
     /** The number of removed records that justifies reclaiming space now; fewer are left to later compaction. */
     private static final long WORTH_TIDYING = 1_000;
 
@@ -48,6 +45,7 @@ public final class PurgeService {
     private RecordStore records;
     private long leavings;
     private long removedThisPass;
+    private long scannedThisPass;
     private boolean began;
     private boolean stopped;
 
@@ -127,8 +125,9 @@ public final class PurgeService {
     /** Processes the partitions from the given position on, and pauses after the last one. */
     private void walk(int place) {
         if (place >= partitions.length) {
+            later(settings.pauseMillis(scannedThisPass - removedThisPass), () -> walk(0));
+            scannedThisPass = 0;
             tidy();
-            later(settings.passMillis(), () -> walk(0));
             return;
         }
         int partition = partitions[place];
@@ -248,47 +247,22 @@ public final class PurgeService {
     private void next(Walk walk) {
         long due = walk.left ? now() + settings.retryMillis() : walk.scan.nextDueMillis();
         walked.put(walk.partition(), new Walked(walk.began.slot, walk.began.contents, due));
+        scannedThisPass += walk.scan.scanned();
         forget(walk.place);
     }
 
     private void forget(int place) {
-        int partition = partitions[place];
-        List<PurgeLedger.Expired> expired = ledger.expired(partition, FORGET_AT_ONCE);
-        ClusterView view = ports.views().current();
-        Ring ring = view.ring();
-        if (expired.isEmpty() || ring == null) {
+        Ring ring = ports.views().current().ring();
+        if (ring == null) {
             later(TURN_MILLIS, () -> walk(place + 1));
             return;
         }
-        int[] members = PurgeOperation.members(ring);
-        HoldingsPoll poll = new HoldingsPoll(members);
-        boolean[] over = {false};
-        for (int member : members) {
-            peers.ask(ring, member, new HoldingsRequest(partition, ring.epoch()), reply -> {
-                if (reply instanceof HoldingsReport report) {
-                    poll.onReport(member, report);
-                } else {
-                    poll.onSilent(member);
-                }
-                if (poll.isOver() && !over[0]) {
-                    over[0] = true;
-                    later(TURN_MILLIS, () -> onPolled(place, expired, poll));
-                }
-            });
-        }
-    }
-
-    private void onPolled(int place, List<PurgeLedger.Expired> expired, HoldingsPoll poll) {
-        if (poll.blocked() != null) {
-            walk(place + 1);
-            return;
-        }
-        long newest = expired.stream().mapToLong(PurgeLedger.Expired::hlc).max().orElse(0);
-        ports.horizon().raise(partitions[place], newest, () -> {
-            ledger.forget(partitions[place], expired);
-            removedThisPass += expired.size();
-            ports.metrics().forgotten(expired.size());
-            forget(place);
-        });
+        LedgerExpiry.Parts parts = new LedgerExpiry.Parts(ports, ledger, () -> stopped);
+        new LedgerExpiry(parts, ring, partitions[place], (scanned, dropped) -> {
+                    scannedThisPass += scanned;
+                    removedThisPass += dropped;
+                    walk(place + 1);
+                })
+                .start();
     }
 }

@@ -4,7 +4,7 @@ package io.gramme.node.replication.purge;
  * The timing of purges.
  *
  * @param afterMillis how long a record must have been deleted or expired
- * @param passMillis the pause between two passes over the partitions
+ * @param passMillis the shortest pause between two passes over the partitions
  * @param retryMillis the delay before a blocked purge is retried
  */
 public record PurgeSettings(long afterMillis, long passMillis, long retryMillis) {
@@ -23,6 +23,14 @@ public record PurgeSettings(long afterMillis, long passMillis, long retryMillis)
     public static PurgeSettings after(long afterMillis) {
         long pass = Math.max(LEAST_PASS_MILLIS, Math.min(MOST_PASS_MILLIS, afterMillis / 24));
         return new PurgeSettings(afterMillis, pass, Math.min(MOST_RETRY_MILLIS, pass));
+    }
+
+    /**
+     * Returns the pause after a pass. It is a millisecond for each index entry that the pass scanned and left in place,
+     * so that the load of the scans does not grow with the store, but no longer than a record waits for its purge.
+     */
+    long pauseMillis(long entriesLeft) {
+        return Math.max(passMillis, Math.min(afterMillis, entriesLeft));
     }
 
     /** Returns how long the owner in a slot waits before it takes over. The first owner does not wait. */

@@ -261,12 +261,14 @@ class PurgeReplicaTest {
         store(StoredRecord.unmarked(tombstone()));
         settle();
         apply(item(tombstone(), false));
-        assertThat(ledger.expired(PARTITION, 10)).isEmpty();
+        assertThat(ledger.expired(PARTITION, null, clock.wallMillis()).expired())
+                .isEmpty();
         loop.runFor(Duration.ofMillis(KEEP_MILLIS));
-        List<PurgeLedger.Expired> expired = ledger.expired(PARTITION, 10);
+        List<PurgeLedger.Expired> expired =
+                ledger.expired(PARTITION, null, clock.wallMillis()).expired();
         assertThat(expired).extracting(PurgeLedger.Expired::key).containsExactly(KEY);
         assertThat(expired.get(0).hlc()).isEqualTo(tombstone().hlc());
-        ledger.forget(PARTITION, expired);
+        ledger.forget(PARTITION, expired, clock.wallMillis());
         settle();
         assertThat(ledger.isEmpty(PARTITION)).isTrue();
         assertThat(ledger.entry(KEY)).isNull();

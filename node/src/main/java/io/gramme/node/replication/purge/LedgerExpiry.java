@@ -1,0 +1,124 @@
+package io.gramme.node.replication.purge;
+
+import io.gramme.node.base.metrics.BackgroundMetrics.Task;
+import io.gramme.node.cluster.transport.PurgeMessage.HoldingsReport;
+import io.gramme.node.cluster.transport.PurgeMessage.HoldingsRequest;
+import io.gramme.node.replication.purge.PurgeLedger.Expired;
+import io.gramme.node.replication.purge.PurgeLedger.Page;
+import io.gramme.ring.Key;
+import io.gramme.ring.Ring;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Drops the expired entries of one partition's purge ledger, one page per event loop task. An entry is dropped only if,
+ * after its expiry, every ring member has reported that it holds no old copies of the partition. Entries that expire
+ * during the walk are left to the next one, so one poll of the members covers all pages. Confined to the shard's event
+ * loop.
+ */
+final class LedgerExpiry {
+    private static final long TURN_MILLIS = 1;
+    /** The disk and network cost of one dropped entry. */
+    private static final long ENTRY_BYTES = 128;
+
+    private final Parts parts;
+    private final PurgeService.Ports ports;
+    private final Ring ring;
+    private final int partition;
+    private final long cutoffMillis;
+    private final OnEnd onEnd;
+    private boolean polled;
+    private long scanned;
+    private long dropped;
+
+    /** @param stopped whether the node is stopping; a walk in progress then never ends */
+    record Parts(PurgeService.Ports ports, PurgeLedger ledger, BooleanSupplier stopped) {}
+
+    /** Receives the numbers of entries that the walk scanned and dropped. */
+    @FunctionalInterface
+    interface OnEnd {
+        void onEnd(long scanned, long dropped);
+    }
+
+    LedgerExpiry(Parts parts, Ring ring, int partition, OnEnd onEnd) {
+        this.parts = parts;
+        this.ports = parts.ports();
+        this.ring = ring;
+        this.partition = partition;
+        this.cutoffMillis = ports.clock().wallMillis();
+        this.onEnd = onEnd;
+    }
+
+    void start() {
+        scan(null);
+    }
+
+    private void scan(@Nullable Key after) {
+        Page page = parts.ledger().expired(partition, after, cutoffMillis);
+        scanned += page.scanned();
+        if (page.expired().isEmpty()) {
+            continueAfter(page);
+        } else if (polled) {
+            awaitBudget(page);
+        } else {
+            poll(page);
+        }
+    }
+
+    private void poll(Page page) {
+        int[] members = PurgeOperation.members(ring);
+        HoldingsPoll poll = new HoldingsPoll(members);
+        for (int member : members) {
+            ports.peers().ask(ring, member, new HoldingsRequest(partition, ring.epoch()), reply -> {
+                if (reply instanceof HoldingsReport report) {
+                    poll.onReport(member, report);
+                } else {
+                    poll.onSilent(member);
+                }
+                if (poll.isOver() && !polled) {
+                    polled = true;
+                    later(poll.blocked() == null ? () -> awaitBudget(page) : this::end);
+                }
+            });
+        }
+    }
+
+    private void awaitBudget(Page page) {
+        long bytes = page.expired().size() * ENTRY_BYTES;
+        if (!ports.background().request(Task.PURGE, bytes, () -> later(() -> drop(page, page.expired())))) {
+            end();
+        }
+    }
+
+    private void drop(Page page, List<Expired> entries) {
+        long newest = entries.stream().mapToLong(Expired::hlc).max().orElse(0);
+        ports.horizon()
+                .raise(
+                        partition,
+                        newest,
+                        () -> later(() -> {
+                            parts.ledger().forget(partition, entries, cutoffMillis);
+                            dropped += entries.size();
+                            ports.metrics().forgotten(entries.size());
+                            continueAfter(page);
+                        }));
+    }
+
+    private void continueAfter(Page page) {
+        Key resume = page.resume();
+        later(resume == null ? this::end : () -> scan(resume));
+    }
+
+    private void end() {
+        onEnd.onEnd(scanned, dropped);
+    }
+
+    private void later(Runnable task) {
+        ports.timers().schedule(TURN_MILLIS, () -> {
+            if (!parts.stopped().getAsBoolean()) {
+                task.run();
+            }
+        });
+    }
+}
