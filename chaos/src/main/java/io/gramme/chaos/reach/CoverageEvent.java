@@ -44,6 +44,7 @@ public enum CoverageEvent {
     DIED_IN_MID_MOVE("a process died during a move"),
     GENERATION_RAISED("a node raised its generation"),
     PURGE_COMPLETED("records were purged from every owner"),
+    PURGED_WITHOUT_A_MEMBER("records were purged while a member stayed dead"),
     PURGE_BLOCKED("a purge was blocked"),
     LEDGER_FORGOTTEN("a purge ledger entry expired"),
     UNREADABLE_MET("a lookup encountered unreadable data"),

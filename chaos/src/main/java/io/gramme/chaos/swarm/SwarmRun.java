@@ -16,6 +16,7 @@ import io.gramme.chaos.sim.Trace;
 import io.gramme.node.app.NodeMetrics;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.sim.SimLoop;
+import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.io.IOException;
 import java.time.Duration;
@@ -52,6 +53,7 @@ final class SwarmRun {
     private final Workload workload;
     private final CoverageCollector watch;
     private int dead;
+    private int addedSteps;
     private Object phase = "start";
 
     SwarmRun(SwarmPlan plan, BootstrappedDisks founded, Trace trace, NodeMetrics metrics, CoverageCollector watch) {
@@ -76,8 +78,15 @@ final class SwarmRun {
     List<String> run() {
         begin();
         safety();
+        boolean purgesWithoutAMember = dead >= 0 && plan.purges();
+        if (oracle.isContent() && purgesWithoutAMember) {
+            leaveHints();
+        }
         if (oracle.isContent()) {
             heal();
+        }
+        if (oracle.isContent() && purgesWithoutAMember) {
+            deleteAndPurge();
         }
         if (oracle.isContent() && plan.rots()) {
             rot();
@@ -232,6 +241,43 @@ final class SwarmRun {
         cluster.run(Duration.ofMillis(Cluster.BUDGET_MILLIS + 500L));
         checkOpen();
         settleRing();
+    }
+
+    /** Overwrites all keys while another machine is down, so that the machine that will stay dead is left with hints. */
+    private void leaveHints() {
+        phase = "leaving hints on the machine that will stay dead";
+        Randomness random = simulation.fork("hints");
+        int nodes = plan.shape().nodes();
+        int other = (dead + 1 + random.nextInt(nodes - 1)) % nodes;
+        rings.beforeFault(other);
+        faults.apply(addedStep(Action.PROCESS_DEATH, other, random));
+        rings.afterFault(other);
+        replaceAll(Action.READ_MODIFY_WRITE, random);
+    }
+
+    /** Deletes all keys while a member is dead, and waits for longer than the short purge ledger keeps them. */
+    private void deleteAndPurge() {
+        phase = "deleting while a member is dead";
+        long purges = watch.of(CoverageEvent.PURGE_COMPLETED);
+        replaceAll(Action.DELETE, simulation.fork("deletes"));
+        cluster.run(PURGES.plus(SwarmPlan.SHORT_MEMORY));
+        if (watch.of(CoverageEvent.PURGE_COMPLETED) > purges) {
+            watch.count(CoverageEvent.PURGED_WITHOUT_A_MEMBER);
+        }
+    }
+
+    private void replaceAll(Action action, Randomness random) {
+        for (Key key : List.copyOf(oracle.keys())) {
+            int machine = random.nextInt(plan.shape().nodes());
+            if (cluster.machine(machine).isRunning()) {
+                workload.replace(addedStep(action, machine, random), key);
+            }
+        }
+        cluster.run(Duration.ofMillis(2L * Cluster.BUDGET_MILLIS));
+    }
+
+    private Step addedStep(Action action, int machine, Randomness random) {
+        return new Step(Integer.MAX_VALUE - addedSteps++, loop.nowNanos(), action, machine, random.nextLong());
     }
 
     /** Corrupts data at rest, which no client will overwrite, so the node must detect and repair it itself. */

@@ -128,6 +128,16 @@ final class Workload {
         }
     }
 
+    /** Reads a key, and then deletes or overwrites all that was read. The step's machine must be running. */
+    void replace(Step step, Key key) {
+        Turn turn = new Turn(step, clients.get(0), direct, key, step.randomness());
+        if (step.action() == Action.DELETE) {
+            afterRead(turn, context -> write(turn, context, Content.deletion(wall(turn))));
+        } else {
+            readModifyWrite(turn);
+        }
+    }
+
     private static @Nullable CausalContext contextOfDelete(Turn turn) {
         return turn.random.nextInt(4) == 0 ? turn.client.ofWrite(turn.key) : turn.client.ofRead(turn.key);
     }
@@ -185,10 +195,14 @@ final class Workload {
     }
 
     private void readModifyWrite(Turn turn) {
+        afterRead(turn, context -> write(turn, context, value(turn)));
+    }
+
+    private void afterRead(Turn turn, Consumer<@Nullable CausalContext> then) {
         read(turn, null, false, result -> {
             boolean answered = result instanceof ReadResult.Found || result instanceof ReadResult.NotFound;
             if (answered && cluster.machine(turn.machine()).isRunning()) {
-                write(turn, contextOf(result), value(turn));
+                then.accept(contextOf(result));
             }
         });
     }

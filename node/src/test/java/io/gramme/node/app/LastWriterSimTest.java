@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Keys of a bucket that becomes one where the last writer wins while it is written. */
 class LastWriterSimTest {
-    private static final BucketSettings LWW =
+    static final BucketSettings LWW =
             new BucketSettings(null, null, null, null, null, BucketSettings.Siblings.LWW, null, null, null);
 
     private static void setEverywhere(PurgeScene scene, String bucket) {

@@ -22,6 +22,7 @@ import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.nio.charset.StandardCharsets;
@@ -46,11 +47,17 @@ public final class PurgeScene {
 
     /** Founds a cluster of three. */
     public static PurgeScene three(long seed, String... flags) throws Exception {
+        return of(seed, 3, SimCluster.NEW_RELEASE, flags);
+    }
+
+    /** Bootstraps a cluster of up to four nodes at a feature level. */
+    static PurgeScene of(long seed, int size, FeatureLevel level, String... flags) throws Exception {
         PurgeScene scene = new PurgeScene(seed);
-        for (int i = 0; i < 3; i++) {
-            Spec spec = new Spec("n" + (i + 1), PORTS.get(i), PORTS.subList(0, 3))
+        for (int i = 0; i < size; i++) {
+            Spec spec = new Spec("n" + (i + 1), PORTS.get(i), PORTS.subList(0, size))
                     .with("repair.purgeAfter", "1m")
                     .with("repair.ledgerKeep", "10m");
+            spec.speaks = level;
             for (int flag = 0; flag < flags.length; flag += 2) {
                 spec.with(flags[flag], flags[flag + 1]);
             }

@@ -160,6 +160,27 @@ public sealed interface PurgeMessage extends Message {
         }
     }
 
+    /**
+     * A purge ledger entry.
+     *
+     * @param versionHash the hash of the purged record
+     * @param entry the entry as the ledger stores it
+     */
+    record PurgedKey(Key key, long versionHash, byte[] entry) {}
+
+    /**
+     * Makes an owner remove any copies of these purged versions. The reply is {@link PurgeHoldings}, with
+     * {@code LISTED} for each key of which it held no purged version. Requires feature level 4.
+     *
+     * @param epoch the epoch of the ring from which the sender took the replica sets
+     */
+    record PurgeNotice(int partition, Epoch epoch, List<PurgedKey> keys) implements PurgeMessage, Request {
+        public PurgeNotice {
+            WireLimits.partition(partition);
+            keys = bounded(keys);
+        }
+    }
+
     private static <T> List<T> bounded(List<T> list) {
         if (list.isEmpty() || list.size() > MAX_ITEMS) {
             throw new IllegalArgumentException(list.size() + " items, allowed 1.." + MAX_ITEMS);

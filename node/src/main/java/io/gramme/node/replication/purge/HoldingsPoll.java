@@ -7,8 +7,8 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Polls every ring member, including dead ones, for data of a partition that the owners may lack. The poll ends at the
- * first member that has such data or does not respond. Pure.
+ * Polls ring members for data of a partition that the owners may lack. The poll ends at the first member that has such
+ * data or does not respond. Pure.
  */
 final class HoldingsPoll {
     private final BitSet left = new BitSet();
@@ -17,7 +17,7 @@ final class HoldingsPoll {
     /** The node that blocks a purge, and the reason. */
     record Blocked(Block why, int node) {}
 
-    /** @param members the node indices of all members; at least one */
+    /** @param members the node indices of the members; at least one */
     HoldingsPoll(int[] members) {
         Arrays.stream(members).forEach(left::set);
     }

@@ -12,10 +12,12 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drops the expired entries of one partition's purge ledger, one page per event loop task. An entry is dropped only if,
- * after its expiry, every ring member has reported that it holds no old copies of the partition. Entries that expire
- * during the walk are left to the next one, so one poll of the members covers all pages. Confined to the shard's event
- * loop.
+ * Drops the expired entries of one partition's purge ledger, one page per event loop task. Confined to the shard's
+ * event loop.
+ *
+ * <p>An entry is dropped only if, after its expiry, every ring member has reported that it holds no old copies of the
+ * partition, and then every other owner has confirmed that it accepted none. Entries that expire during the walk are
+ * left to the next one, so one poll of the members covers all pages.
  */
 final class LedgerExpiry {
     private static final long TURN_MILLIS = 1;
@@ -33,7 +35,7 @@ final class LedgerExpiry {
     private long dropped;
 
     /** @param stopped whether the node is stopping; a walk in progress then never ends */
-    record Parts(PurgeService.Ports ports, PurgeLedger ledger, BooleanSupplier stopped) {}
+    record Parts(PurgeService.Ports ports, PurgeLedger ledger, PurgeNotices notices, BooleanSupplier stopped) {}
 
     /** Receives the numbers of entries that the walk scanned and dropped. */
     @FunctionalInterface
@@ -86,9 +88,19 @@ final class LedgerExpiry {
 
     private void awaitBudget(Page page) {
         long bytes = page.expired().size() * ENTRY_BYTES;
-        if (!ports.background().request(Task.PURGE, bytes, () -> later(() -> drop(page, page.expired())))) {
+        if (!ports.background().request(Task.PURGE, bytes, () -> later(() -> confirm(page)))) {
             end();
         }
+    }
+
+    private void confirm(Page page) {
+        List<Key> keys = page.expired().stream().map(Expired::key).toList();
+        parts.notices().send(ring, partition, keys, unconfirmed -> {
+            List<Expired> confirmed = page.expired().stream()
+                    .filter(entry -> !unconfirmed.contains(entry.key()))
+                    .toList();
+            later(confirmed.isEmpty() ? this::end : () -> drop(page, confirmed));
+        });
     }
 
     private void drop(Page page, List<Expired> entries) {

@@ -1,6 +1,7 @@
 package io.gramme.node.replication.purge;
 
 import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgedKey;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LedgerEntry;
 import io.gramme.node.store.causality.MalformedRecordException;
@@ -63,6 +64,21 @@ public final class PurgeLedger implements LedgerLookup {
             return storage.read(Space.LEDGER, key) instanceof Storage.Found found
                     ? PurgeLedgerCodec.decode(found.entry().payload())
                     : null;
+        } catch (MalformedRecordException malformed) {
+            return null;
+        }
+    }
+
+    /** Returns a key's entry for other owners, or {@code null} if it is missing, unreadable or only a trim. */
+    @Nullable
+    PurgedKey export(Key key) {
+        if (!(storage.read(Space.LEDGER, key) instanceof Storage.Found found)) {
+            return null;
+        }
+        Entry stored = found.entry();
+        try {
+            boolean purged = PurgeLedgerCodec.decode(stored.payload()).kind() == LedgerEntry.Kind.PURGED;
+            return purged ? new PurgedKey(key, stored.header().versionHash(), stored.payload()) : null;
         } catch (MalformedRecordException malformed) {
             return null;
         }

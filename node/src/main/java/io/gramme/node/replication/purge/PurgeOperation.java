@@ -1,6 +1,7 @@
 package io.gramme.node.replication.purge;
 
 import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.cluster.transport.PurgeMessage.HoldingsReport;
 import io.gramme.node.cluster.transport.PurgeMessage.HoldingsRequest;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeApply;
@@ -16,9 +17,12 @@ import io.gramme.node.replication.purge.PurgeRound.Parties;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,12 +43,31 @@ final class PurgeOperation {
         this.ring = ring;
         this.partition = job.partition;
         this.onResult = onResult;
+        int[] polled = Arrays.stream(members(ring))
+                .filter(member -> !job.absent.contains(member))
+                .toArray();
         this.round =
-                new PurgeRound(new Parties(job.self, ring.current(job.partition).toArray(), members(ring)), job.items);
+                new PurgeRound(new Parties(job.self, ring.current(job.partition).toArray(), polled), job.items);
     }
 
-    /** The items to purge. */
-    record Job(int self, int partition, List<PurgeItem> items) {}
+    /**
+     * The items to purge.
+     *
+     * @param absent the members that are not polled; the items must be safe against any copies that they hold
+     */
+    record Job(int self, int partition, List<PurgeItem> items, Set<Integer> absent) {}
+
+    /** Returns the members that are down, or none if the feature level requires every purge to poll all members. */
+    static Set<Integer> absent(ClusterView view, Ring ring) {
+        if (!PurgeNotices.areAvailable(ring)) {
+            return Set.of();
+        }
+        OwnerLiveness liveness = new OwnerLiveness(view, ring);
+        return Arrays.stream(members(ring))
+                .filter(member -> !liveness.isUp(member))
+                .boxed()
+                .collect(Collectors.toSet());
+    }
 
     /** Returns every member of a ring, including dead ones. */
     static int[] members(Ring ring) {

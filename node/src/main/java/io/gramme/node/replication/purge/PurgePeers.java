@@ -8,6 +8,7 @@ import io.gramme.node.cluster.transport.PurgeMessage.PurgeApply;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckReply;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckRequest;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeHoldings;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeNotice;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgePrepare;
 import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.Refusal.NotServed;
@@ -51,6 +52,12 @@ public final class PurgePeers {
             PurgeReplica ready = admit(message.partition(), message.epoch(), true, responder);
             if (ready != null) {
                 ready.apply(message.items(), each -> responder.reply(new PurgeHoldings(each)));
+            }
+        });
+        transport.handle(PurgeNotice.class, (message, responder) -> {
+            PurgeReplica ready = admit(message.partition(), message.epoch(), false, responder);
+            if (ready != null) {
+                responder.reply(new PurgeHoldings(ready.onNotice(message.keys())));
             }
         });
         transport.handle(HoldingsRequest.class, (message, responder) -> {

@@ -6,7 +6,9 @@ import io.gramme.node.cluster.transport.PurgeMessage.HoldingsReport;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckItem;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckResult;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgedKey;
 import io.gramme.node.store.causality.ByteSource;
+import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.ContextCodec;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.KeyRecord.Trimmed;
@@ -14,6 +16,7 @@ import io.gramme.node.store.causality.LedgerEntry;
 import io.gramme.node.store.causality.LedgerEntry.Kind;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.Marker;
+import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.Header;
@@ -181,6 +184,46 @@ final class PurgeReplica {
 
     private @Nullable Reservation room(int bytes) {
         return records.storage().reserve(WriteKind.RELIEF, bytes) instanceof Reserved room ? room.reservation() : null;
+    }
+
+    /**
+     * Removes the versions that another owner has purged, and adopts the ledger entries of the keys concerned.
+     *
+     * @return for each key, {@code LISTED} if this node held no such version
+     */
+    List<Holding> onNotice(List<PurgedKey> keys) {
+        return keys.stream().map(this::onNotice).toList();
+    }
+
+    private Holding onNotice(PurgedKey purged) {
+        RecordStore.Lookup lookup = records.lookup(Space.LIVE, purged.key());
+        if (lookup instanceof RecordStore.Missing) {
+            boolean synced = records.storage().settled(Space.LIVE, purged.key(), durability -> {}) != null;
+            return synced ? Holding.LISTED : Holding.NOT_NOW;
+        }
+        if (!(lookup instanceof RecordStore.Held held)) {
+            return Holding.NOT_NOW;
+        }
+        try {
+            if (!holdsPurged(
+                    held.stored().record(),
+                    PurgeLedgerCodec.decode(purged.entry()).context())) {
+                return Holding.LISTED;
+            }
+        } catch (MalformedRecordException malformed) {
+            return Holding.NOT_NOW;
+        }
+        return ledger.adopt(records, purged.key(), purged.versionHash(), purged.entry())
+                ? Holding.OTHER
+                : Holding.NOT_NOW;
+    }
+
+    /** A last-writer-wins tombstone is left to an ordinary purge, because its timestamp may be superseding a write. */
+    private static boolean holdsPurged(KeyRecord record, CausalContext purged) {
+        boolean lww = record.mode() == SiblingsMode.LWW;
+        return record.siblings().stream()
+                .anyMatch(each ->
+                        purged.covers(each.dot()) && !(lww && each.content().tombstone()));
     }
 
     /** Returns this node's knowledge of records that may predate a purge, without changing anything. */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>Every owner must have the same version fsynced, or have it in its ledger.
  *   <li>Then every ring member must confirm that it has no hints or other data of the partition that the owners may
- *       lack.
+ *       lack. The caller may leave out members that are down, because {@link LedgerExpiry} waits for them.
  *   <li>The other owners purge the records that are still unchanged.
  *   <li>This node purges last, and only the records that all others have purged, so unfinished work stays on its disk.
  * </ol>
@@ -43,7 +43,7 @@ final class PurgeRound {
      * The nodes that must agree.
      *
      * @param owners the node indices of the current replica set, including {@code self}
-     * @param members the node indices of all ring members
+     * @param members the node indices of the ring members to poll
      */
     record Parties(int self, int[] owners, int[] members) {
         Parties {

@@ -58,6 +58,15 @@ final class PurgeRules {
         return header.expiryMillis() > 0 ? after(header.expiryMillis(), ageMillis) : NEVER;
     }
 
+    /**
+     * Whether a purge must wait for members that are down. Their old copies later meet only the ledger entry, which
+     * rejects the versions that the purged record covered. That is all that a record with siblings does, but a
+     * last-writer-wins record also supersedes earlier concurrent writes, and a trim has no notice to repair it.
+     */
+    static boolean needsAllMembers(Header header, boolean trim) {
+        return trim || (header.flags() & Header.LWW) != 0;
+    }
+
     /** Adds a duration to a time, saturating at {@link #NEVER}. */
     static long after(long millis, long more) {
         return millis > NEVER - more ? NEVER : millis + more;

@@ -25,6 +25,8 @@ final class PurgeScan {
     private final int partition;
     private final long nowMillis;
     private final long ageMillis;
+    private final boolean allMembersUp;
+    private int deferred;
     private @Nullable Key after;
     private boolean over;
     private long nextDueMillis = PurgeRules.NEVER;
@@ -33,7 +35,8 @@ final class PurgeScan {
     private long scanned;
 
     /** @param ageMillis how long a record must have been dead */
-    PurgeScan(RecordStore records, int partition, long nowMillis, long ageMillis) {
+    PurgeScan(RecordStore records, int partition, long nowMillis, long ageMillis, boolean allMembersUp) {
+        this.allMembersUp = allMembersUp;
         this.records = records;
         this.partition = partition;
         this.nowMillis = nowMillis;
@@ -68,7 +71,7 @@ final class PurgeScan {
         Header header = cursor.header();
         boolean tombstone = (header.flags() & Header.TOMBSTONE) != 0 && (header.flags() & Header.LONG_CLOCK) == 0;
         if (tombstone) {
-            add(cursor.key(), header.versionHash(), false);
+            add(cursor.key(), header, false);
             return 0;
         }
         if (!(records.lookup(Space.LIVE, cursor.key()) instanceof RecordStore.Held held)) {
@@ -77,17 +80,21 @@ final class PurgeScan {
         KeyRecord record = held.stored().record();
         long due = PurgeRules.after(PurgeRules.deadSinceMillis(record), ageMillis);
         if (due <= nowMillis) {
-            add(cursor.key(), header.versionHash(), false);
+            add(cursor.key(), header, false);
         } else if (PurgeRules.isTrimmable(record)) {
-            add(cursor.key(), header.versionHash(), true);
+            add(cursor.key(), header, true);
         } else {
             nextDueMillis = Math.min(nextDueMillis, due);
         }
         return 1;
     }
 
-    private void add(Key key, long versionHash, boolean trim) {
-        found.add(new PurgeItem(key, versionHash, trim));
+    private void add(Key key, Header header, boolean trim) {
+        if (!allMembersUp && PurgeRules.needsAllMembers(header, trim)) {
+            deferred++;
+            return;
+        }
+        found.add(new PurgeItem(key, header.versionHash(), trim));
         foundBytes += key.bucket().length + key.name().length + 16;
     }
 
@@ -101,6 +108,11 @@ final class PurgeScan {
         found = new ArrayList<>();
         foundBytes = 0;
         return taken;
+    }
+
+    /** Returns the number of due records that were skipped, because they must wait for a member that is down. */
+    int deferred() {
+        return deferred;
     }
 
     /** Returns the number of headers scanned so far. */

@@ -3,6 +3,7 @@ package io.gramme.node.replication.purge;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.base.metrics.PurgeMetrics;
+import io.gramme.node.base.metrics.PurgeMetrics.Block;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.ClusterView;
@@ -14,6 +15,7 @@ import io.gramme.ring.Ring;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
 
@@ -42,6 +44,7 @@ public final class PurgeService {
     private final PurgePeers peers;
     private final Map<Integer, Walked> walked = new HashMap<>();
     private final PurgeReplica replica;
+    private final PurgeNotices notices;
     private RecordStore records;
     private long leavings;
     private long removedThisPass;
@@ -88,6 +91,8 @@ public final class PurgeService {
                 ports.unsettled(),
                 new PurgeReplica.PurgeHistory(ports.horizon(), ports.trusted()));
         this.peers = ports.peers();
+        this.notices = new PurgeNotices(ports, ledger, () -> stopped);
+        records.onPurgedCopy(notices::onPurgedCopy);
     }
 
     /** Starts serving peers and purging. */
@@ -103,6 +108,7 @@ public final class PurgeService {
     public void actAs(RecordStore newRecords) {
         records = newRecords;
         replica.actAs(newRecords);
+        newRecords.onPurgedCopy(notices::onPurgedCopy);
     }
 
     /** Stops purging before the store closes. */
@@ -136,13 +142,14 @@ public final class PurgeService {
         int slot = ring == null || !ring.target(partition).isEmpty()
                 ? -1
                 : ring.current(partition).slotOf(view.selfIndex());
-        if (slot < 0 || isQuiet(partition, slot)) {
+        if (ring == null || slot < 0 || isQuiet(partition, slot)) {
             forget(place);
             return;
         }
         long age = settings.afterMillis() + settings.lagMillis(slot);
         Walked now = new Walked(slot, ports.contents().applyAsLong(partition), PurgeRules.NEVER);
-        step(new Walk(place, now, new PurgeScan(records, partition, now(), age)));
+        Set<Integer> absent = PurgeOperation.absent(view, ring);
+        step(new Walk(place, now, new PurgeScan(records, partition, now(), age, absent.isEmpty()), absent));
     }
 
     /** Reclaims space after a pass with little work, because an idle store would not do so for a long time. */
@@ -167,12 +174,14 @@ public final class PurgeService {
         final int place;
         final Walked began;
         final PurgeScan scan;
+        final Set<Integer> absent;
         boolean left;
 
-        Walk(int place, Walked began, PurgeScan scan) {
+        Walk(int place, Walked began, PurgeScan scan, Set<Integer> absent) {
             this.place = place;
             this.began = began;
             this.scan = scan;
+            this.absent = absent;
         }
 
         int partition() {
@@ -201,7 +210,8 @@ public final class PurgeService {
                         () -> PurgeOperation.start(
                                 peers,
                                 ports.views().current(),
-                                new PurgeOperation.Job(ports.views().current().selfIndex(), walk.partition(), items),
+                                new PurgeOperation.Job(
+                                        ports.views().current().selfIndex(), walk.partition(), items, walk.absent),
                                 result -> onResult(walk, result)));
         if (!granted) {
             later(BUSY_MILLIS, () -> purge(walk, items));
@@ -245,6 +255,10 @@ public final class PurgeService {
     }
 
     private void next(Walk walk) {
+        if (walk.scan.deferred() > 0) {
+            walk.left = true;
+            ports.metrics().blocked(Block.MEMBER_SILENT, walk.scan.deferred());
+        }
         long due = walk.left ? now() + settings.retryMillis() : walk.scan.nextDueMillis();
         walked.put(walk.partition(), new Walked(walk.began.slot, walk.began.contents, due));
         scannedThisPass += walk.scan.scanned();
@@ -252,12 +266,14 @@ public final class PurgeService {
     }
 
     private void forget(int place) {
-        Ring ring = ports.views().current().ring();
-        if (ring == null) {
+        ClusterView view = ports.views().current();
+        Ring ring = view.ring();
+        // The poll would fail while a member is down, so the scan is saved.
+        if (ring == null || !PurgeOperation.absent(view, ring).isEmpty()) {
             later(TURN_MILLIS, () -> walk(place + 1));
             return;
         }
-        LedgerExpiry.Parts parts = new LedgerExpiry.Parts(ports, ledger, () -> stopped);
+        LedgerExpiry.Parts parts = new LedgerExpiry.Parts(ports, ledger, notices, () -> stopped);
         new LedgerExpiry(parts, ring, partitions[place], (scanned, dropped) -> {
                     scannedThisPass += scanned;
                     removedThisPass += dropped;

@@ -22,6 +22,7 @@ import io.gramme.node.store.storage.Storage.Reserved;
 import io.gramme.node.store.storage.Storage.Unreadable;
 import io.gramme.node.store.storage.Storage.WriteKind;
 import io.gramme.ring.Key;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,7 @@ public final class RecordStore {
     private final LedgerLookup ledger;
     private Runnable onMarkerEnded = () -> {};
     private Predicate<Key> takesLive = key -> true;
+    private Consumer<Key> onPurgedCopy = key -> {};
     private IntConsumer onDiscarded = versions -> {};
     private @Nullable ChangeListener onChange;
 
@@ -101,6 +103,11 @@ public final class RecordStore {
     /** Sets the listener for versions that LWW discards in merges of live records. Call it once, before use. */
     public void onDiscarded(IntConsumer listener) {
         onDiscarded = listener;
+    }
+
+    /** Sets the listener for incoming records whose versions were all purged. Call it once, before use. */
+    public void onPurgedCopy(Consumer<Key> listener) {
+        onPurgedCopy = listener;
     }
 
     /** Sets the listener for changes to live data. Call it once, before use. */
@@ -310,6 +317,7 @@ public final class RecordStore {
         StoredRecord local = arrival.local;
         KeyRecord merged = arrival.purged.merge(local == null ? null : local.record(), arrival.incoming);
         if (merged == null) {
+            onPurgedCopy.accept(key);
             return Dead.DEAD;
         }
         if (local != null && merged.sameVersions(local.record())) {

@@ -38,6 +38,7 @@ import io.gramme.node.cluster.transport.PurgeMessage.PurgeApply;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckReply;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckRequest;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeHoldings;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeNotice;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgePrepare;
 import io.gramme.node.cluster.transport.Refusal.NotServed;
 import io.gramme.node.cluster.transport.Refusal.StaleRing;
@@ -123,6 +124,7 @@ public final class MessageRegistry {
             new Entry<>(164, HoldingsReport.class, PurgeWire::writeReport, PurgeWire::readReport),
             new Entry<>(165, PurgeCheckRequest.class, PurgeWire::writeRecall, PurgeWire::readRecall),
             new Entry<>(166, PurgeCheckReply.class, PurgeWire::writeRecalled, PurgeWire::readRecalled),
+            new Entry<>(167, PurgeNotice.class, PurgeWire::writeNotice, PurgeWire::readNotice).fromLevel(4),
             new Entry<>(144, MovesRequest.class, TransferWire::writeMovesAsk, TransferWire::readMovesAsk),
             new Entry<>(145, MovesState.class, TransferWire::writeMovesState, TransferWire::readMovesState),
             new Entry<>(146, SealRequest.class, TransferWire::writeSealAsk, TransferWire::readSealAsk),

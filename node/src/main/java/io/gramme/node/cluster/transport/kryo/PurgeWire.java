@@ -13,7 +13,9 @@ import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckRequest;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckResult;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeHoldings;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeNotice;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgePrepare;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgedKey;
 import io.gramme.node.cluster.transport.WireLimits;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
@@ -142,6 +144,30 @@ final class PurgeWire {
             each.add(BoundedInput.constant(input, RECALLS));
         }
         return new PurgeCheckReply(each);
+    }
+
+    static void writeNotice(Output output, PurgeNotice message) {
+        output.writeVarInt(message.partition(), true);
+        BoundedInput.writeEpoch(output, message.epoch());
+        output.writeVarInt(message.keys().size(), true);
+        for (PurgedKey each : message.keys()) {
+            BoundedInput.writeKey(output, each.key());
+            output.writeLong(each.versionHash());
+            BoundedInput.writeBytes(output, each.entry());
+        }
+    }
+
+    static PurgeNotice readNotice(Input input) {
+        int partition = input.readVarInt(true);
+        Epoch epoch = BoundedInput.epoch(input);
+        int count = BoundedInput.count(input, PurgeMessage.MAX_ITEMS, LEAST_ITEM_BYTES);
+        List<PurgedKey> keys = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            Key key = BoundedInput.key(input);
+            long versionHash = input.readLong();
+            keys.add(new PurgedKey(key, versionHash, BoundedInput.bytes(input, WireLimits.MAX_BODY_BYTES)));
+        }
+        return new PurgeNotice(partition, epoch, keys);
     }
 
     static void writeReport(Output output, HoldingsReport message) {

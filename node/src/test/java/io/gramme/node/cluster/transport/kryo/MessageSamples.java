@@ -36,7 +36,9 @@ import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckRequest;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckResult;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeHoldings;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeNotice;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgePrepare;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgedKey;
 import io.gramme.node.cluster.transport.Refusal.NotServed;
 import io.gramme.node.cluster.transport.Refusal.Reason;
 import io.gramme.node.cluster.transport.Refusal.StaleRing;
@@ -124,6 +126,7 @@ final class MessageSamples {
                     List.of(
                             new PurgeCheckItem(Key.of("b", "k"), -1, 1L << 50, new byte[0]),
                             new PurgeCheckItem(Key.of("b", "l"), 2, 3, bytes("dots")))),
+            new PurgeNotice(9, new Epoch(1, 2), List.of(new PurgedKey(Key.of("b", "k"), -1, new byte[] {1, 0, 7}))),
             new PurgeCheckReply(List.of(
                     PurgeCheckResult.KNOWN,
                     PurgeCheckResult.OTHER,

@@ -1,0 +1,125 @@
+package io.gramme.node.replication.purge;
+
+import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.cluster.transport.PurgeMessage.Holding;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeHoldings;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeNotice;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgedKey;
+import io.gramme.node.cluster.transport.Reply;
+import io.gramme.node.cluster.transport.kryo.MessageRegistry;
+import io.gramme.ring.Key;
+import io.gramme.ring.Ring;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends purge ledger entries to the other owners, which remove any copies of the purged versions. Confined to the
+ * shard's event loop.
+ *
+ * <p>Anti-entropy does not replicate the ledger, so an owner that was restored or damaged may lack an entry and accept
+ * an old copy from a member that missed the purge. Any owner that still has the entry undoes this. It sends the entry
+ * when the copy reaches it, and again before it drops the entry.
+ */
+final class PurgeNotices {
+    private static final long GATHER_MILLIS = 200;
+
+    private final PurgeService.Ports ports;
+    private final PurgeLedger ledger;
+    private final BooleanSupplier stopped;
+    /** By partition, the keys to send soon; fewer than one page of the ledger each. */
+    private final Map<Integer, Set<Key>> pending = new TreeMap<>();
+
+    PurgeNotices(PurgeService.Ports ports, PurgeLedger ledger, BooleanSupplier stopped) {
+        this.ports = ports;
+        this.ledger = ledger;
+        this.stopped = stopped;
+    }
+
+    /** Whether the cluster's feature level allows notices. */
+    static boolean areAvailable(Ring ring) {
+        return MessageRegistry.maySend(PurgeNotice.class, ring.level());
+    }
+
+    /** Handles a copy that the ledger has rejected. If the notice is lost, the next exchange brings the copy again. */
+    void onPurgedCopy(Key key) {
+        Ring ring = ports.views().current().ring();
+        if (ring == null) {
+            return;
+        }
+        int partition = ring.partition(key);
+        Set<Key> keys = pending.computeIfAbsent(partition, unused -> new LinkedHashSet<>());
+        if (keys.isEmpty()) {
+            ports.timers().schedule(GATHER_MILLIS, () -> flush(partition));
+        }
+        keys.add(key);
+        if (keys.size() == PurgeLedger.EXPIRED_AT_ONCE) {
+            flush(partition);
+        }
+    }
+
+    private void flush(int partition) {
+        Set<Key> keys = pending.remove(partition);
+        Ring ring = ports.views().current().ring();
+        if (keys != null && ring != null && !stopped.getAsBoolean()) {
+            send(ring, partition, keys, unconfirmed -> {});
+        }
+    }
+
+    /**
+     * Sends the entries of these keys to all other current and new owners, if the feature level allows it.
+     *
+     * @param onEnd receives the keys of which an owner held, or may hold, a purged version; possibly within this call
+     */
+    void send(Ring ring, int partition, Collection<Key> keys, Consumer<Set<Key>> onEnd) {
+        List<PurgedKey> entries = areAvailable(ring)
+                ? keys.stream().map(ledger::export).filter(Objects::nonNull).toList()
+                : List.of();
+        if (entries.isEmpty()) {
+            onEnd.accept(Set.of());
+            return;
+        }
+        PurgeNotice notice = new PurgeNotice(partition, ring.epoch(), entries);
+        Gather.<Integer, List<Holding>>each(
+                otherOwners(ring, partition),
+                (owner, answer) -> ports.peers().ask(ring, owner, notice, reply -> answer.accept(holdingsOf(reply))),
+                replies -> onEnd.accept(unconfirmed(entries, replies)));
+    }
+
+    private List<Integer> otherOwners(Ring ring, int partition) {
+        int self = ports.views().current().selfIndex();
+        return IntStream.concat(
+                        Arrays.stream(ring.current(partition).toArray()),
+                        Arrays.stream(ring.target(partition).toArray()))
+                .filter(owner -> owner != self)
+                .distinct()
+                .boxed()
+                .toList();
+    }
+
+    private static List<Holding> holdingsOf(@Nullable Reply reply) {
+        return reply instanceof PurgeHoldings holdings ? holdings.each() : List.of();
+    }
+
+    private static Set<Key> unconfirmed(List<PurgedKey> entries, List<List<Holding>> replies) {
+        Set<Key> keys = new HashSet<>();
+        for (List<Holding> reply : replies) {
+            for (int i = 0; i < entries.size(); i++) {
+                if (reply.size() != entries.size() || reply.get(i) != Holding.LISTED) {
+                    keys.add(entries.get(i).key());
+                }
+            }
+        }
+        return keys;
+    }
+}
