@@ -74,7 +74,8 @@ final class EngineUnderTest implements AutoCloseable {
                     cause.printStackTrace();
                     Runtime.getRuntime().halt(1);
                 },
-                new EngineMeter(new SystemClock(), () -> backgroundDone));
+                new EngineMeter(new SystemClock(), () -> backgroundDone),
+                Runnable::run);
         engine = Engine.open(settings, ports);
     }
 

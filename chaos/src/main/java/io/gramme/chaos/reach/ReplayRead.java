@@ -46,6 +46,16 @@ final class ReplayRead implements ReadFile {
     }
 
     @Override
+    public boolean isCached(long position, int length) {
+        return file.isCached(position, length);
+    }
+
+    @Override
+    public void prefetch(long position, int length) {
+        file.prefetch(position, length);
+    }
+
+    @Override
     public ByteBuffer map(long position, long length) throws IOException {
         return file.map(position, length);
     }

@@ -7,10 +7,23 @@ import java.time.Duration;
 /**
  * The latency of a simulated disk, per fsync or directory change and per byte appended. Only the thread that waits for
  * the disk is delayed.
+ *
+ * @param read the latency of a read that misses the page cache
+ * @param cachedPages the capacity of the page cache, in pages of 4 KiB; 0 if everything is always cached
  */
-public record DiskSpeed(Duration force, long nanosPerByte) {
+public record DiskSpeed(Duration force, long nanosPerByte, Duration read, int cachedPages) {
     /** An SSD: 0.5 ms per fsync, 1 GB/s. */
     public static final DiskSpeed FAST = new DiskSpeed(Duration.ofNanos(500_000), 1);
+
+    /** A disk whose data is all cached. */
+    public DiskSpeed(Duration force, long nanosPerByte) {
+        this(force, nanosPerByte, Duration.ZERO, 0);
+    }
+
+    /** Returns this disk with a limited page cache. */
+    public DiskSpeed withSlowReads(Duration latency, int pages) {
+        return new DiskSpeed(force, nanosPerByte, latency, pages);
+    }
 
     DiskLatency on(SimLoop loop) {
         return new DiskLatency() {
@@ -20,10 +33,16 @@ public record DiskSpeed(Duration force, long nanosPerByte) {
                     case FORCE -> loop.spend(force.toNanos());
                     case NAMES -> loop.spend(force.toNanos() / 10);
                     case APPEND -> loop.spend(bytes * nanosPerByte);
+                    case UNCACHED_READ -> loop.spend(read.toNanos());
                     case READ -> {
-                        // Reads are from the page cache.
+                        // A read from the page cache takes no time.
                     }
                 }
+            }
+
+            @Override
+            public int cachedPages() {
+                return cachedPages;
             }
 
             @Override

@@ -67,7 +67,7 @@ final class Faults {
             case ROUGH_LINKS -> roughen(machine.name(), random);
             case SLOW_LINKS -> linkBothWays(machine.name(), slow(random));
             case HEALTHY_LINKS -> healthyLinks();
-            case SLOW_DISK -> machine.disk(new DiskSpeed(Duration.ofMillis(1 + random.nextInt(400)), 1));
+            case SLOW_DISK -> machine.disk(slowDisk(random));
             case FAST_DISK -> machine.disk(DiskSpeed.FAST);
             case FULL_DISK -> machine.disk().capacity(used(machine) + random.nextInt(200_000));
             case ROOMY_DISK -> machine.disk().capacity(Long.MAX_VALUE);
@@ -167,6 +167,17 @@ final class Faults {
 
     DiskFaultInjector disks() {
         return disks;
+    }
+
+    /** A disk with slow fsyncs, slow reads through a small page cache, or both. */
+    private static DiskSpeed slowDisk(Randomness random) {
+        DiskSpeed slowFsyncs = new DiskSpeed(Duration.ofMillis(1 + random.nextInt(400)), 1);
+        int kind = random.nextInt(3);
+        if (kind == 0) {
+            return slowFsyncs;
+        }
+        return (kind == 1 ? slowFsyncs : DiskSpeed.FAST)
+                .withSlowReads(Duration.ofMillis(1 + random.nextInt(20)), 2 << random.nextInt(6));
     }
 
     private static Crash crash(SimNode<RunningNode> machine, Randomness random) {

@@ -11,6 +11,7 @@ import io.gramme.node.store.storage.RunStore;
 import io.gramme.node.store.storage.engine.EngineSettings;
 import io.gramme.ring.FeatureLevel;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -24,6 +25,7 @@ import java.util.function.UnaryOperator;
  * @param writer the log writer's executor and timers; blocks on fsync
  * @param background runs flushes, merges and compaction; blocks on disk I/O
  * @param cells writes the small metadata files; blocks on fsync
+ * @param readers reads data that is not in the page cache, on several threads
  * @param runStores opens the store of sorted runs in a directory
  * @param engineSizes adjusts the configured engine sizes; the simulator shrinks them
  * @param spans receives the spans of traced requests; {@link Spans#NONE} if tracing is off
@@ -37,6 +39,7 @@ public record NodePorts(
         LoopPorts writer,
         SerialExecutor background,
         SerialExecutor cells,
+        Executor readers,
         Function<String, RunStore> runStores,
         NodeTransportFactory transport,
         NodeMetrics metrics,

@@ -18,6 +18,7 @@ import io.gramme.node.base.metrics.dropwizard.DropwizardMetrics;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.nio.NioFiles;
+import io.gramme.node.base.runtime.nio.ReaderPool;
 import io.gramme.node.base.runtime.nio.SystemClock;
 import io.gramme.node.base.runtime.nio.SystemRandomness;
 import io.gramme.node.base.runtime.nio.ThreadExecutor;
@@ -73,6 +74,8 @@ import org.slf4j.LoggerFactory;
 final class NodeProcess {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme");
     private static final int MOST_SHARDS = 16;
+    private static final int READERS_PER_SHARD = 16;
+    private static final int MOST_READERS = 128;
     private static final int QUEUE = 1 << 16;
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final int EXIT_FATAL = 1;
@@ -87,6 +90,7 @@ final class NodeProcess {
     private final ThreadExecutor writer;
     private final ThreadExecutor background;
     private final ThreadExecutor cells;
+    private final ReaderPool readers;
     private final AgreedClock clock = new AgreedClock(new SystemClock());
     private final Randomness randomness = new SystemRandomness().seeded();
     private final DropwizardMetrics metrics;
@@ -102,6 +106,9 @@ final class NodeProcess {
         this.cells = thread("cells");
         this.config = loaded.config();
         int shards = config.node().shards().orElseGet(NodeProcess::shardsOfThisMachine);
+        this.readers = new ReaderPool(
+                Math.min(MOST_READERS, READERS_PER_SHARD * shards),
+                broken -> onFatal("a disk read threw an exception", broken));
         this.vertx = Vertx.vertx(new VertxOptions()
                 .setPreferNativeTransport(true)
                 .setEventLoopPoolSize(shards)
@@ -412,6 +419,7 @@ final class NodeProcess {
                 writing,
                 background,
                 cells,
+                readers,
                 directory -> new MapDbRuns(files, directory),
                 this::transport,
                 NodeMetrics.of(metrics),
@@ -479,6 +487,7 @@ final class NodeProcess {
             if (traces != null) {
                 traces.close();
             }
+            readers.stop(Duration.ofSeconds(1));
             vertx.close().toCompletionStage().toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
             for (ThreadExecutor each : List.of(writer, background, cells)) {
                 each.stop(Duration.ofSeconds(1));

@@ -38,7 +38,8 @@ record NodeStore(Engine engine, ClusterKeys keys) {
                 ports.fatal(),
                 new EngineMeter(
                         ports.clock(),
-                        () -> hooks.syncs().watching(ports.metrics().storage().get())));
+                        () -> hooks.syncs().watching(ports.metrics().storage().get())),
+                ports.readers());
         Engine engine = Engine.open(
                 ports.engineSizes()
                         .apply(settings(config, keys, ports.shards().size()))

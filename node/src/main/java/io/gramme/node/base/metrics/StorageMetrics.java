@@ -27,6 +27,9 @@ public interface StorageMetrics {
     /** A flush or a merge built a sorted run with this many entries. */
     default void runBuilt(long entries, long nanos) {}
 
+    /** A read missed the page cache and was handed to a reader thread. */
+    default void prefetched() {}
+
     /** A record or page could not be read. */
     default void unreadable() {}
 

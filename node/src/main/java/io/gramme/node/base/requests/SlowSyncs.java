@@ -63,6 +63,11 @@ public final class SlowSyncs {
         }
 
         @Override
+        public void prefetched() {
+            metrics.prefetched();
+        }
+
+        @Override
         public void compacted(long bytesRead, long bytesWritten) {
             metrics.compacted(bytesRead, bytesWritten);
         }

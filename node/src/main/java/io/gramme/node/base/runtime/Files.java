@@ -150,6 +150,17 @@ public interface Files {
          */
         int read(long position, ByteBuffer into) throws IOException;
 
+        /** Whether a read of the range would be served from the page cache. Never blocks; {@code true} if unknown. */
+        default boolean isCached(long position, int length) {
+            return true;
+        }
+
+        /**
+         * Reads a range into the page cache. Blocks. The file may be closed at any time; that and all other failures
+         * are left for the later read to report.
+         */
+        default void prefetch(long position, int length) {}
+
         /**
          * A read-only view of a range of an immutable file, memory-mapped if the adapter supports it. The view is valid
          * until this file is closed; the caller must prevent later reads, for example by reference counting.

@@ -32,6 +32,7 @@ final class LocalSweep {
     private final int partition;
     private final Kind kind;
     private final Consumer<Boolean> onEnd;
+    private final List<Key> keysAhead = new ArrayList<>();
     /** The last key processed. Restarting from the beginning would rescan all removed entries for each batch. */
     private @Nullable Key after;
 
@@ -76,7 +77,7 @@ final class LocalSweep {
         if (bytes == NOTHING_LEFT) {
             // Fsync first: the role is stored in a separate cell, which must never be ahead of the log.
             storage().force(() -> onEnd.accept(true));
-        } else if (bytes == UNREADABLE || !pacing.request(bytes, this::step)) {
+        } else if (bytes == UNREADABLE || !pacing.request(bytes, this::prefetch)) {
             onEnd.accept(false);
         }
     }
@@ -85,16 +86,23 @@ final class LocalSweep {
     private long bytesOfStep() {
         long bytes = 0;
         boolean any = false;
+        keysAhead.clear();
         try (Cursor cursor = storage().scan(kind.from, partition, after)) {
             for (int keys = 0; keys < STEP_KEYS && bytes < STEP_BYTES && cursor.next(); keys++) {
                 any = true;
                 bytes += cursor.payloadBytes();
+                keysAhead.add(cursor.key());
             }
             if (!any && cursor.interruption() != null) {
                 return UNREADABLE;
             }
         }
         return any ? bytes : NOTHING_LEFT;
+    }
+
+    /** Only retiring reads live records. */
+    private void prefetch() {
+        storage().prefetcher().whenAllCached(() -> kind == Kind.RETIRE ? keysAhead : List.of(), this::step);
     }
 
     private record Found(Key key, @Nullable Entry entry) {}

@@ -42,10 +42,12 @@ final class TransferBatch {
     /** @param onSafe called once on this event loop, possibly within this call */
     static void take(RecordStore records, List<Item> items, Consumer<Result> onSafe) {
         TransferBatch batch = new TransferBatch(records, onSafe);
-        for (Item item : items) {
-            batch.take(item);
-        }
-        batch.one();
+        records.storage()
+                .prefetcher()
+                .whenAllCached(() -> items.stream().map(Item::key).toList(), () -> {
+                    items.forEach(batch::take);
+                    batch.one();
+                });
     }
 
     /** Merges a record that was fetched by key, without checking its version hash. */

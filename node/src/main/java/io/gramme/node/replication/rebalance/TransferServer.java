@@ -17,6 +17,7 @@ import io.gramme.node.cluster.transport.Transport.Responder;
 import io.gramme.node.replication.rebalance.PartitionRole.State;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Cursor;
@@ -24,6 +25,7 @@ import io.gramme.node.store.storage.Storage.HeaderFound;
 import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.node.store.tree.Sums;
 import io.gramme.ring.Epoch;
+import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
 import io.gramme.ring.Ring;
 import java.nio.ByteBuffer;
@@ -114,7 +116,7 @@ final class TransferServer {
             answer(open, ask, responder);
             return;
         }
-        boolean waits = ports.pacing().request(bytesAhead(open, ask), () -> {
+        boolean waits = whenReady(bytesAhead(open, ask), ask, () -> {
             // The ring may have changed meanwhile.
             TransferStore still = admit(ask.partition(), ask.epoch(), responder);
             if (still != null) {
@@ -124,6 +126,32 @@ final class TransferServer {
         if (!waits) {
             responder.refuse(new NotServed(Reason.NOT_READY));
         }
+    }
+
+    /** Waits for the budget, and then for the records of the page to be in the page cache. */
+    private boolean whenReady(long bytes, TransferPageRequest ask, Runnable respond) {
+        return ports.pacing().request(bytes, () -> {
+            TransferStore open = store.get();
+            if (open == null) {
+                respond.run();
+            } else {
+                Storage storage = open.records().storage();
+                storage.prefetcher().whenAllCached(() -> keysAhead(storage, ask), respond);
+            }
+        });
+    }
+
+    private static List<Key> keysAhead(Storage storage, TransferPageRequest ask) {
+        List<Key> keys = new ArrayList<>();
+        long bytes = 0;
+        try (Cursor cursor = storage.scan(Space.LIVE, ask.partition(), ask.after())) {
+            // The stored form is slightly larger than the one that is sent.
+            while (keys.size() < TransferMessage.MAX_ITEMS && bytes < ask.maxBytes() && cursor.next()) {
+                keys.add(cursor.key());
+                bytes += Math.max(0, cursor.payloadBytes() - RecordStore.MARKER_BYTES);
+            }
+        }
+        return keys;
     }
 
     /** Estimates the size of a page of records: a full page, unless the partition is smaller. */

@@ -120,7 +120,13 @@ final class ExchangeService {
     }
 
     private void onRecords(RecordsRequest ask, Responder responder) {
-        answer(ask, responder, held -> held.records(ask.partition(), ask.keyHashes()));
+        PartitionContents now = held(ask, responder);
+        if (now != null) {
+            now.prefetcher()
+                    .whenAllCached(
+                            () -> now.keysAhead(ask.partition(), ask.keyHashes()),
+                            () -> answer(ask, responder, held -> held.records(ask.partition(), ask.keyHashes())));
+        }
     }
 
     private void answer(AntiEntropyRequest ask, Responder responder, Answer answer) {

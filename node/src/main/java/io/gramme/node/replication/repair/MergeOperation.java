@@ -35,8 +35,12 @@ final class MergeOperation {
     }
 
     void start() {
-        arrived.forEach(this::merge);
-        onSafe();
+        records.storage()
+                .prefetcher()
+                .whenAllCached(() -> arrived.stream().map(Keyed::key).toList(), () -> {
+                    arrived.forEach(this::merge);
+                    onSafe();
+                });
     }
 
     private void merge(Keyed each) {

@@ -7,6 +7,8 @@ import io.gramme.node.cluster.transport.AntiEntropyMessage.RecordList;
 import io.gramme.node.cluster.transport.WireLimits;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.storage.Prefetcher;
+import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Cursor;
@@ -146,6 +148,28 @@ final class PartitionContents {
             }
         }
         return new RecordList(records, keyHashes.length, unreadable);
+    }
+
+    /** The keys that {@link #records} is going to read, as far as the index is readable. */
+    List<Key> keysAhead(int partition, long[] keyHashes) {
+        List<Key> keys = new ArrayList<>();
+        long bytes = 0;
+        for (int i = 0; i < keyHashes.length && bytes < AntiEntropyMessage.MAX_RECORD_BYTES; i++) {
+            if (partitions.of(keyHashes[i]) != partition) {
+                continue;
+            }
+            try (Cursor cursor = storage.scanFrom(Space.LIVE, partition, keyHashes[i])) {
+                if (cursor.next() && cursor.key().hash() == keyHashes[i]) {
+                    keys.add(cursor.key());
+                    bytes += Math.max(0, cursor.payloadBytes() - RecordStore.MARKER_BYTES);
+                }
+            }
+        }
+        return keys;
+    }
+
+    Prefetcher prefetcher() {
+        return storage.prefetcher();
     }
 
     /** Removes the records of a hash that is only partly included. */

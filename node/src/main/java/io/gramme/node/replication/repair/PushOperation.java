@@ -52,7 +52,7 @@ final class PushOperation {
         if (batch.isEmpty()) {
             exchange.onPushed(changed, notMoved);
         } else {
-            exchange.whenGranted(bytes, () -> send(batch));
+            exchange.whenGranted(bytes, () -> prefetch(batch));
         }
     }
 
@@ -67,6 +67,16 @@ final class PushOperation {
             }
         }
         return !ready.isEmpty();
+    }
+
+    private void prefetch(List<Candidate> batch) {
+        exchange.contents
+                .prefetcher()
+                .whenAllCached(() -> batch.stream().map(Candidate::key).toList(), () -> {
+                    if (!exchange.isOver()) {
+                        send(batch);
+                    }
+                });
     }
 
     private void send(List<Candidate> batch) {

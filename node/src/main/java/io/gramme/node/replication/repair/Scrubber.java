@@ -241,10 +241,11 @@ public final class Scrubber {
             return;
         }
         long bytes = batch.stream().mapToLong(key -> bytesOf(now, key)).sum();
-        grant(bytes, () -> {
+        Runnable check = () -> {
             batch.forEach(key -> read(now, stretch.partition, key));
             after(LEAST_STEP_MILLIS, () -> read(now, stretch, resume));
-        });
+        };
+        grant(bytes, () -> now.storage.prefetcher().whenAllCached(() -> batch, () -> unlessStopped(check)));
     }
 
     private static long bytesOf(ScrubTarget now, Key key) {

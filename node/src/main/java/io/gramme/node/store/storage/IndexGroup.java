@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage;
 
+import io.gramme.node.base.runtime.FileRange;
 import io.gramme.node.base.runtime.Invariants;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -88,6 +89,21 @@ public final class IndexGroup implements AutoCloseable {
             }
         }
         return IndexLookup.Missing.MISSING;
+    }
+
+    /** The first page that {@link #get} would have to read from the disk, or {@code null} if there is none. */
+    public @Nullable FileRange uncached(byte[] key) {
+        if (delta.get(key) != null || (frozen != null && frozen.get(key) != null)) {
+            return null;
+        }
+        for (int i = runs.size() - 1; i >= 0; i--) {
+            IndexRun run = runs.get(i).run;
+            FileRange page = run.uncached(key);
+            if (page != null || i == 0 || !(run.get(key) instanceof IndexLookup.Missing)) {
+                return page;
+            }
+        }
+        return null;
     }
 
     /** Makes an entry (or a removal, {@link IndexEntry#removal}) the newest for its key. The key is copied. */

@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage;
 
+import io.gramme.node.base.runtime.FileRange;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,11 @@ public interface IndexRun extends AutoCloseable {
 
     /** Looks up a key. Returns {@link IndexLookup.Damaged} if a page that may hold it is damaged. */
     IndexLookup get(byte[] key);
+
+    /** The page that {@link #get} needs for a key if it is not in the page cache; otherwise {@code null}. */
+    default @Nullable FileRange uncached(byte[] key) {
+        return null;
+    }
 
     /** Scans entries and removals from {@code from} (inclusive) to {@code to} (exclusive; {@code null} for the end). */
     IndexCursor scan(byte[] from, byte @Nullable [] to);

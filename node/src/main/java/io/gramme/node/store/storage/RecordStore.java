@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the shard's event loop.
  */
 public final class RecordStore {
-    private static final int MARKER_BYTES = 20;
+    /** The most that a stored record adds to its wire format. */
+    public static final int MARKER_BYTES = 20;
 
     private final Storage storage;
     private final ActorIdentity identity;

@@ -19,6 +19,11 @@ public interface Storage {
     /** The newest applied header, without touching the value. */
     HeaderOutcome header(Space space, Key key);
 
+    /** Lets callers wait for the disk without blocking the loop, before they read. */
+    default Prefetcher prefetcher() {
+        return Prefetcher.NONE;
+    }
+
     /**
      * Reserves log space and queue capacity before an irreversible step, such as issuing a dot. The caller must use or
      * release the reservation.

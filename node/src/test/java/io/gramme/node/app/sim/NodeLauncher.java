@@ -23,10 +23,13 @@ import io.gramme.node.store.storage.mapdb.MapDbRuns;
 import io.gramme.ring.Addresses;
 import io.gramme.ring.FeatureLevel;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -107,6 +110,7 @@ public record NodeLauncher(
                 loopPorts(process, process.newExecutor("writer")),
                 process.newExecutor("background"),
                 process.newExecutor("cells"),
+                readers(process),
                 directory -> new MapDbRuns(disk, directory),
                 transport::make,
                 metrics,
@@ -121,6 +125,18 @@ public record NodeLauncher(
         transport.listen();
         node.start(new Addresses(advertised(-2), advertised(-1), advertised(0)), former);
         return new Launched(node, ports);
+    }
+
+    /** A pool of reader threads that take tasks in turn. */
+    private static Executor readers(SimProcess process) {
+        Deque<SimExecutor> threads = new ArrayDeque<>();
+        for (int i = 0; i < 4; i++) {
+            threads.add(process.newExecutor("reader" + i));
+        }
+        return task -> {
+            threads.add(threads.remove());
+            threads.element().execute(task);
+        };
     }
 
     private static LoopPorts loopPorts(SimProcess process, SimExecutor executor) {

@@ -80,6 +80,9 @@ final class Families {
             Family.counter("gramme_index_run_entries_total", "Entries written to sorted runs of the index.");
     static final Family STORAGE_ERRORS =
             Family.counter("gramme_storage_errors_total", "Records and pages that could not be read.");
+    static final Family PREFETCHES = Family.counter(
+            "gramme_storage_uncached_reads_total",
+            "Reads that missed the page cache and waited for the disk on a reader thread.");
     static final Family STORAGE_REFUSED =
             Family.counter("gramme_storage_refused_total", "Writes the store refused.", "reason");
     static final Family STORAGE_FULL =
@@ -224,6 +227,7 @@ final class Families {
             RUN_SECONDS,
             RUN_ENTRIES,
             STORAGE_ERRORS,
+            PREFETCHES,
             STORAGE_REFUSED,
             STORAGE_BYTES,
             STORAGE_FULL,

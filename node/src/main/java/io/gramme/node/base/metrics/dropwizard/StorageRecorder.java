@@ -13,6 +13,7 @@ final class StorageRecorder implements StorageMetrics {
     private final Counter compactionRead;
     private final Counter compactionWritten;
     private final Counter runEntries;
+    private final Counter prefetches;
     private final Counter errors;
     private final ByLabel<Refusal, Counter> refused;
     private final ByLabel<Kind, Instruments.Level> stored;
@@ -28,6 +29,7 @@ final class StorageRecorder implements StorageMetrics {
         this.compactionRead = instruments.counter(Families.COMPACTION_BYTES, "read");
         this.compactionWritten = instruments.counter(Families.COMPACTION_BYTES, "written");
         this.runEntries = instruments.counter(Families.RUN_ENTRIES);
+        this.prefetches = instruments.counter(Families.PREFETCHES);
         this.errors = instruments.counter(Families.STORAGE_ERRORS);
         this.refused = instruments.counters(Families.STORAGE_REFUSED, Refusal.class);
         this.stored = instruments.levels(Families.STORAGE_BYTES, Kind.class);
@@ -57,6 +59,11 @@ final class StorageRecorder implements StorageMetrics {
     public void runBuilt(long entries, long nanos) {
         runs.record(nanos / 1_000);
         runEntries.inc(entries);
+    }
+
+    @Override
+    public void prefetched() {
+        prefetches.inc();
     }
 
     @Override

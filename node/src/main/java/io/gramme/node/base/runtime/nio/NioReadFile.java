@@ -10,13 +10,17 @@ import java.util.List;
 
 /** Reads a real file. Thread-safe, because reads are positional. Mapped views are unmapped on close. */
 final class NioReadFile implements ReadFile {
+    private static final int PREFETCH_CHUNK_BYTES = 64 << 10;
+
     private final String path;
     private final FileChannel channel;
+    private final PageResidency residency;
     private final List<MappedByteBuffer> views = new ArrayList<>();
 
     NioReadFile(String path, FileChannel channel) {
         this.path = path;
         this.channel = channel;
+        this.residency = new PageResidency(channel);
     }
 
     @Override
@@ -46,6 +50,23 @@ final class NioReadFile implements ReadFile {
     }
 
     @Override
+    public boolean isCached(long position, int length) {
+        return residency.isCached(position, length);
+    }
+
+    @Override
+    public void prefetch(long position, int length) {
+        ByteBuffer discarded = ByteBuffer.allocate(Math.min(length, PREFETCH_CHUNK_BYTES));
+        try {
+            for (int at = 0; at < length; at += PREFETCH_CHUNK_BYTES) {
+                read(position + at, discarded.clear().limit(Math.min(PREFETCH_CHUNK_BYTES, length - at)));
+            }
+        } catch (IOException ignored) {
+            // The read that follows reports it, unless the file has been deleted.
+        }
+    }
+
+    @Override
     public ByteBuffer map(long position, long length) throws IOException {
         if (position < 0 || length < 0 || position + length > size()) {
             throw new IOException(path + ": cannot map " + length + " bytes at " + position + " of " + size());
@@ -70,6 +91,7 @@ final class NioReadFile implements ReadFile {
             views.forEach(Unmapping::unmap);
             views.clear();
         }
+        residency.close();
         channel.close();
     }
 }

@@ -30,6 +30,7 @@ import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Durability;
@@ -152,6 +153,15 @@ public final class ReplicaService {
     }
 
     void onWrite(ReplicaWrite write, Responder responder) {
+        if (shard.prefetcher().mustWait(write.key(), Part.RECORD)) {
+            shard.prefetcher()
+                    .whenCached(write.key(), Part.RECORD, write.record().length, () -> serveWrite(write, responder));
+        } else {
+            serveWrite(write, responder);
+        }
+    }
+
+    private void serveWrite(ReplicaWrite write, Responder responder) {
         ShardStore store = shard.store();
         // A hint identifies its owners by their node indices in the sender's ring.
         ReplicaSetVersion rows = write.isHint() ? write.rows().exact() : write.rows();
@@ -256,6 +266,16 @@ public final class ReplicaService {
     }
 
     void onRead(ReplicaRead read, Responder responder) {
+        // Replicas nearly always agree, and then the index entry is enough to confirm the coordinator's copy.
+        Part part = read.mode() == ReadMode.UNLESS_KNOWN ? Part.HEADER : Part.RECORD;
+        if (shard.prefetcher().mustWait(read.key(), part)) {
+            shard.prefetcher().whenCached(read.key(), part, 0, () -> serveRead(read, responder));
+        } else {
+            serveRead(read, responder);
+        }
+    }
+
+    private void serveRead(ReplicaRead read, Responder responder) {
         ShardStore store = shard.store();
         if (!admit(read.partition(), read.rows(), responder, () -> onRead(read, responder)) || store == null) {
             return;

@@ -27,6 +27,7 @@ import io.gramme.node.replication.coordinator.shard.CoordinatorPorts;
 import io.gramme.node.replication.coordinator.shard.ReadTrust;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.util.HashMap;
@@ -129,8 +130,14 @@ public final class ShardCoordinator {
         Consumer<R> finish = admission.admit(request, onResult);
         if (finish == null) {
             onResult.accept(request.failed(admission.rejected()));
-            return;
+        } else if (shard.prefetcher().mustWait(request.key(), Part.RECORD)) {
+            shard.prefetcher().whenCached(request.key(), Part.RECORD, 0, () -> start(request, finish));
+        } else {
+            start(request, finish);
         }
+    }
+
+    private <R> void start(KeyRequest<R> request, Consumer<R> finish) {
         Route route = shard.route(request.key());
         if (route == null) {
             finish.accept(request.failed(Admission.starting()));

@@ -21,6 +21,7 @@ import io.gramme.node.replication.coordinator.write.ForwardOperation;
 import io.gramme.node.replication.coordinator.write.ForwardedCodec;
 import io.gramme.node.replication.coordinator.write.WriteOperation;
 import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
 import io.gramme.ring.NodeId;
@@ -71,6 +72,20 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
             responder.refuse(new NotServed(Refusal.Reason.MALFORMED));
             return;
         }
+        if (!shard.prefetcher().mustWait(request.key(), Part.RECORD)) {
+            coordinate(request, responder);
+            return;
+        }
+        shard.prefetcher().whenCached(request.key(), Part.RECORD, forward.body().length, () -> {
+            if (responder.deadlineNanos() - shard.nowNanos() > 0) {
+                coordinate(request, responder);
+            } else {
+                responder.refuse(new NotServed(Refusal.Reason.EXPIRED));
+            }
+        });
+    }
+
+    private void coordinate(WriteRequest request, Responder responder) {
         ShardStore store = shard.store();
         Route route = shard.route(request.key());
         if (store == null || route == null || !mayServe(route, request)) {

@@ -23,6 +23,7 @@ import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.SiblingsMode;
+import io.gramme.node.store.storage.Prefetcher;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
@@ -55,6 +56,7 @@ public final class Shard {
     private List<Runnable> awaitingRing = new ArrayList<>();
     private int[] outstanding = {};
     private @Nullable ShardStore store;
+    private Prefetcher prefetcher = Prefetcher.NONE;
     private ReadTrust trust = ReadTrust.FULL;
 
     public Shard(CoordinatorPorts ports, CoordinatorSettings settings) {
@@ -94,6 +96,12 @@ public final class Shard {
     /** Called once this node is a ring member and its store is open. */
     public void open(ShardStore opened) {
         store = opened;
+        prefetcher = opened.records().storage().prefetcher();
+    }
+
+    /** Every request for a key waits here first, before it checks the ring or any other state. */
+    public Prefetcher prefetcher() {
+        return prefetcher;
     }
 
     /** Whether this node's copies count in reads. */

@@ -6,6 +6,7 @@ import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.store.storage.RunStore;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
@@ -21,6 +22,7 @@ import java.util.function.Function;
  * @param events receives reports of damage and disk space
  * @param fatal stops the node
  * @param meter receives metrics
+ * @param readers the threads that read uncached data for the event loops
  */
 public record EnginePorts(
         Files files,
@@ -32,12 +34,13 @@ public record EnginePorts(
         BackgroundThrottle pace,
         EngineEvents events,
         FatalHandler fatal,
-        EngineMeter meter) {
+        EngineMeter meter,
+        Executor readers) {
     public EnginePorts {
         shardLoops = List.copyOf(shardLoops);
     }
 
-    /** Creates ports without metrics. */
+    /** Creates ports without metrics and reader threads. */
     public EnginePorts(
             Files files,
             List<SerialExecutor> shardLoops,
@@ -48,6 +51,17 @@ public record EnginePorts(
             BackgroundThrottle pace,
             EngineEvents events,
             FatalHandler fatal) {
-        this(files, shardLoops, writer, writerTimers, background, runStores, pace, events, fatal, EngineMeter.NONE);
+        this(
+                files,
+                shardLoops,
+                writer,
+                writerTimers,
+                background,
+                runStores,
+                pace,
+                events,
+                fatal,
+                EngineMeter.NONE,
+                Runnable::run);
     }
 }

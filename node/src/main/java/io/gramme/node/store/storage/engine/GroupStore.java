@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage.engine;
 
+import io.gramme.node.base.runtime.FileRange;
 import io.gramme.node.store.storage.IndexEntry;
 import io.gramme.node.store.storage.IndexGroup;
 import io.gramme.node.store.storage.IndexKey;
@@ -106,6 +107,12 @@ final class GroupStore {
             hot.asked(indexKey, known);
         }
         return known;
+    }
+
+    /** The first index page that {@link #lookup} would have to read from the disk, or {@code null}. */
+    @Nullable
+    FileRange uncached(byte[] indexKey) {
+        return hot.get(indexKey) == null ? index.uncached(indexKey) : null;
     }
 
     /**

@@ -2,12 +2,15 @@ package io.gramme.node.store.storage.engine;
 
 import io.gramme.node.base.metrics.StorageMetrics;
 import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.FileRange;
 import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.store.storage.Header;
 import io.gramme.node.store.storage.IndexDamage;
 import io.gramme.node.store.storage.IndexEntry;
 import io.gramme.node.store.storage.IndexKey;
 import io.gramme.node.store.storage.IndexLookup;
+import io.gramme.node.store.storage.Prefetcher;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Trees;
@@ -17,6 +20,7 @@ import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** One shard's {@link Storage}: its index groups over the shared log. Confined to the shard's event loop. */
@@ -31,6 +35,7 @@ final class ShardStorage implements Storage, Trees {
     private final DamageListener damaged;
     private final Clock clock;
     private final StorageMetrics metrics;
+    private final ShardPrefetcher prefetcher;
     private boolean closed;
 
     /** Notified of unreadable index pages. */
@@ -52,10 +57,14 @@ final class ShardStorage implements Storage, Trees {
         }
     }
 
-    ShardStorage(Partitions partitions, Parts parts, EngineMeter meter) {
+    ShardStorage(Partitions partitions, Parts parts, EngineMeter meter, SerialExecutor loop, Executor readers) {
         this.partitions = partitions;
         this.clock = meter.clock();
         this.metrics = meter.metrics().get();
+        this.prefetcher = new ShardPrefetcher(this::uncached, loop, read -> {
+            metrics().prefetched();
+            readers.execute(read);
+        });
         this.log = parts.log();
         this.reads = parts.reads();
         this.damaged = parts.damaged();
@@ -128,9 +137,28 @@ final class ShardStorage implements Storage, Trees {
         return read(group(key), IndexKey.of(partitions, space, key), space, key);
     }
 
+    @Override
+    public Prefetcher prefetcher() {
+        return prefetcher;
+    }
+
+    private @Nullable FileRange uncached(Key key, Prefetcher.Part part) {
+        GroupStore group = groups[Groups.ofPartition(partitions.of(key.hash()))];
+        byte[] indexKey = IndexKey.of(partitions, Space.LIVE, key);
+        if (group == null || group.pending(indexKey) != null) {
+            return null;
+        }
+        FileRange page = group.uncached(indexKey);
+        if (page != null || part == Prefetcher.Part.HEADER) {
+            return page;
+        }
+        return group.lookup(indexKey) instanceof IndexLookup.Hit hit ? reads.uncached(hit.entry()) : null;
+    }
+
     /** Closes the index. Every later read is reported as unreadable. */
     void close() {
         closed = true;
+        prefetcher.close();
         for (GroupStore group : groups) {
             if (group != null) {
                 group.index().close();
@@ -145,7 +173,9 @@ final class ShardStorage implements Storage, Trees {
         }
         long began = clock.monotonicNanos();
         ReadOutcome outcome = readStored(group, indexKey, space, key);
-        metrics.read(clock.monotonicNanos() - began);
+        long nanos = clock.monotonicNanos() - began;
+        metrics.read(nanos);
+        prefetcher.onRead(nanos);
         return outcome;
     }
 

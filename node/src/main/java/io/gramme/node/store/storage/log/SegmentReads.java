@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage.log;
 
+import io.gramme.node.base.runtime.FileRange;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.store.storage.IndexEntry;
 import io.gramme.node.store.storage.Space;
@@ -54,6 +55,14 @@ public final class SegmentReads {
     private Files.@Nullable ReadFile file(int segment) {
         int at = segment - base;
         return at >= 0 && at < files.length ? files[at] : null;
+    }
+
+    /** The range that {@link #read} needs if it is not in the page cache; otherwise {@code null}. */
+    public @Nullable FileRange uncached(IndexEntry entry) {
+        Files.ReadFile file = file(entry.segment());
+        return file == null
+                ? null
+                : FileRange.ifUncached(file, entry.offset(), entry.length() + FrameFormat.SOURCE_BYTES);
     }
 
     /** The record that an index entry points to. */

@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage.mapdb;
 
+import io.gramme.node.base.runtime.FileRange;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.store.storage.IndexCursor;
@@ -9,6 +10,7 @@ import io.gramme.node.store.storage.IndexLookup;
 import io.gramme.node.store.storage.IndexRun;
 import io.gramme.node.store.storage.RunRemovals;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +87,18 @@ final class MapDbRun implements IndexRun {
         } catch (RuntimeException strange) {
             return new IndexLookup.Damaged(volume.damageBehind(strange));
         }
+    }
+
+    @Override
+    public @Nullable FileRange uncached(byte[] key) {
+        Invariants.check(!closed, "run %s is closed", name);
+        if (isFilteredOut(key)) {
+            return null;
+        }
+        wanted.pointTo(key);
+        int found = Collections.binarySearch(side.firstKeys(), wanted, RunKey::compareTo);
+        long page = found >= 0 ? found : Math.max(0, -found - 2);
+        return FileRange.ifUncached(pagesFile, page << RunFormat.PAGE_SHIFT, RunFormat.PAGE_BYTES);
     }
 
     /** Whether the filter rules the key out. A filter that the disk cannot read rules nothing out. */

@@ -39,9 +39,16 @@ public interface DiskLatency {
     /** Which event runs: what it does after it waited for a force happens after that. */
     long turn();
 
+    /** The capacity of the page cache, in pages of 4 KiB; 0 if everything is always cached. */
+    default int cachedPages() {
+        return 0;
+    }
+
     /** What is done to the disk. */
     enum Access {
         READ,
+        /** Follows a {@link #READ} that missed the page cache. */
+        UNCACHED_READ,
         APPEND,
         FORCE,
         NAMES

@@ -32,6 +32,7 @@ public final class SimFiles implements Files {
     private final Set<String> locks = new TreeSet<>();
     private DiskFaults faults = DiskFaults.NONE;
     private DiskLatency latency = DiskLatency.NONE;
+    private SimPageCache pageCache = new SimPageCache(latency);
     private long capacityBytes = Long.MAX_VALUE;
     private long othersBytes;
     private boolean outOfInodes;
@@ -139,6 +140,12 @@ public final class SimFiles implements Files {
     /** From now on this is told of each access. */
     public void slowDown(DiskLatency newLatency) {
         latency = newLatency;
+        pageCache = new SimPageCache(latency);
+    }
+
+    /** The page cache, which {@link #slowDown} replaces with an empty one. */
+    public SimPageCache pageCache() {
+        return pageCache;
     }
 
     /** Sets the size of the volume in bytes; appends beyond it write what fits and fail. */

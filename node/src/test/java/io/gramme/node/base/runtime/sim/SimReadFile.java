@@ -28,7 +28,21 @@ final class SimReadFile implements ReadFile {
     public int read(long position, ByteBuffer into) throws IOException {
         requireOpen();
         files.beforeRead(path, position, into.remaining());
+        files.pageCache().read(path, inode.id, position, into.remaining(), false);
         return inode.seen.read(position, into);
+    }
+
+    @Override
+    public boolean isCached(long position, int length) {
+        requireOpen();
+        return files.pageCache().isCached(inode.id, position, length);
+    }
+
+    @Override
+    public void prefetch(long position, int length) {
+        if (!closed) {
+            files.pageCache().read(path, inode.id, position, length, true);
+        }
     }
 
     @Override

@@ -33,6 +33,9 @@ final class EngineOnDisk {
     final List<LogDamage> logDamage = new ArrayList<>();
     final List<IndexDamage> indexDamage = new ArrayList<>();
     final List<RecoveryProgress> progress = new ArrayList<>();
+    /** The disk reads that wait for a reader thread. The test runs them. */
+    final List<Runnable> readers = new ArrayList<>();
+
     private final int shards;
 
     EngineOnDisk(SimFiles files, long seed) {
@@ -83,7 +86,8 @@ final class EngineOnDisk {
                 pace,
                 events,
                 (message, cause) -> fatal.add(message + ": " + cause),
-                meter);
+                meter,
+                readers::add);
         try {
             this.engine = Engine.open(settings, ports);
         } catch (IOException fault) {

@@ -33,7 +33,8 @@ class FsyncGroupsTest {
                 BackgroundThrottle.UNLIMITED,
                 EngineEvents.NONE,
                 (message, cause) -> told.add(message),
-                EngineMeter.NONE);
+                EngineMeter.NONE,
+                Runnable::run);
         return Engine.open(EngineOnDisk.settings(1), ports).storage(0);
     }
 

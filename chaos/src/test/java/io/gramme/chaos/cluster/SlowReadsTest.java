@@ -1,0 +1,120 @@
+package io.gramme.chaos.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.chaos.sim.DiskSpeed;
+import io.gramme.chaos.sim.Simulation;
+import io.gramme.chaos.sim.Trace;
+import io.gramme.node.app.NodeMetrics;
+import io.gramme.node.base.runtime.sim.Crash;
+import io.gramme.node.base.runtime.sim.SimFiles;
+import io.gramme.node.base.runtime.sim.SimPageCache;
+import io.gramme.node.cluster.topology.PlanEdit;
+import io.gramme.node.cluster.topology.PlanResult;
+import io.gramme.node.cluster.topology.PlanService;
+import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.ring.Key;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Nodes whose records are not in the page cache leave the waiting to their reader threads. */
+class SlowReadsTest {
+    private static final DiskSpeed COLD = DiskSpeed.FAST.withSlowReads(Duration.ofMillis(1), 100_000);
+    private static final String VALUE = "v".repeat(9_000);
+    private static final List<Key> KEYS =
+            IntStream.range(0, 40).mapToObj(i -> Key.of("cart", "key" + i)).toList();
+
+    private Cluster cluster;
+
+    private void start(int nodes) throws IOException {
+        ClusterShape shape = ClusterShape.of(nodes).withStore(16 << 20, 1 << 20);
+        cluster = Cluster.ready(new Simulation(8, Trace.hashOnly()), shape, new BootstrappedDisks());
+    }
+
+    private void putAll() {
+        for (Key key : KEYS) {
+            assertThat(cluster.await(cluster.write(0, key, VALUE, null))).isInstanceOf(WriteResult.Written.class);
+        }
+        cluster.run(Duration.ofMillis(100));
+    }
+
+    private void evict() {
+        cluster.machines().forEach(machine -> machine.disk(COLD));
+    }
+
+    private int sum(int machines, ToIntFunction<SimPageCache> count) {
+        return IntStream.range(0, machines)
+                .map(machine -> count.applyAsInt(cluster.machine(machine).disk().pageCache()))
+                .sum();
+    }
+
+    @Test
+    void getsBlockEachNodeOnlyOnce() throws IOException {
+        start(4);
+        putAll();
+        evict();
+
+        KEYS.forEach(key -> assertThat(cluster.await(cluster.read(0, key))).isInstanceOf(ReadResult.Found.class));
+
+        assertThat(sum(4, SimPageCache::blockingMisses)).isLessThanOrEqualTo(4);
+        assertThat(sum(4, SimPageCache::prefetchedMisses)).isGreaterThanOrEqualTo(KEYS.size());
+    }
+
+    @Test
+    void overwritesBlockEachNodeOnlyOnce() throws IOException {
+        start(4);
+        putAll();
+        evict();
+
+        putAll();
+
+        assertThat(sum(4, SimPageCache::blockingMisses)).isLessThanOrEqualTo(4);
+        assertThat(sum(4, SimPageCache::prefetchedMisses)).isGreaterThanOrEqualTo(3 * KEYS.size() - 4);
+    }
+
+    @Test
+    void repairBlocksOnlyForItsFirstBatch() throws IOException {
+        start(3);
+        SimFiles empty = cluster.machine(2).disk().image(Crash.everything());
+        putAll();
+        cluster.machine(2).kill(Crash.syncedOnly());
+        evict();
+        cluster.machine(2).insert(empty);
+        cluster.start(2);
+
+        assertMostlyPrefetched(2);
+    }
+
+    @Test
+    void transfersBlockOnlyForTheirFirstPage() throws IOException {
+        start(3);
+        putAll();
+        cluster.start(cluster.addMachine(NodeMetrics.NONE));
+        cluster.run(Duration.ofSeconds(10));
+        evict();
+
+        PlanService plans = cluster.node(0).node().moves().plans();
+        PlanEdit join = new PlanEdit.Join(cluster.node(3).id().toString());
+        cluster.node(0)
+                .loops()
+                .get(0)
+                .execute(() -> plans.stage(
+                        join,
+                        staged ->
+                                plans.commit(((PlanResult.Staged) staged).plan().etag(), false, committed -> {})));
+
+        assertMostlyPrefetched(3);
+    }
+
+    private void assertMostlyPrefetched(int sources) {
+        cluster.runUntil(Duration.ofMinutes(2), () -> sum(sources, SimPageCache::prefetchedMisses) >= 25);
+
+        assertThat(sum(sources, SimPageCache::prefetchedMisses)).isGreaterThanOrEqualTo(25);
+        assertThat(sum(sources, SimPageCache::blockingMisses)).isLessThanOrEqualTo(5 * sources);
+    }
+}

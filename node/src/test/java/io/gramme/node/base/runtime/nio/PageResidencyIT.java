@@ -1,0 +1,50 @@
+package io.gramme.node.base.runtime.nio;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.base.runtime.Files;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+@EnabledOnOs(OS.LINUX)
+class PageResidencyIT {
+    private static final int HOLE_BYTES = 64 << 20;
+
+    @TempDir
+    Path directory;
+
+    /** A hole is not in the page cache until it is read. */
+    @Test
+    void tellsCachedRangesFromOthersInAGrowingFile() throws IOException {
+        try (RandomAccessFile out =
+                        new RandomAccessFile(directory.resolve("file").toFile(), "rw");
+                Files.ReadFile file = new NioFiles(directory).open("file")) {
+            out.write(new byte[100]);
+            assertThat(file.isCached(10, 1_000)).isTrue();
+
+            out.seek(HOLE_BYTES);
+            out.write(new byte[100]);
+
+            assertThat(file.isCached(HOLE_BYTES / 2, 100)).isFalse();
+            assertThat(file.isCached(HOLE_BYTES, 100)).isTrue();
+            assertThat(file.isCached(2L << 30, 100)).isTrue();
+        }
+    }
+
+    @Test
+    void prefetchingAClosedFileDoesNothing() throws IOException {
+        Files files = new NioFiles(directory);
+        files.create("file").close();
+        Files.ReadFile file = files.open("file");
+        file.close();
+
+        file.prefetch(0, 100);
+
+        assertThat(file.isCached(0, 100)).isTrue();
+    }
+}
