@@ -140,9 +140,11 @@ function progress() {
   const moves = movesOf(ring);
   const rate = Object.values(shared.transfers).reduce((sum, node) => sum + node.bytesPerSecond, 0);
   const rest = Math.max(0, ...Object.values(shared.transfers).map((node) => node.etaSeconds ?? 0));
+  const incoming = Object.values(shared.transfers).flatMap((node) => node.incoming);
+  const copied = incoming.reduce((sum, one) => sum + (one.copiedPercent ?? 0) / 100, 0) / Math.max(1, incoming.length);
   return section(
     "In progress",
-    h("progress", {max: most, value: most - left, "aria-label": "Partitions that have moved"}),
+    h("progress", {max: most, value: most - left + left * copied, "aria-label": "Partitions that have moved"}),
     h(
       "p",
       {role: "status"},

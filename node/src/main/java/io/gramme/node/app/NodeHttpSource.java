@@ -13,6 +13,7 @@ import io.gramme.node.api.http.admin.PlanRoutes;
 import io.gramme.node.api.http.admin.RepairRoutes;
 import io.gramme.node.api.http.admin.RequestRoutes;
 import io.gramme.node.api.http.admin.SnapshotRoutes;
+import io.gramme.node.api.http.admin.ThrottleRoutes;
 import io.gramme.node.api.http.admin.TokenRoutes;
 import io.gramme.node.api.http.admin.TransferRoutes;
 import io.gramme.node.api.http.admin.UnmetCondition;
@@ -163,6 +164,7 @@ final class NodeHttpSource implements HttpAssembly.Source {
                 new UpgradeRoutes(node.moves().levels()),
                 new TransferRoutes(node.moves()),
                 new RepairRoutes(node.shards.repair(), views()),
+                new ThrottleRoutes(node.shards.repair().budget()),
                 new RequestRoutes(node.requests()));
     }
 

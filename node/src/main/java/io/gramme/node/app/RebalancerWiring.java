@@ -3,12 +3,12 @@ package io.gramme.node.app;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.background.BackgroundBudget;
 import io.gramme.node.base.config.GrammeConfig;
-import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.cluster.membership.ClusterViewPublisher;
 import io.gramme.node.cluster.membership.LocalIdentity;
 import io.gramme.node.cluster.membership.Membership;
 import io.gramme.node.cluster.topology.RingService;
 import io.gramme.node.cluster.transport.NodeTransport;
+import io.gramme.node.replication.rebalance.Pacing;
 import io.gramme.node.replication.rebalance.RebalancePorts;
 import io.gramme.node.replication.rebalance.Rebalancer;
 import io.gramme.node.replication.rebalance.Rebalancer.Saved;
@@ -46,7 +46,7 @@ final class RebalancerWiring {
                 with.identity(),
                 NodeDisk.Cell.TENURES.writer(ports),
                 with.saved(),
-                config.repair().throttleBytesPerSecond(),
+                () -> with.budget().state().fullBytesPerSecond(),
                 ports.speaks(),
                 config.upgrade().auto());
         Rebalancer rebalancer = new Rebalancer(node, parts);
@@ -61,7 +61,7 @@ final class RebalancerWiring {
                     loop.timers(),
                     with.transport().shard(i),
                     with.board().views(i),
-                    (bytes, then) -> budget.request(Task.TRANSFER, bytes, then),
+                    Pacing.of(budget),
                     with.identity().current().bootCounter(),
                     shard::hasHints,
                     config.repair().cleanupAfter().toMillis());

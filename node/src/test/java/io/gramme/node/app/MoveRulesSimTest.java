@@ -85,6 +85,7 @@ class MoveRulesSimTest {
         Process first = nodes.get(0);
         nodes.add(RingMoves.joiningNode(cluster, 4));
         nodes.add(RingMoves.joiningNode(cluster, 5));
+        nodes.forEach(node -> RingMoves.throttle(node, 4 << 20));
         cluster.run(Duration.ofSeconds(2));
         Ring ring = RingMoves.commit(cluster, first, RingMoves.join(nodes.get(3), nodes.get(4)));
         List<Integer> quarterSeconds = new ArrayList<>();

@@ -238,7 +238,7 @@ class RepairSimTest {
             assertThat(pair.secondsAgo()).isNotNegative();
         });
         assertThat(views.get(0).totals().rounds()).isGreaterThanOrEqualTo(32);
-        assertThat(views.get(0).budget().fullBytesPerSecond()).isEqualTo(4 << 20);
+        assertThat(views.get(0).budget().fullBytesPerSecond()).isEqualTo(128 << 20);
     }
 
     @Test

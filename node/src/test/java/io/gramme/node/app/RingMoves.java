@@ -72,6 +72,13 @@ public final class RingMoves {
                 addresses);
     }
 
+    /** Changes a running node's limit on background work. */
+    static void throttle(Process process, long bytesPerSecond) {
+        process.node
+                .control()
+                .execute(() -> process.node.shards.repair().budget().limit(bytesPerSecond));
+    }
+
     static int index(Process process) {
         return process.knownRing()
                 .members()

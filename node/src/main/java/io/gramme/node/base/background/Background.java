@@ -5,6 +5,11 @@ import io.gramme.node.base.runtime.SerialExecutor;
 
 /** One event loop's handle on the background budget. Confined to that loop. */
 public interface Background {
+    /** The step size while the rate is low. */
+    int SMALL_STEP_BYTES = 16 * 1024;
+    /** The step size while the rate is high. */
+    int LARGE_STEP_BYTES = 256 * 1024;
+
     /**
      * Requests permission to send, store or rewrite a number of bytes. Callers request each step separately, so that
      * other tasks can interleave their work.
@@ -18,6 +23,14 @@ public interface Background {
 
     /** Charges bytes that could not wait for permission. Later requests wait correspondingly longer. */
     void took(Task task, long bytes);
+
+    /**
+     * The size of a step that suits the current rate. Each step occupies an event loop and delays clients, so steps are
+     * large only while clients are absent or unaffected.
+     */
+    default int stepBytes() {
+        return SMALL_STEP_BYTES;
+    }
 
     /** A budget that grants every request on the loop's next iteration. */
     static Background unlimited(SerialExecutor loop) {

@@ -19,11 +19,16 @@ public final class BackgroundBudget {
     static final int MOST_WAITING = 256;
 
     private static final long NANOS_PER_MILLI = 1_000_000L;
+    /** A step is what the current rate allows in about 4 ms. */
+    private static final int STEPS_PER_SECOND = 256;
 
     private final Ports ports;
     private final BudgetCore core;
     private Timers.@Nullable Timer timer;
+    private final long configuredBytesPerSecond;
     private long shownRate = -1;
+    /** Written on the control loop and read on every shard's loop. */
+    private volatile int stepBytes = Background.SMALL_STEP_BYTES;
 
     /** The budget's dependencies: the clock, the control loop with its timers, and metrics. */
     public record Ports(Clock clock, SerialExecutor control, Timers timers, BackgroundMetrics metrics) {}
@@ -31,6 +36,7 @@ public final class BackgroundBudget {
     /** @param bytesPerSecond the full rate, which applies while client latency is normal */
     public BackgroundBudget(Ports ports, long bytesPerSecond) {
         this.ports = ports;
+        this.configuredBytesPerSecond = bytesPerSecond;
         this.core = new BudgetCore(bytesPerSecond, ports.clock.monotonicNanos());
     }
 
@@ -55,8 +61,10 @@ public final class BackgroundBudget {
         return new ClientLatencyObserver(
                 metrics,
                 ports.clock,
-                window ->
-                        ports.control.execute(() -> core.pressure().onLatencies(window, ports.clock.monotonicNanos())));
+                window -> ports.control.execute(() -> {
+                    core.pressure().onLatencies(window, ports.clock.monotonicNanos());
+                    publishRate();
+                }));
     }
 
     /** Wraps one loop's admission metrics so that the budget observes load shedding. */
@@ -70,6 +78,27 @@ public final class BackgroundBudget {
     /** The current state of the budget. Call on the control loop. */
     public BudgetState state() {
         return core.state(ports.clock.monotonicNanos());
+    }
+
+    /** The full rate that the node started with. */
+    public long configuredBytesPerSecond() {
+        return configuredBytesPerSecond;
+    }
+
+    /** Replaces the full rate until the process ends. Call on the control loop. */
+    public void limit(long bytesPerSecond) {
+        core.pressure().limit(bytesPerSecond, ports.clock.monotonicNanos());
+        publishRate();
+    }
+
+    private void publishRate() {
+        long rate = core.bytesPerSecond();
+        if (rate != shownRate) {
+            shownRate = rate;
+            stepBytes = (int) Math.max(
+                    Background.SMALL_STEP_BYTES, Math.min(Background.LARGE_STEP_BYTES, rate / STEPS_PER_SECOND));
+            ports.metrics.budget(rate);
+        }
     }
 
     private void took(Task task, long bytes) {
@@ -93,11 +122,7 @@ public final class BackgroundBudget {
             ports.metrics.granted(granted.task(), granted.bytes(), now - granted.sinceNanos());
             granted.onGranted().run();
         }
-        long rate = core.bytesPerSecond();
-        if (rate != shownRate) {
-            shownRate = rate;
-            ports.metrics.budget(rate);
-        }
+        publishRate();
         long wait = core.nanosUntilGrant(now);
         if (wait >= 0) {
             timer = ports.timers.schedule(wait / NANOS_PER_MILLI + 1, this::serve);
@@ -130,6 +155,11 @@ public final class BackgroundBudget {
                     }));
             ports.control.execute(() -> enqueue(asked));
             return true;
+        }
+
+        @Override
+        public int stepBytes() {
+            return stepBytes;
         }
 
         @Override

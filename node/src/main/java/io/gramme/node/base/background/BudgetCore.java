@@ -10,8 +10,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of the background budget: a token bucket with one queue per task. Its rate is the full rate times
- * {@link ForegroundPressure#share}. The task that has received the fewest bytes is served first (start-time fair
+ * The state machine of the background budget: a token bucket with one queue per task. Its rate comes from
+ * {@link ForegroundPressure}. The task that has received the fewest bytes is served first (start-time fair
  * queueing, Goyal et al. 1996), so waiting tasks get equal shares regardless of step size, and an idle task accumulates
  * credit for at most one step.
  *
@@ -32,12 +32,11 @@ final class BudgetCore {
     private static final double CREDIT_BYTES = 256 * 1024;
 
     private static final double NANOS_PER_SECOND = 1e9;
-    /** A window is busy if background work used more than a tenth of the full rate. */
+    /** A window is busy if background work used more than a tenth of the base rate. */
     private static final int SMALL_PART = 10;
-    /** The share counts as used if background work consumed more than half of it in a window. */
+    /** The rate counts as used if background work consumed more than half of it in a window. */
     private static final int USED_PART = 2;
 
-    private final long fullBytesPerSecond;
     private final ForegroundPressure pressure;
     private final Map<Task, Line> lines = new EnumMap<>(Task.class);
     private double tokens;
@@ -57,8 +56,7 @@ final class BudgetCore {
     }
 
     BudgetCore(long fullBytesPerSecond, long nowNanos) {
-        this.fullBytesPerSecond = fullBytesPerSecond;
-        this.pressure = new ForegroundPressure(nowNanos);
+        this.pressure = new ForegroundPressure(fullBytesPerSecond, nowNanos);
         this.refilledNanos = nowNanos;
         this.windowBegan = nowNanos;
         this.tokens = (double) fullBytesPerSecond / BURST_PART;
@@ -119,7 +117,9 @@ final class BudgetCore {
         if (leastServed() == null) {
             return isAnyWaiting() ? ForegroundPressure.WINDOW_NANOS : -1;
         }
-        return tokens > 0 ? 0 : (long) ((1 - tokens) / bytesPerSecond() * NANOS_PER_SECOND) + 1;
+        long wait = tokens > 0 ? 0 : (long) ((1 - tokens) / bytesPerSecond() * NANOS_PER_SECOND) + 1;
+        // The rate may rise in the next window.
+        return Math.min(wait, ForegroundPressure.WINDOW_NANOS);
     }
 
     private boolean isAnyWaiting() {
@@ -150,7 +150,7 @@ final class BudgetCore {
             windowBytes = 0;
         }
         windowBytes += (long) cost;
-        if (windowBytes > fullBytesPerSecond / SMALL_PART) {
+        if (windowBytes > pressure.baseBytesPerSecond() / SMALL_PART) {
             pressure.onBusy(nowNanos);
         }
         if (windowBytes > bytesPerSecond() / USED_PART) {
@@ -168,7 +168,7 @@ final class BudgetCore {
 
     /** The current rate. */
     long bytesPerSecond() {
-        return Math.max(1, (long) (fullBytesPerSecond * pressure.share()));
+        return pressure.bytesPerSecond();
     }
 
     /** The current state, for display to operators. */
@@ -179,7 +179,7 @@ final class BudgetCore {
                 tasks.add(new BudgetState.OfTask(task, line.queue.size(), line.waitingBytes, line.grantedBytes)));
         return new BudgetState(
                 bytesPerSecond(),
-                fullBytesPerSecond,
+                pressure.limitBytesPerSecond(),
                 pressure.baselineNanos() / 1_000,
                 pressure.p99Nanos() / 1_000,
                 pressure.isShedding(),

@@ -1,41 +1,58 @@
 package io.gramme.node.base.background;
 
 /**
- * Computes the share of the full background rate from client latency, in one-second windows. The share is halved if the
- * p99 is clearly above its baseline or requests were shed. It rises step by step while it is being used and latency
- * stays low.
+ * Computes the rate of background work from client latency, in one-second windows. Without client traffic the rate
+ * doubles in each window, up to the limit. With clients it rises step by step while it is being used and latency stays
+ * low. Low latency proves nothing while the rate is unused, so after a few idle seconds new work starts slowly again.
  *
- * <p>Low latency proves nothing while the share is unused, so after a few idle seconds the share drops to an eighth and
- * new work starts slowly. Without client traffic it rises to the full rate.
+ * <p>Two rules lower the rate. The <em>base rate</em> separates them: it is small enough for any machine and does not
+ * grow with the limit, so a high limit costs clients nothing when they are already suffering.
  *
- * <p>The baseline is the p99 measured with little background work. It falls immediately after a faster window and rises
- * slowly, and only in quiet windows. The minimum share counts as quiet, so if the client load itself has grown, the
- * baseline catches up within a minute or two and background work resumes.
+ * <ul>
+ *   <li>If the p99 is clearly above its baseline or requests were shed, the rate drops to the base rate, and then
+ *       halves in each window down to a sixteenth of it. The baseline is the p99 measured with little background work.
+ *       It falls immediately after a faster window and rises slowly, and only in quiet windows. The minimum rate counts
+ *       as quiet, so if the client load itself has grown, the baseline catches up within a minute or two.
+ *   <li>Above the base rate, the rate also halves if the p99 exceeds twice its usual value, which is a moving average
+ *       of the windows with no more than the base rate.
+ * </ul>
  *
  * <p>Pure: time is an argument.
  */
 final class ForegroundPressure {
     static final long WINDOW_NANOS = 1_000_000_000L;
-    static final double LEAST = 1.0 / 16;
-    /** The share at which background work resumes after a pause, if there is client traffic. */
-    static final double START = 1.0 / 8;
+
+    private static final long BASE_BYTES_PER_SECOND = 4L << 20;
+    /** The minimum rate, as a fraction of the base rate. */
+    private static final double LEAST = 1.0 / 16;
+    /** The fraction of the base rate at which background work resumes after a pause, if there is client traffic. */
+    private static final double START = 1.0 / 8;
 
     /** The minimum number of requests in a window for a meaningful p99. */
     private static final int LEAST_REQUESTS = 20;
 
     private static final double FALL = 0.5;
+    /** The step by which the rate rises up to the base rate, as a fraction of it. */
     private static final double RISE = 1.0 / 16;
+    /** The factor by which the rate rises above the base rate. */
+    private static final double GROWTH = 1.125;
+
+    private static final double USUAL_TOLERANCE = 2;
+    private static final double USUAL_WEIGHT = 0.25;
     private static final double BASELINE_RISE = 1.03;
     private static final double TOLERANCE = 1.5;
     private static final long TOLERANCE_NANOS = 10_000_000L;
-    /** The number of mostly unused windows after which the share drops to {@link #START}. */
+    /** The number of mostly unused windows after which the rate drops to {@link #START}. */
     private static final int PAUSE_WINDOWS = 5;
-    /** The maximum number of windows replayed after a long idle period; by then the share is 1. */
+    /** The maximum number of windows replayed after a long idle period; by then the rate is at the limit. */
     private static final int MOST_WINDOWS = 20;
 
     private LatencyWindow window = new LatencyWindow();
     private long windowEnds;
-    private double share = 1;
+    private long limit;
+    private double rate;
+    private double usualNanos;
+    private boolean clients;
     private long baselineNanos;
     private long lastP99Nanos;
     private boolean shed;
@@ -44,14 +61,24 @@ final class ForegroundPressure {
     private boolean used;
     private int unusedWindows;
 
-    ForegroundPressure(long nowNanos) {
+    ForegroundPressure(long limitBytesPerSecond, long nowNanos) {
+        this.limit = limitBytesPerSecond;
+        this.rate = limitBytesPerSecond;
         this.windowEnds = nowNanos + WINDOW_NANOS;
+    }
+
+    /** Changes the limit. A lower limit applies immediately; the rate rises to a higher one as usual. */
+    void limit(long bytesPerSecond, long nowNanos) {
+        advance(nowNanos);
+        limit = bytesPerSecond;
+        rate = Math.max(baseBytesPerSecond() * LEAST, Math.min(rate, limit));
     }
 
     /** Adds the latencies of recently finished requests. */
     void onLatencies(LatencyWindow latencies, long nowNanos) {
         advance(nowNanos);
         window.add(latencies);
+        clients = true;
     }
 
     /** Records that a request was shed because of overload. */
@@ -60,13 +87,13 @@ final class ForegroundPressure {
         shed = true;
     }
 
-    /** Records that background work used more than a small part of the full rate in this window. */
+    /** Records that background work used more than a small part of the base rate in this window. */
     void onBusy(long nowNanos) {
         advance(nowNanos);
         busy = true;
     }
 
-    /** Records that background work used a substantial part of its share in this window. */
+    /** Records that background work used a substantial part of its rate in this window. */
     void onUsed(long nowNanos) {
         advance(nowNanos);
         used = true;
@@ -87,21 +114,15 @@ final class ForegroundPressure {
 
     private void close() {
         long p99 = window.total() < LEAST_REQUESTS ? 0 : window.p99Nanos();
-        boolean high = p99 > limitNanos() && baselineNanos > 0;
+        boolean gentle = !busy || rate <= baseBytesPerSecond();
         unusedWindows = used ? 0 : Math.min(PAUSE_WINDOWS, unusedWindows + 1);
-        if (high || shed) {
-            share = Math.max(LEAST, share * FALL);
-        } else if (window.total() == 0 || used) {
-            share = Math.min(1, share + RISE);
-        } else if (unusedWindows == PAUSE_WINDOWS) {
-            share = Math.min(share, START);
-        }
+        rate = Math.min(limit, nextRate(p99));
         if (p99 > 0) {
-            learn(p99);
-            window = new LatencyWindow();
-        } else if (window.total() > 0) {
+            learn(p99, gentle);
+            // Otherwise the latencies carry over, so that a few requests per second are protected too.
             window = new LatencyWindow();
         }
+        clients = false;
         lastP99Nanos = p99;
         shedBefore = shed;
         shed = false;
@@ -109,7 +130,32 @@ final class ForegroundPressure {
         used = false;
     }
 
-    private void learn(long p99) {
+    private double nextRate(long p99) {
+        double base = baseBytesPerSecond();
+        if (shed || (baselineNanos > 0 && p99 > limitNanos())) {
+            return Math.max(base * LEAST, Math.min(base, rate * FALL));
+        }
+        if (!clients) {
+            return rate / FALL;
+        }
+        if (unusedWindows == PAUSE_WINDOWS) {
+            return Math.min(rate, base * START);
+        }
+        if (rate > base && p99 > usualNanos * USUAL_TOLERANCE) {
+            // The usual p99 is unknown if the first clients arrive during the work; it is measured at the base rate.
+            return usualNanos == 0 ? base : Math.max(base, rate * FALL);
+        }
+        if (!used) {
+            return rate;
+        }
+        return rate < base ? Math.min(base, rate + base * RISE) : rate * GROWTH;
+    }
+
+    private void learn(long p99, boolean gentle) {
+        if (gentle) {
+            double sample = Math.min(p99, usualNanos * USUAL_TOLERANCE);
+            usualNanos = usualNanos == 0 ? p99 : usualNanos + (sample - usualNanos) * USUAL_WEIGHT;
+        }
         if (baselineNanos == 0 || p99 < baselineNanos) {
             baselineNanos = p99;
         } else if (!busy) {
@@ -121,9 +167,17 @@ final class ForegroundPressure {
         return Math.max((long) (baselineNanos * TOLERANCE), baselineNanos + TOLERANCE_NANOS);
     }
 
-    /** The fraction of the full rate that background work may use now, {@link #LEAST}..1. */
-    double share() {
-        return share;
+    /** The rate that background work may use now. */
+    long bytesPerSecond() {
+        return Math.max(1, (long) rate);
+    }
+
+    long limitBytesPerSecond() {
+        return limit;
+    }
+
+    long baseBytesPerSecond() {
+        return Math.min(limit, BASE_BYTES_PER_SECOND);
     }
 
     /** Whether requests were shed in this window or the previous one. */

@@ -242,9 +242,9 @@ final class Schema {
     static final Setting<Long> REPAIR_THROTTLE = add(
             "repair.throttle",
             ValueTypes.rate("64KiB/s", "10GiB/s"),
-            "4MiB/s",
+            "128MiB/s",
             "Maximum combined rate of all background work; compaction bytes count one eighth. The rate"
-                    + " is reduced when client latency rises.");
+                    + " is reduced when client latency rises. `gramme repair throttle` changes it on running nodes.");
 
     static final Setting<Duration> GOSSIP_INTERVAL =
             add("gossip.interval", ValueTypes.duration("20ms", "10s"), "200ms", "Time between two rounds of gossip.");

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +41,7 @@ public final class PlanService {
     private final Consumer<Consumer<SizeEstimates>> survey;
     private final Timers timers;
     private final JoinCandidates joinCandidates;
-    private final long bytesPerSecond;
+    private final LongSupplier bytesPerSecond;
     private final List<PlanEdit> wishes = new ArrayList<>();
     private @Nullable Draft draft;
 
@@ -55,7 +56,7 @@ public final class PlanService {
             Timers timers,
             Consumer<Consumer<SizeEstimates>> survey,
             JoinCandidates joinCandidates,
-            long bytesPerSecond) {
+            LongSupplier bytesPerSecond) {
         this.changer = changer;
         this.timers = timers;
         this.survey = survey;
@@ -167,7 +168,7 @@ public final class PlanService {
     }
 
     private PlanView view(Draft staged, SizeEstimates sizes) {
-        PlanCost cost = PlanCost.of(staged.plan, sizes::bytesOf, Math.max(1.0, (double) bytesPerSecond));
+        PlanCost cost = PlanCost.of(staged.plan, sizes::bytesOf, Math.max(1.0, (double) bytesPerSecond.getAsLong()));
         return new PlanView(
                 staged.etag,
                 staged.plan.base().epoch(),

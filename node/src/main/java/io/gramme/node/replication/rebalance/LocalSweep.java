@@ -20,10 +20,9 @@ import org.jspecify.annotations.Nullable;
  * even with {@code sync: interval}. Confined to the shard's event loop.
  */
 final class LocalSweep {
-    /** Batches are small, because each one runs in a single event loop task and delays clients. */
-    private static final int STEP_KEYS = 16;
+    /** Limits the number of keys in a batch of small records, which runs in a single event loop task. */
+    private static final int BYTES_PER_KEY = 1024;
 
-    private static final int STEP_BYTES = 16 * 1024;
     private static final long NOTHING_LEFT = -1;
     private static final long UNREADABLE = -2;
 
@@ -35,6 +34,8 @@ final class LocalSweep {
     private final List<Key> keysAhead = new ArrayList<>();
     /** The last key processed. Restarting from the beginning would rescan all removed entries for each batch. */
     private @Nullable Key after;
+
+    private int stepBytes;
 
     /** The operation that a sweep performs. */
     enum Kind {
@@ -68,6 +69,7 @@ final class LocalSweep {
     }
 
     private void next() {
+        stepBytes = pacing.stepBytes();
         long bytes = bytesOfStep();
         if (bytes == NOTHING_LEFT && after != null) {
             // Rescan from the beginning, because the sweep ends only when no record is left at all.
@@ -88,7 +90,7 @@ final class LocalSweep {
         boolean any = false;
         keysAhead.clear();
         try (Cursor cursor = storage().scan(kind.from, partition, after)) {
-            for (int keys = 0; keys < STEP_KEYS && bytes < STEP_BYTES && cursor.next(); keys++) {
+            for (int keys = 0; keys < stepBytes / BYTES_PER_KEY && bytes < stepBytes && cursor.next(); keys++) {
                 any = true;
                 bytes += cursor.payloadBytes();
                 keysAhead.add(cursor.key());
@@ -128,7 +130,7 @@ final class LocalSweep {
         List<Found> batch = new ArrayList<>();
         long bytes = 0;
         try (Cursor cursor = storage().scan(kind.from, partition, after)) {
-            while (batch.size() < STEP_KEYS && bytes < STEP_BYTES && cursor.next()) {
+            while (batch.size() < stepBytes / BYTES_PER_KEY && bytes < stepBytes && cursor.next()) {
                 boolean wanted = kind == Kind.RETIRE || kind == Kind.REINSTATE;
                 Entry entry = wanted && cursor.read() instanceof Storage.Found found ? found.entry() : null;
                 batch.add(new Found(cursor.key(), entry));

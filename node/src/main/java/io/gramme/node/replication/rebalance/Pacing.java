@@ -1,5 +1,8 @@
 package io.gramme.node.replication.rebalance;
 
+import io.gramme.node.base.background.Background;
+import io.gramme.node.base.metrics.BackgroundMetrics.Task;
+
 /** Requests bytes from the node's background budget. Called on the shard's event loop. */
 @FunctionalInterface
 public interface Pacing {
@@ -8,4 +11,24 @@ public interface Pacing {
      * @return {@code false} if too many requests are queued; the callback is then never called
      */
     boolean request(long bytes, Runnable then);
+
+    /** See {@link Background#stepBytes}. */
+    default int stepBytes() {
+        return Background.SMALL_STEP_BYTES;
+    }
+
+    /** Charges the requests to the budget's transfer task. */
+    static Pacing of(Background budget) {
+        return new Pacing() {
+            @Override
+            public boolean request(long bytes, Runnable then) {
+                return budget.request(Task.TRANSFER, bytes, then);
+            }
+
+            @Override
+            public int stepBytes() {
+                return budget.stepBytes();
+            }
+        };
+    }
 }

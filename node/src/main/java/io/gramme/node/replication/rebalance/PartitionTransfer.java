@@ -9,6 +9,7 @@ import io.gramme.node.cluster.transport.TransferMessage.Proof;
 import io.gramme.node.cluster.transport.TransferMessage.TransferPageRequest;
 import io.gramme.node.replication.rebalance.PartitionRole.Cursor;
 import io.gramme.ring.Key;
+import io.gramme.ring.Partitions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,9 +27,6 @@ import org.jspecify.annotations.Nullable;
  * loop.
  */
 final class PartitionTransfer {
-    /** Pages are small, because reading and merging one each take a single event loop task and delay clients. */
-    private static final int PAGE_BYTES = 16 * 1024;
-
     /** The delay after a failed step, and between checks for newly live owners once verification is complete. */
     private static final long PAUSE_MILLIS = 500;
 
@@ -103,6 +101,17 @@ final class PartitionTransfer {
         return receivedBytes;
     }
 
+    /** The fraction that has been copied, 0..1. Keys arrive in hash order, so the cursor's hash measures it. */
+    double copied(Partitions partitions) {
+        double copied = state == State.CHECKED ? 1 : 0;
+        for (Cursor cursor : role().cursors().values()) {
+            Key after = cursor.after();
+            double position = after == null ? 0 : (double) partitions.leaf(after.hash()) / partitions.leaves();
+            copied = Math.max(copied, cursor.complete() ? 1 : position);
+        }
+        return copied;
+    }
+
     boolean isBusy() {
         return state == State.STREAMING || state == State.CHECKING;
     }
@@ -170,7 +179,12 @@ final class PartitionTransfer {
 
     private void page(RemoteOwner source, PageKind kind, @Nullable Key after) {
         TransferPageRequest ask = new TransferPageRequest(
-                partition, source.epoch(), kind, TransferPageRequest.ALL_LEAVES, after, PAGE_BYTES);
+                partition,
+                source.epoch(),
+                kind,
+                TransferPageRequest.ALL_LEAVES,
+                after,
+                ports.pacing().stepBytes());
         source.askPatiently(ask, Page.class, page -> {
             if (state != State.STREAMING) {
                 return;
@@ -185,11 +199,11 @@ final class PartitionTransfer {
         });
     }
 
-    /** Requests the next page once the background budget has granted the bytes of the previous one. */
-    private void nextPage(RemoteOwner source, Key after, long bytes) {
+    /** Continues once the background budget has granted the bytes of the page that has just been stored. */
+    private void afterPaying(long bytes, Runnable next) {
         boolean asked = ports.pacing().request(bytes, () -> {
             if (state == State.STREAMING) {
-                page(source, PageKind.RECORDS, after);
+                next.run();
             }
         });
         if (!asked) {
@@ -232,13 +246,19 @@ final class PartitionTransfer {
             Key after = page.items().isEmpty() ? before : lastOf(page);
             boolean last = page.last() || after == null;
             parts.roles().copied(partition, source.node(), new Cursor(after, last), result.durable());
-            if (last || after == null) {
-                state = State.WAITING;
-                ports.loop().execute(this::turn);
+            if (!last) {
+                afterPaying(bytes, () -> page(source, PageKind.RECORDS, after));
+            } else if (bytes > 0) {
+                afterPaying(bytes, this::onStreamed);
             } else {
-                nextPage(source, after, bytes);
+                onStreamed();
             }
         });
+    }
+
+    private void onStreamed() {
+        state = State.WAITING;
+        ports.loop().execute(this::turn);
     }
 
     private void compare(RemoteOwner source) {

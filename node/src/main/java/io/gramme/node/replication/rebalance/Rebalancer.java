@@ -16,6 +16,7 @@ import io.gramme.ring.Epoch;
 import io.gramme.ring.FeatureLevel;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,7 +65,7 @@ public final class Rebalancer {
             LocalIdentity identity,
             CellWriter roles,
             Saved saved,
-            long bytesPerSecond,
+            LongSupplier bytesPerSecond,
             FeatureLevel speaks,
             boolean risesAlone) {}
 

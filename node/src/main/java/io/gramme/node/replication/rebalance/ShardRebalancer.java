@@ -228,14 +228,16 @@ public final class ShardRebalancer {
                 checked.add(one);
             }
             if (roles.of(transfer.partition()).state() == State.INCOMING) {
-                incoming.add(new Progress(transfer.partition(), transfer.state().text(), transfer.receivedBytes()));
+                double copied = transfer.copied(members.owners().ring().shape().partitions());
+                incoming.add(
+                        new Progress(transfer.partition(), transfer.state().text(), transfer.receivedBytes(), copied));
             }
         }
         boolean settled = !ports.hasHints().getAsBoolean() && !roles.any(PartitionRole::isUnsettled);
         List<Progress> retired = new ArrayList<>();
         roles.forEach((partition, role) -> {
             if (role.isUnsettled() || role.state() == State.HANDED_OFF || role.state() == State.DROPPING) {
-                retired.add(new Progress(partition, role.state().text(), 0));
+                retired.add(new Progress(partition, role.state().text(), 0, 0));
             }
         });
         TransferActivity motion =

@@ -3,20 +3,29 @@ package io.gramme.node.replication.rebalance;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.replication.rebalance.Transfers.Progress;
 import io.gramme.ring.Ring;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Computes the progress and rate of incoming transfers from the shards' reports. Confined to the control loop. */
+/**
+ * Computes the progress, rate and remaining time of incoming transfers from the shards' reports. The rate follows the
+ * throttle and the clients, so only the last half minute counts. Confined to the control loop.
+ */
 final class TransferMeter {
-    private static final long NOT_BEGUN = -1;
+    private static final long SAMPLE_MILLIS = 1_000;
+    private static final int SAMPLES = 30;
 
     private final Clock clock;
     private final ShardReport[] reports;
-    private long begunMillis = NOT_BEGUN;
+    private final Deque<Sample> samples = new ArrayDeque<>();
     private long begunBytes;
     private int most;
+
+    /** @param remaining the partitions still to be copied, counting a partly copied one as a fraction */
+    private record Sample(long millis, long bytes, double remaining) {}
 
     TransferMeter(Clock clock, int shards) {
         this.clock = clock;
@@ -26,15 +35,32 @@ final class TransferMeter {
 
     void onReport(int shard, ShardReport report) {
         reports[shard] = report;
-        int now = incoming().size();
-        if (now == 0) {
-            begunMillis = NOT_BEGUN;
-            most = 0;
-        } else if (begunMillis == NOT_BEGUN) {
-            begunMillis = clock.monotonicMillis();
-            begunBytes = arrivedBytes();
+        List<Progress> incoming = incoming();
+        Sample now = sample(incoming);
+        Sample last = samples.peekLast();
+        if (last == null && !incoming.isEmpty()) {
+            begunBytes = now.bytes;
+        } else if (last != null && now.remaining > last.remaining) {
+            // Work was added, so the older samples no longer measure progress.
+            samples.clear();
         }
-        most = Math.max(most, now);
+        if (samples.isEmpty() || now.millis - samples.getLast().millis >= SAMPLE_MILLIS) {
+            samples.addLast(now);
+        }
+        if (samples.size() > SAMPLES) {
+            samples.removeFirst();
+        }
+        most = Math.max(most, incoming.size());
+        if (incoming.isEmpty()) {
+            samples.clear();
+            most = 0;
+        }
+    }
+
+    private Sample sample(List<Progress> incoming) {
+        double remaining =
+                incoming.stream().mapToDouble(one -> 1 - one.copied()).sum();
+        return new Sample(clock.monotonicMillis(), arrivedBytes(), remaining);
     }
 
     /** Whether any shard is copying or comparing partitions. */
@@ -49,9 +75,15 @@ final class TransferMeter {
             retired.addAll(report.motion().retired());
         }
         int pending = ring == null ? 0 : ring.ownership().pending();
-        double seconds = begunMillis == NOT_BEGUN ? 0 : (clock.monotonicMillis() - begunMillis) / 1000.0;
         int arrived = Math.max(0, most - incoming.size());
-        return new Transfers(pending, incoming, retired, arrived, arrivedBytes() - begunBytes, seconds);
+        Sample now = sample(incoming);
+        Sample oldest = samples.isEmpty() ? now : samples.getFirst();
+        double seconds = (now.millis - oldest.millis) / 1000.0;
+        long rate = seconds > 0 ? Math.round((now.bytes - oldest.bytes) / seconds) : 0;
+        double done = oldest.remaining - now.remaining;
+        long eta = done > 0 ? (long) Math.ceil(seconds / done * now.remaining) : -1;
+        return new Transfers(
+                pending, incoming, retired, arrived, now.bytes - begunBytes, rate, now.remaining == 0 ? 0 : eta);
     }
 
     private List<Progress> incoming() {

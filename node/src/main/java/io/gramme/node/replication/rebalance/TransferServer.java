@@ -116,11 +116,22 @@ final class TransferServer {
             answer(open, ask, responder);
             return;
         }
-        boolean waits = whenReady(bytesAhead(open, ask), ask, () -> {
+        TransferPageRequest step = new TransferPageRequest(
+                ask.partition(),
+                ask.epoch(),
+                ask.kind(),
+                ask.leaf(),
+                ask.after(),
+                Math.min(ask.maxBytes(), ports.pacing().stepBytes()));
+        long estimate = bytesAhead(open, step);
+        boolean waits = whenReady(estimate, step, () -> {
             // The ring may have changed meanwhile.
             TransferStore still = admit(ask.partition(), ask.epoch(), responder);
             if (still != null) {
-                answer(still, ask, responder);
+                long unpaid = answer(still, step, responder) - estimate;
+                if (unpaid > 0) {
+                    ports.pacing().request(unpaid, () -> {});
+                }
             }
         });
         if (!waits) {
@@ -160,16 +171,18 @@ final class TransferServer {
         return tree == null ? ask.maxBytes() : Math.min(ask.maxBytes(), SMALL_RECORD_BYTES * (1 + tree.count()));
     }
 
-    private void answer(TransferStore open, TransferPageRequest ask, Responder responder) {
+    /** Responds with a page and returns the size of its records. */
+    private long answer(TransferStore open, TransferPageRequest ask, Responder responder) {
         Partitions partitions = Invariants.present(ports.views().current().ring(), "admitted")
                 .shape()
                 .partitions();
         Page page = page(open.records().storage(), partitions, ask);
         if (page == null) {
             responder.refuse(new NotServed(Reason.NOT_READY));
-        } else {
-            responder.reply(page);
+            return 0;
         }
+        responder.reply(page);
+        return page.items().stream().mapToLong(item -> item.record().length).sum();
     }
 
     /** Reads a page. Returns {@code null} if a disk error interrupts the scan. */

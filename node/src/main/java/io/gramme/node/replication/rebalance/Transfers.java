@@ -10,19 +10,22 @@ import java.util.List;
  * @param retired partitions that moved away but still have data on this node
  * @param arrived partitions received since the current moves began on this node
  * @param arrivedBytes bytes received in that time
- * @param seconds the length of that time
+ * @param bytesPerSecond the recent rate
+ * @param etaSeconds the time until all incoming partitions are copied, at the recent rate; negative if unknown
  */
 public record Transfers(
-        int pending, List<Progress> incoming, List<Progress> retired, int arrived, long arrivedBytes, double seconds) {
+        int pending,
+        List<Progress> incoming,
+        List<Progress> retired,
+        int arrived,
+        long arrivedBytes,
+        long bytesPerSecond,
+        long etaSeconds) {
 
-    /** The progress of an incoming or retired partition. */
-    public record Progress(int partition, String state, long receivedBytes) {}
-
-    /** Estimates the seconds until all incoming partitions have arrived, at the rate so far; negative if unknown. */
-    public long etaSeconds() {
-        if (incoming.isEmpty()) {
-            return 0;
-        }
-        return arrived == 0 ? -1 : Math.round(Math.ceil(seconds / arrived * incoming.size()));
-    }
+    /**
+     * The progress of an incoming or retired partition.
+     *
+     * @param copied the fraction of an incoming partition that has been copied, 0..1
+     */
+    public record Progress(int partition, String state, long receivedBytes, double copied) {}
 }

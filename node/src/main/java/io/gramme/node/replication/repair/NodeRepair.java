@@ -42,6 +42,11 @@ public final class NodeRepair {
         this.shards = List.copyOf(shards);
     }
 
+    /** Returns the node's background budget. */
+    public BackgroundBudget budget() {
+        return ports.budget();
+    }
+
     /** Returns a shard's repair component, for use on that shard's event loop. */
     public ShardRepair shard(int shard) {
         return shards.get(shard);

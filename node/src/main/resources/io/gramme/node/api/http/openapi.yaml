@@ -1001,8 +1001,32 @@ paths:
       tags: [operations]
       operationId: transfers
       summary: Lists the partitions that are moving to this node or have moved away from it.
-      responses: {"200": {description: Transfers.}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: "`incoming` partitions with their `copiedPercent`, `retired` partitions, and the `bytesPerSecond` and `etaSeconds` of the last 30 seconds."}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/transfers, status: 200, contains: '"incoming"'}]
+  /v1/admin/throttle:
+    parameters: [{$ref: "#/components/parameters/node"}]
+    get:
+      tags: [operations]
+      operationId: throttle
+      summary: Returns this node's limit on the rate of transfers, repair and other background work.
+      responses: {"200": {$ref: "#/components/responses/Throttle"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
+      x-examples: [{path: /v1/admin/throttle, status: 200, contains: '"configuredBytesPerSecond"'}]
+    put:
+      tags: [operations]
+      operationId: setThrottle
+      summary: Replaces `repair.throttle` on this node until it restarts.
+      requestBody: {content: {application/json: {schema: {type: object, required: [rate], properties: {rate: {type: string, description: "From `64KiB/s` to `10GiB/s`."}}}}}}
+      responses: {"200": {$ref: "#/components/responses/Throttle"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}}
+      x-examples:
+        - {path: /v1/admin/throttle, body: '{"rate":"32MiB/s"}', status: 200, contains: '"limitBytesPerSecond":33554432'}
+        - {path: /v1/admin/throttle, body: '{"rate":"fast"}', status: 400, problem: invalid-parameter}
+        - {path: /v1/admin/throttle, repeat: 70000, status: 413, problem: value-too-large}
+    delete:
+      tags: [operations]
+      operationId: resetThrottle
+      summary: Returns this node to its configured `repair.throttle`.
+      responses: {"200": {$ref: "#/components/responses/Throttle"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
+      x-examples: [{path: /v1/admin/throttle, status: 200, contains: '"limitBytesPerSecond":134217728'}]
   /v1/admin/repairs:
     parameters: [{$ref: "#/components/parameters/node"}]
     get:
@@ -1059,6 +1083,9 @@ components:
     Expires: {schema: {type: string, format: date-time}, description: "The value's expiry time, if it has a TTL."}
     Ttl: {schema: {type: string}, description: "The `ttl` with which a write keeps the key's expiry time, such as `1799500ms`; with siblings, that of the last to expire, or of the one that `sibling` selects. Absent if that value never expires or has its bucket's default TTL, which restarts with every write."}
   responses:
+    Throttle:
+      description: The limit in effect, the limit that applies after a restart, and the rate that client latency allows now.
+      content: {application/json: {schema: {type: object, properties: {limitBytesPerSecond: {type: integer, format: int64}, configuredBytesPerSecond: {type: integer, format: int64}, allowedBytesPerSecond: {type: integer, format: int64}}}}}
     Value:
       description: The stored value, or the siblings document if the client accepts only that type.
       headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}, Gramme-Replies: {$ref: "#/components/headers/Replies"}, Gramme-Siblings: {$ref: "#/components/headers/Siblings"}, Gramme-Expires: {$ref: "#/components/headers/Expires"}, Gramme-Ttl: {$ref: "#/components/headers/Ttl"}, Last-Modified: {schema: {type: string}}}

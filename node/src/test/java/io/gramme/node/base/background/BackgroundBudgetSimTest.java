@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class BackgroundBudgetSimTest {
     private static final long FULL = 4L << 20;
+    private static final long HIGH = 128L << 20;
     private static final long STEP = 64 * 1024;
     private static final long QUIET_NANOS = 2_000_000;
 
@@ -131,6 +132,77 @@ class BackgroundBudgetSimTest {
     void withoutClientsAPauseTakesNothingAway() {
         run(60);
         assertThat(budget.state().bytesPerSecond()).isEqualTo(FULL);
+    }
+
+    @Test
+    void reachesAHighLimitWithinSecondsWithoutClientsAndTakesLargeSteps() {
+        budget.limit(HIGH);
+        keepAsking(Task.TRANSFER, 1 << 20);
+        run(6);
+        assertThat(movedIn(Task.TRANSFER, 5)).isBetween(HIGH * 97 / 100, HIGH * 103 / 100);
+        assertThat(port.stepBytes()).isEqualTo(Background.LARGE_STEP_BYTES);
+    }
+
+    @Test
+    void aLowerLimitAppliesImmediately() {
+        keepAsking(Task.TRANSFER, STEP);
+        run(2);
+        budget.limit(FULL / 4);
+        assertThat(movedIn(Task.TRANSFER, 5)).isBetween(FULL / 4 * 95 / 100, FULL / 4 * 105 / 100);
+    }
+
+    @Test
+    void aHighLimitChangesNeitherTheStartingRateNorTheMinimum() {
+        budget.limit(HIGH);
+        serve(10, QUIET_NANOS);
+        assertThat(budget.state().bytesPerSecond()).isEqualTo(FULL / 8);
+        keepAsking(Task.TRANSFER, 4 * STEP);
+        serve(60, QUIET_NANOS);
+        assertThat(budget.state().bytesPerSecond()).isEqualTo(HIGH);
+        serve(2, 60_000_000);
+        assertThat(budget.state().bytesPerSecond()).isLessThanOrEqualTo(FULL);
+        assertThat(port.stepBytes()).isEqualTo(Background.SMALL_STEP_BYTES);
+        serve(5, 60_000_000);
+        assertThat(budget.state().bytesPerSecond()).isEqualTo(FULL / 16);
+    }
+
+    @Test
+    void keepsTheP99WithinThreeTimesItsUsualValueAboveTheBaseRate() {
+        budget.limit(HIGH);
+        serve(10, QUIET_NANOS);
+        keepAsking(Task.TRANSFER, 4 * STEP);
+        long rates = 0;
+        for (int second = 0; second < 200; second++) {
+            // On this machine, every 32 MiB/s of background work adds the quiet latency once more.
+            long rate = budget.state().bytesPerSecond();
+            long nanos = QUIET_NANOS + QUIET_NANOS * rate / (32 << 20);
+            assertThat(nanos).isLessThanOrEqualTo(3 * QUIET_NANOS);
+            serve(1, nanos);
+            rates += rate;
+        }
+        assertThat(rates / 200).isGreaterThan(4 * FULL);
+    }
+
+    @Test
+    void measuresTheUsualP99AtTheBaseRateIfTheFirstClientsArriveDuringTheWork() {
+        budget.limit(HIGH);
+        keepAsking(Task.TRANSFER, 4 * STEP);
+        run(10);
+        serve(1, 60_000_000);
+        assertThat(budget.state().bytesPerSecond()).isEqualTo(FULL);
+    }
+
+    @Test
+    void protectsClientsThatSendOnlyAFewRequestsPerSecond() {
+        budget.limit(HIGH);
+        serve(5, QUIET_NANOS);
+        keepAsking(Task.TRANSFER, 4 * STEP);
+        run(15);
+        for (int i = 0; i < 100; i++) {
+            clients.finished(Operation.GET, Result.OK, 60_000_000);
+            loop.runFor(Duration.ofMillis(200));
+        }
+        assertThat(budget.state().bytesPerSecond()).isLessThan(2 * FULL);
     }
 
     @Test

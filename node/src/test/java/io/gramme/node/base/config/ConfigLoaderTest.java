@@ -27,7 +27,7 @@ class ConfigLoaderTest {
         assertThat(config.storage().segmentBytes()).isEqualTo(64L << 20);
         assertThat(config.storage().sync()).isEqualTo(Sync.GROUP);
         assertThat(config.hints().maxBytes()).isEqualTo(2L << 30);
-        assertThat(config.repair().throttleBytesPerSecond()).isEqualTo(4L << 20);
+        assertThat(config.repair().throttleBytesPerSecond()).isEqualTo(128L << 20);
         assertThat(config.listen().peer()).isEqualTo(new Address("127.0.0.1", 7072));
         assertThat(config.cluster().bootstrapExpect()).isEqualTo(1);
         assertThat(config.node().shards()).isEmpty();
@@ -89,7 +89,7 @@ class ConfigLoaderTest {
                 timeouts: {request: 2s, replica: 1500ms}
                 storage: {sync: group, groupWindow: 2ms, segment: 64MiB, highWatermark: 90%}
                 hints:   {maxAge: 3h, maxBytes: 2GiB}
-                repair:  {interval: 10m, purgeAfter: 24h, cleanupAfter: 24h, throttle: 4MiB/s}
+                repair:  {interval: 10m, purgeAfter: 24h, cleanupAfter: 24h, throttle: 128MiB/s}
                 auth:    {tokens: [{name: app, hash: "HASH", allow: [read, write], buckets: ["cart"]}]}
                 """;
         GrammeConfig config =

@@ -27,8 +27,7 @@ public final class TransferRoutes implements AdminRoutes {
         json.put("pending", transfers.pending());
         json.put("arrived", transfers.arrived());
         json.put("arrivedBytes", transfers.arrivedBytes());
-        double rate = transfers.seconds() <= 0 ? 0 : transfers.arrivedBytes() / transfers.seconds();
-        json.put("bytesPerSecond", Math.round(rate));
+        json.put("bytesPerSecond", transfers.bytesPerSecond());
         if (transfers.etaSeconds() >= 0) {
             json.put("etaSeconds", transfers.etaSeconds());
         }
@@ -44,6 +43,9 @@ public final class TransferRoutes implements AdminRoutes {
             json.put("state", one.state());
             if (one.receivedBytes() > 0) {
                 json.put("receivedBytes", one.receivedBytes());
+            }
+            if (one.copied() > 0) {
+                json.put("copiedPercent", (int) (one.copied() * 100));
             }
         }
     }

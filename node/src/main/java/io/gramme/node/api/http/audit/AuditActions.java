@@ -40,6 +40,8 @@ final class AuditActions {
         put("POST /v1/admin/drain", asked -> "node drain");
         put("POST /v1/admin/undrain", asked -> "node undrain");
         put("POST /v1/admin/repair", asked -> "repair" + asked.query());
+        put("PUT /v1/admin/throttle", asked -> "repair throttle " + asked.text("rate"));
+        put("DELETE /v1/admin/throttle", asked -> "repair throttle reset");
         put("DELETE /v1/admin/tasks/", asked -> "task cancel " + asked.rest());
         put("POST /v1/admin/tokens", asked -> "token create " + asked.text("name") + asked.fields(OF_TOKENS));
         put("DELETE /v1/admin/tokens/", asked -> "token revoke " + asked.rest() + asked.query());

@@ -1,0 +1,91 @@
+package io.gramme.node.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.app.SimCluster.Process;
+import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.base.metrics.BackgroundMetrics.Task;
+import io.gramme.node.replication.rebalance.Transfers;
+import io.gramme.ring.Key;
+import io.gramme.ring.plan.Edit;
+import io.gramme.ring.plan.PlanRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The rate and reported progress of a replacement, on a new disk whose fsyncs take 10 ms. */
+class TransferRateSimTest {
+    private final SimCluster cluster = new SimCluster(38);
+    private final List<Process> nodes = new ArrayList<>();
+
+    private Process start(int number) throws Exception {
+        Spec spec = new Spec("n" + number, 6972 + 100 * number, RingMoves.PORTS).with("replication.partitions", "4");
+        nodes.add(cluster.start(spec));
+        return nodes.get(nodes.size() - 1);
+    }
+
+    /** Fills three nodes, and returns a fourth that has not joined. */
+    private Process prepare(int keys, int valueBytes) throws Exception {
+        for (int number = 1; number <= 3; number++) {
+            start(number);
+        }
+        RingMoves.untilServing(cluster, nodes);
+        String value = "v".repeat(valueBytes);
+        for (int i = 0; i < keys; i++) {
+            RingMoves.put(cluster, nodes.get(0), Key.of("b", "key" + i), value, 3);
+        }
+        Process fourth = start(4);
+        cluster.run(Duration.ofSeconds(15));
+        fourth.spec.files.slowDown(new EpochSimTest.SlowFsyncs(cluster.loop, Duration.ofMillis(10)));
+        return fourth;
+    }
+
+    private void replaceThirdBy(Process fourth) {
+        Edit replace = new Edit.Replace(RingMoves.index(nodes.get(2)), RingMoves.card(fourth));
+        RingMoves.commit(cluster, nodes.get(0), PlanRequest.of(replace));
+        cluster.runUntil("the transfer starts", () -> charged(fourth) > 0);
+    }
+
+    private static long charged(Process node) {
+        return node.node.shards.repair().budget().state().tasks().stream()
+                .filter(task -> task.task() == Task.TRANSFER)
+                .mapToLong(task -> task.grantedBytes())
+                .sum();
+    }
+
+    @Test
+    void anIdleClusterTransfersMoreThan40MibPerSecondByDefault() throws Exception {
+        Process fourth = prepare(1_000, 20_000);
+        replaceThirdBy(fourth);
+        long before = charged(fourth);
+        cluster.run(Duration.ofMillis(125));
+        assertThat((charged(fourth) - before) * 8).isGreaterThan(40 << 20);
+    }
+
+    @Test
+    void aSourceKeepsToItsLimitWithRecordsThatAreLargerThanAPage() throws Exception {
+        Process fourth = prepare(60, 100_000);
+        nodes.subList(0, 3).forEach(node -> RingMoves.throttle(node, 64 << 10));
+        replaceThirdBy(fourth);
+        cluster.run(Duration.ofSeconds(10));
+        // Each of the four transfers may be one record ahead.
+        assertThat(charged(fourth)).isLessThan(3 * 11 * (64 << 10) + 4 * 100_000);
+    }
+
+    @Test
+    void estimatesTheRemainingTimeBeforeAnyPartitionHasSwitchedAndFollowsTheThrottle() throws Exception {
+        Process fourth = prepare(800, 10_000);
+        RingMoves.throttle(fourth, 64 << 10);
+        replaceThirdBy(fourth);
+        cluster.run(Duration.ofSeconds(20));
+        Transfers early = fourth.node.moves().transfers();
+        assertThat(early.arrived()).isZero();
+        assertThat(early.etaSeconds()).as("6.7 MB at 64 KiB/s").isBetween(75L, 130L);
+        RingMoves.throttle(fourth, 128 << 10);
+        cluster.run(Duration.ofSeconds(35));
+        Transfers later = fourth.node.moves().transfers();
+        assertThat(later.bytesPerSecond()).isBetween(115L << 10, 135L << 10);
+        assertThat(later.etaSeconds()).as("2.2 MB at 128 KiB/s").isBetween(10L, 25L);
+    }
+}
