@@ -51,6 +51,7 @@ interface TransfersDocument {
   pending: number;
   bytesPerSecond: number;
   etaSeconds?: number;
+  incoming: {partition: number; copiedPercent?: number}[];
 }
 
 interface EventDocument {

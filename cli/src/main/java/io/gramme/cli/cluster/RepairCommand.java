@@ -28,7 +28,7 @@ public final class RepairCommand {
     }
 
     public CommandLine commandLine() {
-        return new CommandLine(this);
+        return new CommandLine(this).addSubcommand(new ThrottleCommand(tool));
     }
 
     @Command(name = "start", description = "Repairs all partitions of every live node, or of one node, now.")

@@ -10,13 +10,17 @@ import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.TargetCluster;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.ProgressBar;
 import java.time.Duration;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Waits until the cluster reaches a given state. */
-@Command(name = "wait", description = "Waits until the cluster reaches a given state. Exits with 10 on timeout.")
+@Command(
+        name = "wait",
+        description =
+                "Waits until the cluster reaches a given state, and shows the progress of moving partitions. Exits with 10 on timeout.")
 final class WaitCommand implements Runnable {
     /** The states that can be awaited. */
     enum Goal {
@@ -35,7 +39,13 @@ final class WaitCommand implements Runnable {
     }
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration REDRAW_INTERVAL = Duration.ofSeconds(2);
+    /** The interval between progress lines if stderr is not a terminal. */
+    private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
+
     private final CliContext tool;
+    private final MoveProgress progress = new MoveProgress();
+    private long shownNanos;
 
     @Option(
             names = "--for",
@@ -52,12 +62,13 @@ final class WaitCommand implements Runnable {
     @Override
     public void run() {
         NodeHttp http = new NodeHttp(Duration.ofSeconds(2), tool.target().credentials());
-        try {
+        shownNanos = System.nanoTime();
+        try (ProgressBar bar = new ProgressBar(tool.console(), "moves", "partitions")) {
             Await.until(
                     "the cluster is not " + goal.state(),
                     ExitCodes.UNHEALTHY,
                     tool.timeoutOr(PATIENCE),
-                    () -> missing(http));
+                    () -> showing(missing(http), http, bar));
         } catch (CommandFailure timeout) {
             if (goal != Goal.ready && timeout.exitCode() == ExitCodes.UNHEALTHY) {
                 explain(http);
@@ -67,8 +78,37 @@ final class WaitCommand implements Runnable {
         tool.console().done("the cluster is " + goal.state());
     }
 
-    /** Prints the cluster's problems, which name the members that block moves. */
+    /** Shows the progress of moves if it is due, and returns {@code missing}. */
+    private String showing(String missing, NodeHttp http, ProgressBar bar) {
+        Duration interval = bar.isVisible() ? REDRAW_INTERVAL : LOG_INTERVAL;
+        if (goal != Goal.ready && !missing.isEmpty() && System.nanoTime() - shownNanos > interval.toNanos()) {
+            String copied = progress(http);
+            String line = copied.isEmpty() ? missing : missing + ": " + copied;
+            if (bar.isVisible()) {
+                bar.show(line);
+            } else {
+                tool.console().note(line);
+            }
+            shownNanos = System.nanoTime();
+        }
+        return missing;
+    }
+
+    /** Returns an empty string if the progress is unavailable; waiting itself needs no access to the admin API. */
+    private String progress(NodeHttp http) {
+        try {
+            return progress.fetch(AdminClient.of(tool, http, null), AdminClient.ring(tool, http));
+        } catch (CommandFailure unavailable) {
+            return "";
+        }
+    }
+
+    /** Prints the progress of moves, and the cluster's problems, which name the members that block them. */
     private void explain(NodeHttp http) {
+        String copied = progress(http);
+        if (!copied.isEmpty()) {
+            tool.console().note(copied);
+        }
         try {
             ClusterCommand.adviseTroubles(tool, AdminClient.of(tool, http, null).cluster());
         } catch (CommandFailure unavailable) {

@@ -24,13 +24,25 @@ public final class ProgressBar implements AutoCloseable {
 
     /** @param total 0 if unknown */
     public void show(long done, long total) {
+        if (isVisible()) {
+            show(line(what, unit, done, total, (System.nanoTime() - started) / 1e9));
+        }
+    }
+
+    /** Whether anything is drawn. */
+    public boolean isVisible() {
+        return to.isPresent();
+    }
+
+    /** Draws a line of text in place of the bar. */
+    public void show(String text) {
         long now = System.nanoTime();
         if (to.isEmpty() || (any && now - drawn < BETWEEN_NANOS)) {
             return;
         }
         drawn = now;
         any = true;
-        to.get().print("\r\u001b[K" + line(what, unit, done, total, (now - started) / 1e9));
+        to.get().print("\r\u001b[K" + text);
         to.get().flush();
     }
 

@@ -1,0 +1,108 @@
+package io.gramme.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.AdminClient;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.Json;
+import io.gramme.cli.output.TextTable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Shows or changes the limit on background work of running nodes. */
+@Command(
+        name = "throttle",
+        description = "Shows or changes each node's limit on the rate of transfers, repair and other background work."
+                + " A change lasts until the node restarts; set repair.throttle to keep it.")
+final class ThrottleCommand implements Callable<Integer> {
+    private static final String ROUTE = "/v1/admin/throttle";
+    private static final String RESET = "reset";
+
+    private final CliContext tool;
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "RATE",
+            description = "The new limit, such as 32MiB/s, or reset for the configured one.")
+    @Nullable
+    String rate;
+
+    @Option(names = "--node", paramLabel = "NODE", description = "Only this node.")
+    @Nullable
+    String node;
+
+    ThrottleCommand(CliContext tool) {
+        this.tool = tool;
+    }
+
+    @Override
+    public Integer call() {
+        AdminClient admin = AdminClient.of(tool, node);
+        ObjectNode document = Json.object();
+        ArrayNode all = document.putArray("nodes");
+        TextTable table = new TextTable("NODE", "LIMIT", "CONFIGURED", "ALLOWED NOW");
+        int exitCode = ExitCodes.OK;
+        for (JsonNode member : members(admin)) {
+            String name = member.path("name").asText();
+            try {
+                JsonNode throttle = send(admin.to(member));
+                all.addObject().put("node", name).setAll((ObjectNode) throttle);
+                table.row(
+                        name,
+                        rate(throttle, "limitBytesPerSecond"),
+                        rate(throttle, "configuredBytesPerSecond"),
+                        rate(throttle, "allowedBytesPerSecond"));
+            } catch (CommandFailure failure) {
+                if (failure.exitCode() == ExitCodes.USAGE || failure.exitCode() == ExitCodes.AUTH) {
+                    throw failure;
+                }
+                // An overloaded node must not prevent the operator from slowing down the others.
+                tool.console().warn(name + ": " + failure.getMessage());
+                exitCode = failure.exitCode();
+            }
+        }
+        tool.console().document(document, table::text);
+        if (rate != null && !RESET.equalsIgnoreCase(rate) && !all.isEmpty()) {
+            tool.console().note("a node returns to its configured repair.throttle when it restarts");
+        }
+        return exitCode;
+    }
+
+    /** Includes the nodes that have not joined yet, because their own limit applies to the partitions they receive. */
+    private List<JsonNode> members(AdminClient admin) {
+        List<JsonNode> members = new ArrayList<>(LiveMember.documents(tool, admin, node));
+        if (node == null) {
+            admin.cluster().path("withoutSeat").forEach(members::add);
+        }
+        return members;
+    }
+
+    private JsonNode send(AdminClient to) {
+        CliRequest request = CliRequest.get(ROUTE);
+        if (RESET.equalsIgnoreCase(rate)) {
+            request = CliRequest.json("DELETE", ROUTE, Json.object());
+        } else if (rate != null) {
+            request = CliRequest.json("PUT", ROUTE, Json.object().put("rate", rate));
+        }
+        CliResponse response = to.http().send(to.admin(), request);
+        if (response.status() == ExitCodes.HTTP_NOT_FOUND) {
+            throw new CommandFailure(
+                    ExitCodes.ERROR, "its release cannot change the throttle while running; upgrade the node");
+        }
+        return response.orFail().json();
+    }
+
+    private static String rate(JsonNode throttle, String field) {
+        return MoveProgress.size(throttle.path(field).asLong()) + "/s";
+    }
+}
