@@ -8,6 +8,7 @@ import io.gramme.node.cluster.transport.TransferMessage.MovesState;
 import io.gramme.ring.Member;
 import io.gramme.ring.MemberState;
 import io.gramme.ring.Ring;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -17,18 +18,32 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Polls the members for the progress of their partitions. The responses raise the epoch barrier: no local transfer
- * starts until every live member uses the ring version that requires it. Confined to the control loop.
+ * starts until every live member uses the ring version that requires it.
+ *
+ * <p>Each member has at most one request outstanding. A poll does not wait for a slow member; its response counts in the
+ * polls that follow. Confined to the control loop.
  */
 final class MemberPoll {
     private static final int ASK_MILLIS = 2_000;
+    /** The timeout for a member that gossip knows to be alive. Transfers cannot start until it has responded. */
+    private static final int PATIENT_MILLIS = 10_000;
+    /** How long a poll waits for responses. Shorter than the interval between polls. */
+    private static final long POLL_MILLIS = 500;
+    /** How long a response counts, so that the responses of several slow members can be combined. */
+    private static final long FRESH_MILLIS = 5_000;
     /** Consecutive failed requests after which a member that is unknown to gossip is no longer awaited. */
     private static final int FAILED_ASKS = 5;
 
     private final RebalancePorts ports;
     private final LocalShards own;
-    private final Map<Integer, MovesState> heard = new TreeMap<>();
+    /** By member, the packed epoch in its last response. */
+    private final Map<Integer, Long> epochs = new TreeMap<>();
+
+    private final Map<Integer, Response> responses = new TreeMap<>();
+    private final Set<Integer> outstanding = new TreeSet<>();
     private final Map<Integer, Integer> failedAsks = new TreeMap<>();
-    private long round;
+
+    private record Response(MovesState state, long receivedMillis) {}
 
     MemberPoll(RebalancePorts ports, LocalShards own) {
         this.ports = ports;
@@ -57,49 +72,64 @@ final class MemberPoll {
         return unheard && failedAsks.getOrDefault(node, 0) >= FAILED_ASKS;
     }
 
-    /** Polls all members. {@code onReports} runs on this event loop, unless a newer poll has started. */
-    void ask(ClusterView view, Ring ring, Consumer<MemberReports> onReports) {
-        long number = ++round;
+    /**
+     * Polls the wanted members, and those that hold back the epoch barrier for this node's transfers. {@code onReports}
+     * runs once on this event loop.
+     */
+    void ask(ClusterView view, Ring ring, Set<Integer> wanted, Consumer<MemberReports> onReports) {
         Set<Integer> live = live(view, ring);
-        Set<Integer> asked = new TreeSet<>(live);
-        ring.members().all().stream()
+        epochs.keySet().retainAll(live);
+        responses.keySet().retainAll(live);
+        long required = PollRules.requiredEpoch(ring, view.selfIndex());
+        List<Integer> asked = ring.members().all().stream()
                 .map(Member::index)
-                .filter(node -> isSilent(view, node))
-                .forEach(asked::add);
-        heard.keySet().retainAll(live);
-        Map<Integer, MovesState> states = new TreeMap<>();
+                .filter(node -> live.contains(node) || isSilent(view, node))
+                .filter(node -> wanted.contains(node) || epochs.getOrDefault(node, 0L) < required)
+                .filter(node -> !outstanding.contains(node))
+                .toList();
+        outstanding.addAll(asked);
+        Deadline end = new Deadline(ports.timers(), POLL_MILLIS, () -> {
+            updateBarrier();
+            onReports.accept(new MemberReports(ring, live, freshStates()));
+        });
         Gather.<Integer, Boolean>each(
                 asked,
                 (node, answered) -> ask(view, ring, node, state -> {
-                    if (state != null) {
-                        states.put(node, state);
-                        onState(node, state);
-                    }
+                    onState(node, state);
                     answered.accept(state != null);
                 }),
-                all -> {
-                    if (number == round) {
-                        onReports.accept(new MemberReports(ring, live, states));
-                    }
-                });
+                all -> end.complete());
+    }
+
+    private Map<Integer, MovesState> freshStates() {
+        long now = ports.clock().monotonicMillis();
+        responses.values().removeIf(response -> now - response.receivedMillis > FRESH_MILLIS);
+        Map<Integer, MovesState> states = new TreeMap<>();
+        responses.forEach((node, response) -> states.put(node, response.state));
+        return states;
     }
 
     private void ask(ClusterView view, Ring ring, int node, Consumer<@Nullable MovesState> onState) {
         if (node == view.selfIndex()) {
             own.state(onState);
         } else {
-            askPeer(ring, node, onState);
+            boolean unheard = view.peer(node).liveness() == Liveness.UNKNOWN;
+            askPeer(ring, node, unheard ? ASK_MILLIS : PATIENT_MILLIS, onState);
         }
     }
 
     /** Queries one other member. {@code onState} receives {@code null} if it does not respond. */
     void askPeer(Ring ring, int node, Consumer<@Nullable MovesState> onState) {
+        askPeer(ring, node, ASK_MILLIS, onState);
+    }
+
+    private void askPeer(Ring ring, int node, int timeoutMillis, Consumer<@Nullable MovesState> onState) {
         Member member = ring.member(node);
         if (member == null) {
             onState.accept(null);
             return;
         }
-        ports.transport().request(member.id(), new MovesRequest(), ASK_MILLIS, outcome -> {
+        ports.transport().request(member.id(), new MovesRequest(), timeoutMillis, outcome -> {
             if (outcome instanceof MovesState state) {
                 failedAsks.remove(node);
                 onState.accept(state);
@@ -110,10 +140,17 @@ final class MemberPoll {
         });
     }
 
-    private void onState(int node, MovesState state) {
-        heard.put(node, state);
-        updateBarrier();
-        own.each(shard -> shard.onOwned(node, state.owned()));
+    private void onState(int node, @Nullable MovesState state) {
+        outstanding.remove(node);
+        if (state == null) {
+            responses.remove(node);
+            return;
+        }
+        epochs.put(node, state.epoch().packed());
+        responses.put(node, new Response(state, ports.clock().monotonicMillis()));
+        if (!state.owned().isEmpty()) {
+            own.each(shard -> shard.onOwned(node, state.owned()));
+        }
     }
 
     /** Sends the epoch barrier to the shards. Transfers for newer ring versions wait. */
@@ -126,8 +163,7 @@ final class MemberPoll {
         long oldest = own.epochInUse().packed();
         Set<Integer> live = live(view, ring);
         for (int node : live) {
-            MovesState state = heard.get(node);
-            long theirs = state == null ? 0 : state.epoch().packed();
+            long theirs = epochs.getOrDefault(node, 0L);
             oldest = node == view.selfIndex() ? oldest : Math.min(oldest, theirs);
         }
         long barrier = oldest;

@@ -10,6 +10,6 @@ import java.util.Set;
  *
  * @param ring the ring in use at the start of the poll
  * @param live the members that counted as alive then
- * @param states by node index; members that did not respond are absent
+ * @param states by node index; members without a recent response are absent
  */
 record MemberReports(Ring ring, Set<Integer> live, Map<Integer, MovesState> states) {}

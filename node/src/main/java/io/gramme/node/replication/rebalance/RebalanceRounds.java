@@ -3,17 +3,15 @@ package io.gramme.node.replication.rebalance;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Ring;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * Polls the members once a second while this node is copying partitions or is due to propose the next ring version. Any
- * member may propose, and the live member with the lowest index goes first. If nothing is decided for a while, the next
- * members join in, so a failure does not stall a move for long and proposals rarely race. Confined to the control loop.
+ * Polls the members that {@link PollRules} selects, once a second while this node is copying partitions or is due to
+ * propose the next ring version. Confined to the control loop.
  */
 final class RebalanceRounds {
     private static final long ROUND_MILLIS = 1_000;
-    /** How long a member waits for each live member with a lower index. */
-    private static final long TURN_MILLIS = 9_000;
 
     private final RebalancePorts ports;
     private final MemberPoll poll;
@@ -53,19 +51,18 @@ final class RebalanceRounds {
             seen = ring.epoch();
             changedAtMillis = ports.clock().monotonicMillis();
         }
-        boolean proposing = proposer.hasWork(ring) && isMyTurn(view, ring);
-        if (proposing) {
-            poll.ask(view, ring, reports -> proposer.onReports(reports, ringAgeMillis()));
-        } else if (transferring.getAsBoolean()) {
-            poll.ask(view, ring, reports -> {});
+        boolean proposing = false;
+        if (proposer.hasWork(ring)) {
+            Set<Integer> live = poll.live(view, ring);
+            proposer.onLive(live);
+            long rank = live.stream().filter(node -> node < view.selfIndex()).count();
+            proposing = PollRules.proposes((int) rank, live.size(), ringAgeMillis());
         }
-    }
-
-    private boolean isMyTurn(ClusterView view, Ring ring) {
-        long before = poll.live(view, ring).stream()
-                .filter(node -> node < view.selfIndex())
-                .count();
-        return ringAgeMillis() >= before * TURN_MILLIS;
+        if (proposing) {
+            poll.ask(view, ring, PollRules.deciding(ring), reports -> proposer.onReports(reports, ringAgeMillis()));
+        } else if (transferring.getAsBoolean()) {
+            poll.ask(view, ring, PollRules.sources(ring, view.selfIndex()), reports -> {});
+        }
     }
 
     /** Returns how long this node has used the newest ring, measured from the round that first saw it. */

@@ -32,7 +32,10 @@ final class SwitchProposer {
      */
     private static final long GATHER_MILLIS = 6_000;
 
-    private static final int SEAL_MILLIS = 2_000;
+    /** How long the proposer waits for seals. A later seal shows in the owner's next report. */
+    private static final long SEAL_MILLIS = 2_000;
+
+    private static final int SEAL_TIMEOUT_MILLIS = 10_000;
 
     private final RebalancePorts ports;
     private final LocalShards own;
@@ -49,6 +52,11 @@ final class SwitchProposer {
     /** Whether the ring has pending moves or members to retire. */
     boolean hasWork(Ring ring) {
         return ring.ownership().pending() > 0 || !RingChanges.retirable(ring).isEmpty();
+    }
+
+    /** Restarts the grace period of members that have returned, also between this node's turns. */
+    void onLive(Set<Integer> live) {
+        silentSince.keySet().removeAll(live);
     }
 
     /** @param ringAgeMillis how long this node has used the ring of the reports */
@@ -87,15 +95,18 @@ final class SwitchProposer {
     private void seal(Ring ring, Map<Integer, List<Owned>> toSeal, Consumer<Set<Integer>> onConfirmed) {
         Map<Integer, Integer> missing = new TreeMap<>();
         toSeal.values().forEach(list -> list.forEach(owned -> missing.merge(owned.partition(), 1, Integer::sum)));
-        Gather.<Map.Entry<Integer, List<Owned>>, List<Integer>>each(
+        Deadline end = new Deadline(ports.timers(), SEAL_MILLIS, () -> {
+            Set<Integer> confirmed = new TreeSet<>(missing.keySet());
+            confirmed.removeIf(partition -> missing.getOrDefault(partition, 0) > 0);
+            onConfirmed.accept(confirmed);
+        });
+        Gather.<Map.Entry<Integer, List<Owned>>, Boolean>each(
                 toSeal.entrySet(),
-                (owner, onSealed) -> sealAt(ring, owner.getKey(), owner.getValue(), onSealed),
-                all -> {
-                    all.forEach(confirmed -> confirmed.forEach(
-                            partition -> missing.computeIfPresent(partition, (p, count) -> count - 1)));
-                    missing.values().removeIf(count -> count > 0);
-                    onConfirmed.accept(missing.keySet());
-                });
+                (owner, answered) -> sealAt(ring, owner.getKey(), owner.getValue(), sealed -> {
+                    sealed.forEach(partition -> missing.computeIfPresent(partition, (p, count) -> count - 1));
+                    answered.accept(true);
+                }),
+                all -> end.complete());
     }
 
     private void sealAt(Ring ring, int node, List<Owned> wanted, Consumer<List<Integer>> onSealed) {
@@ -105,7 +116,7 @@ final class SwitchProposer {
         } else if (member.id().equals(ports.membership().self())) {
             own.seal(wanted, onSealed);
         } else {
-            ports.transport().request(member.id(), new SealRequest(wanted), SEAL_MILLIS, outcome -> {
+            ports.transport().request(member.id(), new SealRequest(wanted), SEAL_TIMEOUT_MILLIS, outcome -> {
                 onSealed.accept(outcome instanceof Sealed reply ? reply.partitions() : List.of());
             });
         }
