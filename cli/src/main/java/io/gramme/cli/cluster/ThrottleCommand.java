@@ -54,8 +54,11 @@ final class ThrottleCommand implements Callable<Integer> {
         int exitCode = ExitCodes.OK;
         for (JsonNode member : members(admin)) {
             String name = member.path("name").asText();
+            boolean invalid = false;
             try {
-                JsonNode throttle = send(admin.to(member));
+                CliResponse response = send(admin.to(member));
+                invalid = response.problem().equals("invalid-parameter");
+                JsonNode throttle = response.orFail().json();
                 all.addObject().put("node", name).setAll((ObjectNode) throttle);
                 table.row(
                         name,
@@ -63,7 +66,7 @@ final class ThrottleCommand implements Callable<Integer> {
                         rate(throttle, "configuredBytesPerSecond"),
                         rate(throttle, "allowedBytesPerSecond"));
             } catch (CommandFailure failure) {
-                if (failure.exitCode() == ExitCodes.USAGE || failure.exitCode() == ExitCodes.AUTH) {
+                if (invalid || failure.exitCode() == ExitCodes.AUTH) {
                     throw failure;
                 }
                 // An overloaded node must not prevent the operator from slowing down the others.
@@ -87,7 +90,7 @@ final class ThrottleCommand implements Callable<Integer> {
         return members;
     }
 
-    private JsonNode send(AdminClient to) {
+    private CliResponse send(AdminClient to) {
         CliRequest request = CliRequest.get(ROUTE);
         if (RESET.equalsIgnoreCase(rate)) {
             request = CliRequest.json("DELETE", ROUTE, Json.object());
@@ -99,7 +102,7 @@ final class ThrottleCommand implements Callable<Integer> {
             throw new CommandFailure(
                     ExitCodes.ERROR, "its release cannot change the throttle while running; upgrade the node");
         }
-        return response.orFail().json();
+        return response;
     }
 
     private static String rate(JsonNode throttle, String field) {
