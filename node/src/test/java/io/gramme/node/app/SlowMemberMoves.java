@@ -6,7 +6,6 @@ import io.gramme.node.cluster.transport.Message;
 import io.gramme.node.cluster.transport.MessageCodec;
 import io.gramme.node.cluster.transport.TransferMessage.MovesRequest;
 import io.gramme.node.cluster.transport.kryo.KryoCodec;
-import io.gramme.node.cluster.transport.sim.Link;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
@@ -93,17 +92,12 @@ public final class SlowMemberMoves {
         return node;
     }
 
-    /** Starts another node, and then slows down the links of the fourth member, including those to the new node. */
+    /** Starts another node, and then slows down the fourth member. */
     private Process newcomer() throws IOException {
         Process node = start();
         await("the new node has the ring", () -> node.ring() != null);
         cluster.run(Duration.ofSeconds(10));
-        Link slow = Link.HEALTHY.with(new Link.Delay(ONE_WAY, ONE_WAY, 0, Duration.ZERO));
-        String host = nodes.get(3).spec.at.host();
-        for (Process other : nodes) {
-            cluster.net.link(host, other.spec.at.host(), slow);
-            cluster.net.link(other.spec.at.host(), host, slow);
-        }
+        cluster.net.lag(nodes.get(3).spec.at.host(), ONE_WAY);
         return node;
     }
 

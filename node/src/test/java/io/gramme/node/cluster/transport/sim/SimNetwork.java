@@ -6,6 +6,7 @@ import io.gramme.node.base.runtime.sim.SimExecutor;
 import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.cluster.transport.wire.NameLookup;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ public final class SimNetwork {
     private final Map<String, SimSockets> listening = new TreeMap<>();
     private final TreeSet<String> unpowered = new TreeSet<>();
     private final Map<Direction, Link> links = new TreeMap<>();
+    private final Map<String, Long> lags = new TreeMap<>();
     private final TreeSet<Direction> blocked = new TreeSet<>();
     private static final long LOOKUP_NANOS = 3_000_000;
     /** Before a machine's name, makes its address: names are looked up, addresses are not. */
@@ -146,7 +148,13 @@ public final class SimNetwork {
         return probability > 0 && randomness.nextDouble() < probability;
     }
 
+    /** The time until the process at the other end has a packet. */
     long travelNanos(Direction direction) {
+        return wireNanos(direction) + lags.getOrDefault(direction.from(), 0L) + lags.getOrDefault(direction.to(), 0L);
+    }
+
+    /** The time until the machine at the other end has a packet. */
+    long wireNanos(Direction direction) {
         Link.Delay delay = link(direction).delay();
         long least = delay.least().toNanos();
         long most = (draws(delay.outliers()) ? delay.mostOutlier() : delay.most()).toNanos();
@@ -167,6 +175,11 @@ public final class SimNetwork {
         } else {
             links.put(new Direction(from, to), link);
         }
+    }
+
+    /** Delays all data to and from an overloaded process. Its operating system still opens connections promptly. */
+    public void lag(String machine, Duration eachWay) {
+        lags.put(machine, eachWay.toNanos());
     }
 
     /** Nothing passes between two groups, either way. */
@@ -197,6 +210,7 @@ public final class SimNetwork {
     public void heal() {
         healPartitions();
         links.clear();
+        lags.clear();
         ordinary = Link.HEALTHY;
     }
 

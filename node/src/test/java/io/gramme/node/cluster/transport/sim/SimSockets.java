@@ -130,14 +130,14 @@ public final class SimSockets {
 
         void send() {
             if (!network.loses(there, 0)) {
-                network.loop().schedule(network.travelNanos(there), there.to(), this::arrive);
+                network.loop().schedule(network.wireNanos(there), there.to(), this::arrive);
             }
         }
 
         private void arrive() {
             if (network.hasPower(there.to()) && !network.loses(there.back(), 0)) {
                 SimSockets peer = network.listening(to);
-                network.loop().schedule(network.travelNanos(there.back()), machine(), () -> back(peer));
+                network.loop().schedule(network.wireNanos(there.back()), machine(), () -> back(peer));
             }
         }
 
