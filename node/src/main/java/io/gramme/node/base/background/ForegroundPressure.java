@@ -71,7 +71,7 @@ final class ForegroundPressure {
     void limit(long bytesPerSecond, long nowNanos) {
         advance(nowNanos);
         limit = bytesPerSecond;
-        rate = Math.max(baseBytesPerSecond() * LEAST, Math.min(rate, limit));
+        rate = Math.max(baseBytesPerSecond() * LEAST, Math.min(rate, (double) limit));
     }
 
     /** Adds the latencies of recently finished requests. */
@@ -116,7 +116,7 @@ final class ForegroundPressure {
         long p99 = window.total() < LEAST_REQUESTS ? 0 : window.p99Nanos();
         boolean gentle = !busy || rate <= baseBytesPerSecond();
         unusedWindows = used ? 0 : Math.min(PAUSE_WINDOWS, unusedWindows + 1);
-        rate = Math.min(limit, nextRate(p99));
+        rate = Math.min((double) limit, nextRate(p99));
         if (p99 > 0) {
             learn(p99, gentle);
             // Otherwise the latencies carry over, so that a few requests per second are protected too.
@@ -153,7 +153,7 @@ final class ForegroundPressure {
 
     private void learn(long p99, boolean gentle) {
         if (gentle) {
-            double sample = Math.min(p99, usualNanos * USUAL_TOLERANCE);
+            double sample = Math.min((double) p99, usualNanos * USUAL_TOLERANCE);
             usualNanos = usualNanos == 0 ? p99 : usualNanos + (sample - usualNanos) * USUAL_WEIGHT;
         }
         if (baselineNanos == 0 || p99 < baselineNanos) {
