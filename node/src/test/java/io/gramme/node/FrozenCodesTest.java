@@ -35,7 +35,7 @@ class FrozenCodesTest {
             alive, suspect, dead, left, unknown
             client, replica
             disk full, hints full, too large, overloaded, stopped, unreadable
-            disk_full, queue_full
+            disk_full, queue_full, compaction_behind
             equal, repaired, failed, postponed
             error, warn, info, debug, trace
             flapping, unconnected, no-datagrams, lossy, unheard, deaf

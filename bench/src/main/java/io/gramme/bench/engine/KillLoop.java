@@ -188,7 +188,8 @@ public final class KillLoop {
 
         private void put(Storage storage) {
             long number = next++;
-            var room = (Storage.Reserved) storage.reserve(Storage.WriteKind.ORDINARY, payload.length);
+            // Relief writes are not limited when compaction is behind.
+            var room = (Storage.Reserved) storage.reserve(Storage.WriteKind.RELIEF, payload.length);
             Storage.Entry entry = new Storage.Entry(new Header(number, 0, number, 0), payload);
             storage.write(room.reservation(), Space.LIVE, key(number), entry, durability -> {
                 System.out.println(number + ".");

@@ -48,7 +48,8 @@ public interface StorageMetrics {
     /** The reason for refusing a write. */
     enum Refusal implements Label {
         DISK_FULL("disk_full"),
-        QUEUE_FULL("queue_full");
+        QUEUE_FULL("queue_full"),
+        COMPACTION_BEHIND("compaction_behind");
 
         private final String text;
 

@@ -158,7 +158,7 @@ public interface Storage {
     enum RefusalReason {
         /** Above the disk watermark, or the disk refused the allocation. */
         DISK_FULL,
-        /** Too many writes are waiting for the disk. */
+        /** Too many writes are waiting for the disk, or compaction is behind. */
         OVERLOADED,
         /** The payload exceeds the maximum record size. */
         TOO_LARGE,

@@ -1,9 +1,6 @@
 package io.gramme.node.store.storage.engine;
 
-import io.gramme.node.store.storage.log.Frame;
-import io.gramme.node.store.storage.log.LogDamage;
 import io.gramme.node.store.storage.log.SegmentFile;
-import io.gramme.node.store.storage.log.SegmentScan;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,24 +13,25 @@ import org.jspecify.annotations.Nullable;
  * <p>A segment is deleted only when every group's position in a durable manifest is past all writes that made its
  * frames dead. Until then, a crash would leave an index that still points to those frames.
  *
- * <p>Confined to the background executor. Processes one segment at a time.
+ * <p>After every sealed segment and manifest write, it surveys the shards' live bytes. Segments without any are dropped
+ * unread, and the {@link CompactionBacklog} sets the pace of compaction and of writers. Surveys continue during a
+ * relocation, because a throttled one can take longer than clients need to fill the disk.
+ *
+ * <p>Confined to the background executor. Relocates one segment at a time.
  */
 final class Compactor {
-    private static final int CHUNK_BYTES = 256 << 10;
-    private static final int CHUNK_FRAMES = 500;
-
     private final EngineContext context;
     private final List<ShardCompactor> movers;
-    private boolean running;
-    private boolean considerAgain;
-    private SegmentChoice choice;
-    private int repliesDue;
     private final List<Request> requests = new ArrayList<>();
+    private @Nullable Relocation relocation;
+    private boolean surveying;
+    private boolean surveyAgain;
+    /** The highest position that the manifest has been asked to reach. */
+    private long flushingTo;
 
     Compactor(EngineContext context, List<ShardCompactor> movers) {
         this.context = context;
         this.movers = movers;
-        this.choice = new SegmentChoice(context);
     }
 
     /** Deletes obsolete segments and looks for the next one to relocate. Called after any relevant change. */
@@ -42,51 +40,77 @@ final class Compactor {
             return;
         }
         deleteWhatCanGo();
-        if (running) {
-            considerAgain = true;
+        if (surveying) {
+            surveyAgain = true;
             return;
         }
-        if (context.segments().sealedBefore(context.manifest().current().leastPosition()).stream()
-                .noneMatch(segment -> segment.relocatedUntil == 0)) {
+        surveying = true;
+        SegmentChoice choice = new SegmentChoice(context);
+        int[] repliesDue = {movers.size()};
+        movers.forEach(mover -> mover.reportNeeds(needs -> {
+            choice.add(needs);
+            if (--repliesDue[0] == 0 && !context.isHalted()) {
+                onSurveyed(choice);
+            }
+        }));
+    }
+
+    private void onSurveyed(SegmentChoice choice) {
+        surveying = false;
+        dropDead(choice);
+        setPace(choice);
+        SegmentChoice.Chosen chosen = relocation == null ? choice.choose() : null;
+        if (chosen != null) {
+            chosen.segment().movedBytes = choice.liveBytes(chosen.segment());
+            relocation = new Relocation(context, movers, chosen, () -> onRelocationEnded(chosen.segment()));
+        }
+        if (relocation != null) {
+            relocation.proceed();
+        }
+        if (surveyAgain) {
+            surveyAgain = false;
+            consider();
+        } else if (relocation == null && !choice.awaitsOldest()) {
             settled();
-            return;
         }
-        running = true;
-        choice = new SegmentChoice(context);
-        repliesDue = movers.size();
-        movers.forEach(mover -> mover.reportNeeds(this::onNeeds));
     }
 
-    private void onNeeds(SegmentChoice.ShardNeeds needs) {
-        choice.add(needs);
-        if (--repliesDue > 0 || context.isHalted()) {
-            return;
+    private void dropDead(SegmentChoice choice) {
+        List<SegmentCatalog.Segment> dead = new ArrayList<>(choice.dead());
+        if (relocation != null) {
+            dead.remove(relocation.segment());
         }
-        SegmentChoice.Chosen chosen = choice.choose();
-        if (chosen == null) {
-            stop();
-        } else if (chosen.segment().damaged) {
-            relocated(chosen.segment(), choice.committedEnd());
+        if (!dead.isEmpty()) {
+            dead.forEach(segment -> segment.relocatedUntil = choice.committedEnd());
+            flushTo(choice.committedEnd());
+            // The manifest may already be there, in which case no write of it follows.
+            surveyAgain = true;
+        }
+    }
+
+    private void setPace(SegmentChoice choice) {
+        CompactionBacklog backlog = choice.backlog();
+        context.compactionUrgent(backlog.isUrgent());
+        if (backlog.limitsWriters()) {
+            context.allowance().limit(context.settings().log().segmentBytes());
         } else {
-            new Relocation(chosen).start();
+            context.allowance().lift();
+        }
+        if (backlog.needsFlush() && context.manifest().current().leastPosition() >= flushingTo) {
+            flushTo(choice.committedEnd());
         }
     }
 
-    private void relocated(SegmentCatalog.Segment segment, long until) {
-        segment.relocatedUntil = until;
-        running = false;
-        considerAgain = false;
-        movers.forEach(mover -> mover.advanceTo(until));
+    private void onRelocationEnded(SegmentCatalog.Segment segment) {
+        relocation = null;
+        flushTo(segment.relocatedUntil);
         consider();
     }
 
-    private void stop() {
-        running = false;
-        if (considerAgain) {
-            considerAgain = false;
-            consider();
-        } else {
-            settled();
+    private void flushTo(long position) {
+        if (position > flushingTo) {
+            flushingTo = position;
+            movers.forEach(mover -> mover.advanceTo(position));
         }
     }
 
@@ -130,106 +154,12 @@ final class Compactor {
                 context.segments().deletable(context.manifest().current().leastPosition());
         for (SegmentCatalog.Segment segment : deletable) {
             context.segments().remove(segment.number);
+            context.allowance().onFreed(segment.bytes - segment.movedBytes);
             context.whenNotHeld(() -> new Deletion(segment).start());
         }
         if (!deletable.isEmpty()) {
             int oldest = context.segments().oldest();
             movers.forEach(mover -> mover.onOldestSegment(oldest));
-        }
-    }
-
-    /** Reads one segment and has the shards either move their live frames or only release their removals. */
-    private final class Relocation {
-        private final SegmentCatalog.Segment segment;
-        private final boolean removalsOnly;
-        private final boolean isOldest;
-        private @Nullable SegmentScan scan;
-        private long until;
-        private int chunksDue;
-
-        Relocation(SegmentChoice.Chosen chosen) {
-            this.segment = chosen.segment();
-            this.removalsOnly = chosen.work() == SegmentChoice.Work.RELEASE_REMOVALS;
-            this.isOldest = segment.number == context.segments().oldest();
-            this.until = choice.committedEnd();
-        }
-
-        void start() {
-            try {
-                scan = new SegmentScan(segment.file, segment.number, 0);
-                readChunk(scan);
-            } catch (IOException fault) {
-                onUnreadable(0, String.valueOf(fault.getMessage()));
-            }
-        }
-
-        private void readChunk(SegmentScan from) throws IOException {
-            List<Frame> frames = new ArrayList<>();
-            int bytes = 0;
-            boolean atEnd = false;
-            while (bytes < CHUNK_BYTES && frames.size() < CHUNK_FRAMES) {
-                Frame frame = from.next();
-                if (frame == null) {
-                    atEnd = true;
-                    break;
-                }
-                bytes += frame.frameBytes();
-                if (!removalsOnly || frame.header() == null) {
-                    frames.add(frame.detached());
-                }
-            }
-            context.backgroundMetrics().compacted(bytes, 0);
-            if (frames.isEmpty()) {
-                if (atEnd) {
-                    onEnd(from);
-                } else {
-                    context.later(bytes, this::next);
-                }
-                return;
-            }
-            chunksDue = movers.size();
-            for (ShardCompactor mover : movers) {
-                mover.move(frames, isOldest, this::onMoved);
-            }
-        }
-
-        private void onMoved(long committedUntil) {
-            until = Math.max(until, committedUntil);
-            if (--chunksDue == 0) {
-                context.later(CHUNK_BYTES, this::next);
-            }
-        }
-
-        private void next() {
-            if (context.isHalted() || scan == null) {
-                return;
-            }
-            try {
-                readChunk(scan);
-            } catch (IOException fault) {
-                onUnreadable(scan.offset(), String.valueOf(fault.getMessage()));
-            }
-        }
-
-        private void onEnd(SegmentScan at) {
-            Integer cut = context.manifest().current().cuts().get(segment.number);
-            boolean whole = at.ending() == SegmentScan.Ending.SEALED || (cut != null && at.offset() >= cut);
-            if (whole && removalsOnly) {
-                segment.removalsReleased = true;
-                running = false;
-                consider();
-            } else if (whole) {
-                relocated(segment, until);
-            } else {
-                onUnreadable(at.offset(), "no valid frame");
-            }
-        }
-
-        private void onUnreadable(int offset, String reason) {
-            segment.damaged = true;
-            context.ports().events().onLogDamage(new LogDamage(segment.number, offset, segment.bytes, reason));
-            running = false;
-            consider();
         }
     }
 

@@ -144,7 +144,7 @@ public final class Engine {
                 .toList();
         ShardStorage storage = new ShardStorage(
                 settings.partitions(),
-                new ShardStorage.Parts(log, reads, own, context::onIndexDamage),
+                new ShardStorage.Parts(log, reads, own, context::onIndexDamage, context.allowance()),
                 ports.meter(),
                 loop,
                 ports.readers());
@@ -152,10 +152,14 @@ public final class Engine {
                 .map(group -> new GroupMaintenance(
                         group, log, context, recovered.manifest().groups().get(group.number)))
                 .toList();
-        log.afterCommit(() -> ofShard.forEach(GroupMaintenance::check));
+        ShardCompactor mover = new ShardCompactor(context, storage, own, ofShard);
+        log.afterCommit(() -> {
+            ofShard.forEach(GroupMaintenance::check);
+            mover.onCommit();
+        });
         shards.add(storage);
         maintenance.add(ofShard);
-        return new ShardCompactor(context, storage, own, ofShard);
+        return mover;
     }
 
     /** The store of a shard, for its loop. */

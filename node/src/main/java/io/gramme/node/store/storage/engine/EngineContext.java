@@ -29,6 +29,8 @@ final class EngineContext {
     private final StorageMetrics metrics;
     private final List<Runnable> heldDeletions = new ArrayList<>();
     private final Set<String> busySnapshots = new HashSet<>();
+    private final WriteAllowance allowance = new WriteAllowance();
+    private boolean compactionUrgent;
     private int holds;
     private boolean halted;
 
@@ -96,6 +98,42 @@ final class EngineContext {
     /** Runs the next step of background work when the pace allows. */
     void later(long bytes, Runnable step) {
         ports.pace().next(bytes, () -> ports.background().execute(step));
+    }
+
+    /**
+     * Runs the next step of work that frees disk space. While compaction is urgent, the step neither waits for the
+     * budget nor is charged to it, because the debt would starve repair. Background executor only.
+     */
+    void reclaim(long bytes, Runnable step) {
+        if (compactionUrgent) {
+            ports.background().execute(step);
+        } else {
+            later(bytes, step);
+        }
+    }
+
+    boolean isCompactionUrgent() {
+        return compactionUrgent;
+    }
+
+    void compactionUrgent(boolean urgent) {
+        compactionUrgent = urgent;
+    }
+
+    /** The limit on new data while compaction is behind. Any thread. */
+    WriteAllowance allowance() {
+        return allowance;
+    }
+
+    /** The free disk space below the high watermark, or {@link Long#MAX_VALUE} if it is unknown. */
+    long headroomBytes() {
+        try {
+            Files.Space space = ports.files().space();
+            long required = settings.log().disk().ordinaryFreeBytes(space.totalBytes());
+            return space.totalBytes() == 0 ? Long.MAX_VALUE : Math.max(0, space.freeBytes() - required);
+        } catch (IOException unknown) {
+            return Long.MAX_VALUE;
+        }
     }
 
     /** Runs the next step immediately, because it frees heap. Its bytes are charged, which delays other work. */

@@ -141,7 +141,7 @@ final class GroupMaintenance {
         if (progress instanceof RunBuild.Working working) {
             Runnable next = () -> step(build, built, working.bytes());
             if (built.flushed() == null) {
-                context.later(working.bytes() - bytesBefore, next);
+                context.reclaim(working.bytes() - bytesBefore, next);
             } else {
                 context.soon(working.bytes() - bytesBefore, next);
             }

@@ -130,13 +130,6 @@ final class GroupStore {
         return true;
     }
 
-    /** The key's index entry if it points to this frame, which is then still live; otherwise {@code null}. */
-    @Nullable
-    IndexEntry pointingTo(byte[] indexKey, long position) {
-        IndexEntry entry = entryOf(index.get(indexKey));
-        return entry != null && pointsTo(entry, position) ? entry : null;
-    }
-
     /** Releases a removal whose key has no older frames, so that its frame need not outlive its segment. */
     void letGo(byte[] indexKey, IndexEntry removal) {
         firstLetGo = Math.min(firstLetGo, removal.segment());

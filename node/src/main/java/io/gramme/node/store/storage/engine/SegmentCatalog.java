@@ -19,12 +19,14 @@ final class SegmentCatalog {
         final Files.ReadFile file;
         /** The segment's length once it is sealed; 0 while it is active. */
         int bytes;
-        /** Whether part of the segment is unreadable. It is then kept until it has no live frames. */
+        /** Whether part of the segment or of its index is unreadable. It is then kept until it has no live frames. */
         boolean damaged;
         /** Whether its removals were released, which happens once it is the oldest segment. */
         boolean removalsReleased;
         /** The segment can be deleted once the manifest has reached this position; 0 while it is still needed. */
         long relocatedUntil;
+        /** The live bytes when its relocation began, which its deletion does not free. */
+        long movedBytes;
 
         private Segment(int number, Files.ReadFile file) {
             this.number = number;

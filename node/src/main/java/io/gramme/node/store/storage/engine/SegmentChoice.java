@@ -1,6 +1,7 @@
 package io.gramme.node.store.storage.engine;
 
 import io.gramme.node.store.storage.RunRemovals;
+import io.gramme.node.store.storage.log.LogPosition;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * confined to the background executor.
  *
  * <p>A removal frame is needed while an older frame of its key may exist, so removals in the oldest segment can be
- * dropped. The priorities are:
+ * dropped. Segments without live bytes need no work; among the others, the priorities are:
  *
  * <ol>
  *   <li>Release the removals in the oldest segment.
@@ -28,14 +29,21 @@ final class SegmentChoice {
     private static final long REMOVAL_BYTES = 100;
     /** Waiting removals must amount to at least half a segment to justify a move. */
     private static final int LEAST_PART = 2;
+    /** Keeps the backlog's limits from overflowing if regular flushes are disabled. */
+    private static final long MAX_UNIT = Long.MAX_VALUE / 4;
 
     private final EngineContext context;
     private final List<LiveBytes> live = new ArrayList<>();
     private final List<RunRemovals> removals = new ArrayList<>();
+    /** The segments that recovery did not need when the survey began, so the shards' counts include all their frames. */
+    private final List<SegmentCatalog.Segment> flushed;
+
     private long committedEnd;
 
     SegmentChoice(EngineContext context) {
         this.context = context;
+        this.flushed =
+                context.segments().sealedBefore(context.manifest().current().leastPosition());
     }
 
     /**
@@ -55,7 +63,7 @@ final class SegmentChoice {
         RELOCATE
     }
 
-    record Chosen(SegmentCatalog.Segment segment, Work work) {}
+    record Chosen(SegmentCatalog.Segment segment, Work work, long committedEnd) {}
 
     void add(ShardNeeds needs) {
         live.addAll(needs.live());
@@ -68,20 +76,55 @@ final class SegmentChoice {
         return committedEnd;
     }
 
+    long liveBytes(SegmentCatalog.Segment segment) {
+        long bytes = 0;
+        for (LiveBytes ofGroup : live) {
+            bytes += ofGroup.of(segment.number);
+        }
+        return bytes;
+    }
+
+    /** The segments that hold neither a live record nor a needed removal, and are not yet waiting for deletion. */
+    List<SegmentCatalog.Segment> dead() {
+        return flushed.stream()
+                .filter(segment -> segment.relocatedUntil == 0 && liveBytes(segment) == 0)
+                .toList();
+    }
+
+    /** Measures the space that compaction has yet to free. Damaged segments do not count, as it cannot free them. */
+    CompactionBacklog backlog() {
+        int firstUnflushed = LogPosition.segment(context.manifest().current().leastPosition());
+        long bytes = 0;
+        long unflushed = 0;
+        long liveBytes = 0;
+        for (SegmentCatalog.Segment segment : context.segments().all()) {
+            long needed = liveBytes(segment);
+            liveBytes += needed;
+            if (segment.relocatedUntil > 0) {
+                bytes += segment.bytes;
+            } else if (!segment.damaged
+                    && needed < segment.bytes * context.settings().liveRatio()) {
+                bytes += segment.bytes - needed;
+                unflushed += segment.number >= firstUnflushed ? segment.bytes - needed : 0;
+            }
+        }
+        EngineSettings settings = context.settings();
+        long unit = Math.max(settings.flushAgeBytes(), 4L * settings.log().segmentBytes());
+        return new CompactionBacklog(bytes, unflushed, liveBytes, context.headroomBytes(), Math.min(unit, MAX_UNIT));
+    }
+
     /** The next segment and action, or {@code null} if there is nothing to do. */
     @Nullable
     Chosen choose() {
-        List<SegmentCatalog.Segment> sealed =
-                context.segments().sealedBefore(context.manifest().current().leastPosition());
-        SegmentCatalog.Segment oldest = oldest(sealed);
+        SegmentCatalog.Segment oldest = oldest(flushed);
         if (oldest != null && !oldest.removalsReleased && removalsIn(oldest.number) > 0) {
-            return new Chosen(oldest, Work.RELEASE_REMOVALS);
+            return new Chosen(oldest, Work.RELEASE_REMOVALS, committedEnd);
         }
-        SegmentCatalog.Segment deadest = deadest(sealed);
+        SegmentCatalog.Segment deadest = deadest(flushed);
         if (deadest == null && oldest != null && manyRemovalsWait(oldest)) {
             deadest = oldest;
         }
-        return deadest == null ? null : new Chosen(deadest, Work.RELOCATE);
+        return deadest == null ? null : new Chosen(deadest, Work.RELOCATE, committedEnd);
     }
 
     /** The oldest segment, if it is sealed, undamaged and not yet relocated. */
@@ -94,15 +137,24 @@ final class SegmentChoice {
         return fit ? first : null;
     }
 
-    /** The segment with the lowest live ratio below the threshold. A damaged one must have no live bytes. */
+    /** Whether the oldest segment is about to be deleted, after which the removals of the next can be released. */
+    boolean awaitsOldest() {
+        SegmentCatalog segments = context.segments();
+        return segments.exists(segments.oldest()) && segments.get(segments.oldest()).relocatedUntil > 0;
+    }
+
+    /**
+     * The undamaged segment with the lowest live ratio below the threshold. Unless compaction is urgent, removals are not
+     * copied while they may be about to be released.
+     */
     private SegmentCatalog.@Nullable Segment deadest(List<SegmentCatalog.Segment> sealed) {
         SegmentCatalog.Segment best = null;
+        boolean sparesRemovals = awaitsOldest() && !context.isCompactionUrgent();
         double bestRatio = context.settings().liveRatio();
         for (SegmentCatalog.Segment segment : sealed) {
-            long needed = live.stream().mapToLong(one -> one.of(segment.number)).sum();
-            double ratio = (double) needed / segment.bytes;
-            boolean eligible = segment.relocatedUntil == 0 && (!segment.damaged || needed == 0);
-            if (eligible && ratio < bestRatio) {
+            double ratio = (double) liveBytes(segment) / segment.bytes;
+            boolean eligible = segment.relocatedUntil == 0 && !segment.damaged;
+            if (eligible && ratio < bestRatio && !(sparesRemovals && removalsIn(segment.number) > 0)) {
                 best = segment;
                 bestRatio = ratio;
             }

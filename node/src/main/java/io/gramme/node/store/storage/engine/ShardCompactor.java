@@ -2,12 +2,15 @@ package io.gramme.node.store.storage.engine;
 
 import io.gramme.node.store.storage.IndexEntry;
 import io.gramme.node.store.storage.IndexKey;
+import io.gramme.node.store.storage.IndexLookup;
 import io.gramme.node.store.storage.Storage.Durability;
+import io.gramme.node.store.storage.Storage.RefusalReason;
 import io.gramme.node.store.storage.Storage.WriteKind;
 import io.gramme.node.store.storage.log.Frame;
 import io.gramme.node.store.storage.log.ShardLog;
 import io.gramme.node.store.storage.log.Ticket;
 import io.gramme.ring.Partitions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +21,8 @@ final class ShardCompactor {
     private final ShardStorage storage;
     private final List<GroupStore> groups;
     private final List<GroupMaintenance> maintenance;
+    /** At most one task per chunk in flight and per requested flush. */
+    private List<Runnable> afterCommit = new ArrayList<>();
 
     ShardCompactor(
             EngineContext context, ShardStorage storage, List<GroupStore> groups, List<GroupMaintenance> maintenance) {
@@ -30,7 +35,17 @@ final class ShardCompactor {
     /** Notified when a chunk has been moved. The segment can be deleted once the manifest reaches {@code until}. */
     @FunctionalInterface
     interface MoveListener {
-        void onMoved(long until);
+        /** @param complete {@code false} if a damaged index page hides whether some frame is live */
+        void onMoved(long until, boolean complete);
+    }
+
+    /** Resumes the work that waited for the shard's writes. Called on the loop after each commit. */
+    void onCommit() {
+        if (!afterCommit.isEmpty()) {
+            List<Runnable> due = afterCommit;
+            afterCommit = new ArrayList<>();
+            due.forEach(this::onLoop);
+        }
     }
 
     private void onLoop(Runnable task) {
@@ -61,16 +76,10 @@ final class ShardCompactor {
             log.onOthersEnd(position);
             maintenance.forEach(one -> one.advanceTo(Math.min(position, log.committedEnd())));
             if (log.committedEnd() < position) {
-                context.background().execute(() -> again(position));
+                // The shard has writes in flight that may commit before or after this position.
+                afterCommit.add(() -> advanceTo(position));
             }
         });
-    }
-
-    /** Retries later, because the shard has writes in flight that may commit before or after this position. */
-    private void again(long position) {
-        if (!context.isHalted()) {
-            context.later(0, () -> advanceTo(position));
-        }
     }
 
     void drop(int segment, Runnable reply) {
@@ -82,51 +91,67 @@ final class ShardCompactor {
 
     /** Copies those frames of the shard's groups that the index still points to. */
     void move(List<Frame> frames, boolean fromOldest, MoveListener reply) {
-        onLoop(() -> new Chunk(frames, fromOldest, reply).run(0));
+        onLoop(() -> new Chunk(fromOldest, reply).run(frames));
     }
 
     private final class Chunk implements Ticket {
-        private final List<Frame> frames;
         private final boolean fromOldest;
         private final MoveListener reply;
         private int underWay;
         private boolean allSent;
+        private boolean complete = true;
 
-        Chunk(List<Frame> frames, boolean fromOldest, MoveListener reply) {
-            this.frames = frames;
+        Chunk(boolean fromOldest, MoveListener reply) {
             this.fromOldest = fromOldest;
             this.reply = reply;
         }
 
-        void run(int from) {
+        void run(List<Frame> frames) {
             ShardLog log = storage.log();
-            for (int i = from; i < frames.size(); i++) {
-                Frame frame = frames.get(i);
-                Partitions partitions = storage.partitions();
-                GroupStore group = own(partitions.of(frame.key().hash()));
-                if (group == null) {
-                    continue;
-                }
-                byte[] indexKey = IndexKey.of(partitions, frame.space(), frame.key());
-                // Wait for a newer write of this key: a copy appended after a removal would outlive that removal.
-                boolean newerUnderWay =
-                        group.pending(indexKey) != null && group.pointingTo(indexKey, frame.position()) != null;
-                if (newerUnderWay || log.refusal(WriteKind.RELIEF, frame.frameBytes()) != null) {
-                    int again = i;
-                    context.background().execute(() -> retry(again));
-                    return;
-                }
-                take(log, group, indexKey, frame);
+            if (log.refusal(WriteKind.RELIEF, 0) == RefusalReason.STOPPED) {
+                return;
             }
-            allSent = true;
-            replyIfDone();
+            List<Frame> deferred = new ArrayList<>(0);
+            for (Frame frame : frames) {
+                if (!tryMove(log, frame)) {
+                    deferred.add(frame);
+                }
+            }
+            if (deferred.isEmpty()) {
+                allSent = true;
+                replyIfDone();
+            } else if (log.hasUncommitted()) {
+                afterCommit.add(() -> run(deferred));
+            } else {
+                context.afterAWhile(() -> onLoop(() -> run(deferred)));
+            }
         }
 
-        /** Runs on the background executor. */
-        private void retry(int from) {
-            if (!context.isHalted()) {
-                context.later(0, () -> onLoop(() -> run(from)));
+        /** Returns {@code false} if the frame is live but cannot be copied now. */
+        private boolean tryMove(ShardLog log, Frame frame) {
+            Partitions partitions = storage.partitions();
+            GroupStore group = own(partitions.of(frame.key().hash()));
+            if (group == null) {
+                return true;
             }
+            byte[] indexKey = IndexKey.of(partitions, frame.space(), frame.key());
+            IndexLookup found = group.index().get(indexKey);
+            if (found instanceof IndexLookup.Damaged damaged) {
+                // The frame may be live, and the rebuild of the index needs it.
+                context.onIndexDamage(group.number, damaged.damage());
+                complete = false;
+            }
+            IndexEntry entry = GroupStore.entryOf(found);
+            if (entry == null || !GroupStore.pointsTo(entry, frame.position())) {
+                return true;
+            }
+            // Wait for a newer write of this key: a copy appended after a removal would outlive that removal.
+            boolean newerUnderWay = group.pending(indexKey) != null;
+            if (newerUnderWay || log.refusal(WriteKind.RELIEF, 0) != null) {
+                return false;
+            }
+            take(log, group, indexKey, entry, frame);
+            return true;
         }
 
         private @Nullable GroupStore own(int partition) {
@@ -139,11 +164,7 @@ final class ShardCompactor {
             return null;
         }
 
-        private void take(ShardLog log, GroupStore group, byte[] indexKey, Frame frame) {
-            IndexEntry entry = group.pointingTo(indexKey, frame.position());
-            if (entry == null) {
-                return;
-            }
+        private void take(ShardLog log, GroupStore group, byte[] indexKey, IndexEntry entry, Frame frame) {
             if (entry.removed() && fromOldest) {
                 if (entry.length() > 0) {
                     group.letGo(indexKey, entry);
@@ -172,7 +193,8 @@ final class ShardCompactor {
         private void replyIfDone() {
             if (allSent && underWay == 0) {
                 long until = storage.log().committedEnd();
-                context.background().execute(() -> reply.onMoved(until));
+                boolean all = complete;
+                context.background().execute(() -> reply.onMoved(until, all));
             }
         }
     }

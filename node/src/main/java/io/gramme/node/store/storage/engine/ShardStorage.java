@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 /** One shard's {@link Storage}: its index groups over the shared log. Confined to the shard's event loop. */
 final class ShardStorage implements Storage, Trees {
     private static final Unreadable CLOSED = new Unreadable("the store is closed");
+    /** The frame header and key, which are unknown when space is reserved. */
+    private static final long TYPICAL_FRAME_OVERHEAD_BYTES = 80;
 
     private final Partitions partitions;
     private final ShardLog log;
@@ -36,6 +38,7 @@ final class ShardStorage implements Storage, Trees {
     private final Clock clock;
     private final StorageMetrics metrics;
     private final ShardPrefetcher prefetcher;
+    private final WriteAllowance allowance;
     private boolean closed;
 
     /** Notified of unreadable index pages. */
@@ -44,8 +47,8 @@ final class ShardStorage implements Storage, Trees {
         void onIndexDamage(int group, IndexDamage damage);
     }
 
-    /** The shard's components: its side of the log, its segment reader, its groups and the damage listener. */
-    record Parts(ShardLog log, SegmentReads reads, List<GroupStore> own, DamageListener damaged) {}
+    /** The shard's components: its side of the log, its segment reader and its groups, and what all shards share. */
+    record Parts(ShardLog log, SegmentReads reads, List<GroupStore> own, DamageListener damaged, WriteAllowance allowance) {}
 
     /** A single-use reservation of payload bytes. */
     private static final class Room implements Reservation {
@@ -58,6 +61,7 @@ final class ShardStorage implements Storage, Trees {
     }
 
     ShardStorage(Partitions partitions, Parts parts, EngineMeter meter, SerialExecutor loop, Executor readers) {
+        this.allowance = parts.allowance();
         this.partitions = partitions;
         this.clock = meter.clock();
         this.metrics = meter.metrics().get();
@@ -230,6 +234,10 @@ final class ShardStorage implements Storage, Trees {
         if (refusal != null) {
             count(refusal);
             return new Refused(refusal);
+        }
+        if (kind == WriteKind.ORDINARY && !allowance.tryTake(payloadBytes + TYPICAL_FRAME_OVERHEAD_BYTES)) {
+            metrics.refused(StorageMetrics.Refusal.COMPACTION_BEHIND);
+            return new Refused(RefusalReason.OVERLOADED);
         }
         log.reserve(payloadBytes);
         return new Reserved(new Room(payloadBytes));

@@ -89,6 +89,11 @@ public final class ShardLog {
         return (long) payloadBytes + FrameFormat.HEADER_BYTES + FrameFormat.MAX_OVERHEAD_BYTES;
     }
 
+    /** Whether appends are waiting for their commit. */
+    public boolean hasUncommitted() {
+        return underWay > 0 || !filling.isEmpty();
+    }
+
     /** The durability that a write has when its ticket is called. */
     public Durability reachedBeforeAck() {
         return settings.sync() == SyncMode.INTERVAL ? Durability.BUFFERED : Durability.DURABLE;

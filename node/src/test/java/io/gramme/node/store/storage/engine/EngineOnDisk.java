@@ -112,7 +112,7 @@ final class EngineOnDisk {
 
     void put(Space space, Key key, byte[] payload, Storage.OnDurable onDurable) {
         Storage storage = storage(key);
-        storage.write(reserve(storage, payload.length), space, key, entry(payload), onDurable);
+        storage.write(awaitRoom(storage, payload.length), space, key, entry(payload), onDurable);
     }
 
     void put(String name, String value, Runnable onDurable) {
@@ -127,12 +127,22 @@ final class EngineOnDisk {
 
     void remove(Space space, Key key, Storage.OnDurable onDurable) {
         Storage storage = storage(key);
-        storage.remove(reserve(storage, 0), space, key, onDurable);
+        storage.remove(awaitRoom(storage, 0), space, key, onDurable);
     }
 
     void remove(String name) {
         remove(Space.LIVE, key(name), durability -> {});
         loops.settle();
+    }
+
+    /** Reserves space like a client that retries: the engine runs for as long as it reports overload. */
+    private Storage.Reservation awaitRoom(Storage storage, int bytes) {
+        Storage.ReserveOutcome overloaded = new Storage.Refused(Storage.RefusalReason.OVERLOADED);
+        Storage.ReserveOutcome outcome = storage.reserve(Storage.WriteKind.ORDINARY, bytes);
+        while (outcome.equals(overloaded) && loops.turn()) {
+            outcome = storage.reserve(Storage.WriteKind.ORDINARY, bytes);
+        }
+        return outcome instanceof Storage.Reserved reserved ? reserved.reservation() : reserve(storage, bytes);
     }
 
     static Storage.Reservation reserve(Storage storage, int bytes) {

@@ -1,0 +1,149 @@
+package io.gramme.node.store.storage.engine;
+
+import io.gramme.node.store.storage.log.Frame;
+import io.gramme.node.store.storage.log.LogDamage;
+import io.gramme.node.store.storage.log.SegmentScan;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads one segment and has the shards either move their live frames or only release their removals, and records the
+ * outcome in the segment's catalog entry.
+ *
+ * <p>Normally one chunk is in flight, and each waits for the background budget. While compaction is urgent, several are
+ * in flight, because one chunk per fsync is less than clients can write. Confined to the background executor.
+ */
+final class Relocation {
+    private static final int CHUNK_BYTES = 256 << 10;
+    private static final int CHUNK_FRAMES = 500;
+    private static final long URGENT_BYTES_IN_FLIGHT = 16L * CHUNK_BYTES;
+
+    private final EngineContext context;
+    private final List<ShardCompactor> movers;
+    private final SegmentCatalog.Segment segment;
+    private final boolean removalsOnly;
+    private final boolean isOldest;
+    private final Runnable onEnd;
+    private @Nullable SegmentScan scan;
+    private long until;
+    private long bytesInFlight;
+    private boolean readQueued;
+    private boolean awaitsBudget;
+    private boolean allRead;
+    private boolean ended;
+
+    Relocation(EngineContext context, List<ShardCompactor> movers, SegmentChoice.Chosen chosen, Runnable onEnd) {
+        this.context = context;
+        this.movers = movers;
+        this.segment = chosen.segment();
+        this.removalsOnly = chosen.work() == SegmentChoice.Work.RELEASE_REMOVALS;
+        this.isOldest = segment.number == context.segments().oldest();
+        this.until = chosen.committedEnd();
+        this.onEnd = onEnd;
+    }
+
+    SegmentCatalog.Segment segment() {
+        return segment;
+    }
+
+    /** Schedules the next step. Call it to start, and whenever compaction may have become urgent. */
+    void proceed() {
+        if (ended || context.isHalted()) {
+            return;
+        }
+        if (allRead || segment.damaged) {
+            endIfDone();
+        } else if (context.isCompactionUrgent()) {
+            if (!readQueued && bytesInFlight < URGENT_BYTES_IN_FLIGHT) {
+                readQueued = true;
+                context.background().execute(() -> {
+                    readQueued = false;
+                    read();
+                });
+            }
+        } else if (!awaitsBudget && !readQueued && bytesInFlight == 0) {
+            awaitsBudget = true;
+            context.later(CHUNK_BYTES, () -> {
+                awaitsBudget = false;
+                read();
+            });
+        }
+    }
+
+    private void read() {
+        if (!allRead && !segment.damaged && !context.isHalted()) {
+            try {
+                if (scan == null) {
+                    scan = new SegmentScan(segment.file, segment.number, 0);
+                }
+                readChunk(scan);
+            } catch (IOException fault) {
+                onUnreadable(scan == null ? 0 : scan.offset(), String.valueOf(fault.getMessage()));
+            }
+        }
+        proceed();
+    }
+
+    private void readChunk(SegmentScan from) throws IOException {
+        List<Frame> frames = new ArrayList<>();
+        int bytes = 0;
+        while (bytes < CHUNK_BYTES && frames.size() < CHUNK_FRAMES) {
+            Frame frame = from.next();
+            if (frame == null) {
+                onLastFrame(from);
+                break;
+            }
+            bytes += frame.frameBytes();
+            if (!removalsOnly || frame.header() == null) {
+                frames.add(frame.detached());
+            }
+        }
+        context.backgroundMetrics().compacted(bytes, 0);
+        if (!frames.isEmpty()) {
+            send(frames, Math.max(bytes, CHUNK_BYTES));
+        }
+    }
+
+    private void send(List<Frame> frames, int bytes) {
+        bytesInFlight += bytes;
+        int[] repliesDue = {movers.size()};
+        for (ShardCompactor mover : movers) {
+            mover.move(frames, isOldest, (committedUntil, complete) -> {
+                until = Math.max(until, committedUntil);
+                segment.damaged |= !complete;
+                if (--repliesDue[0] == 0) {
+                    bytesInFlight -= bytes;
+                    proceed();
+                }
+            });
+        }
+    }
+
+    private void onLastFrame(SegmentScan at) {
+        allRead = true;
+        Integer cut = context.manifest().current().cuts().get(segment.number);
+        if (at.ending() != SegmentScan.Ending.SEALED && (cut == null || at.offset() < cut)) {
+            onUnreadable(at.offset(), "no valid frame");
+        }
+    }
+
+    private void onUnreadable(int offset, String reason) {
+        segment.damaged = true;
+        context.ports().events().onLogDamage(new LogDamage(segment.number, offset, segment.bytes, reason));
+    }
+
+    private void endIfDone() {
+        if (bytesInFlight > 0) {
+            return;
+        }
+        ended = true;
+        if (!segment.damaged && removalsOnly) {
+            segment.removalsReleased = true;
+        } else if (!segment.damaged) {
+            segment.relocatedUntil = until;
+        }
+        onEnd.run();
+    }
+}
