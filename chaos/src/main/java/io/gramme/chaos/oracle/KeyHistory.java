@@ -1,6 +1,8 @@
 package io.gramme.chaos.oracle;
 
+import io.gramme.node.base.runtime.sim.SimClock;
 import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.KeyRecord;
@@ -20,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The history of one key: all attempted writes and all observed dots. */
@@ -33,6 +36,7 @@ final class KeyHistory {
     private final boolean lww;
     private final boolean purges;
     private final boolean ordered;
+    private final LongSupplier nowNanos;
     private final Consumer<String> problems;
     private final List<LogicalWrite> writes = new ArrayList<>();
     private final Map<ValueBytes, LogicalWrite> byValue = new HashMap<>();
@@ -49,12 +53,14 @@ final class KeyHistory {
      * The rules that apply to the key.
      *
      * @param lww whether the last writer wins
+     * @param nowNanos the simulation's true time
      */
-    record Kind(boolean lww, Oracle.Promises promises) {}
+    record Kind(boolean lww, Oracle.Promises promises, LongSupplier nowNanos) {}
 
     KeyHistory(Key key, Kind kind, Consumer<String> problems) {
         this.key = key;
         this.lww = kind.lww;
+        this.nowNanos = kind.nowNanos;
         this.purges = kind.promises.purges();
         this.ordered = kind.lww && kind.promises.oneTime();
         this.problems = problems;
@@ -101,12 +107,37 @@ final class KeyHistory {
         } else if (!isSameWrite(known.sibling(), sibling)) {
             problems.accept(where + ": dot " + sibling.dot() + " of " + key + " identifies two writes: "
                     + text(known.sibling()) + " and " + text(sibling));
+        } else if (known.write() == null
+                && known.sibling().content().emptied()
+                && !sibling.content().emptied()) {
+            // Only the value identifies the write.
+            meet(sibling, where);
+            onEmptied(known.sibling(), where);
+        }
+        if (sibling.content().emptied()) {
+            onEmptied(sibling, where);
+        }
+    }
+
+    /** A value may be emptied only if, in true time, its expiry has passed or its TTL has elapsed. */
+    private void onEmptied(Sibling emptied, Object where) {
+        LogicalWrite write = knownWriteOf(emptied);
+        dots.put(emptied.dot(), new SeenDot(emptied, write));
+        Content content = emptied.content();
+        long now = nowNanos.getAsLong();
+        long ageMillis = write == null ? Long.MAX_VALUE : (now - write.beganNanos()) / 1_000_000;
+        long ttlMillis = content.expiryMillis() - content.lastModifiedMillis();
+        if (SimClock.START_MILLIS + now / 1_000_000 < content.expiryMillis() && ageMillis < ttlMillis) {
+            problems.accept(where + ": " + write + " of " + key + " was emptied within " + ageMillis
+                    + " ms, but its TTL is " + ttlMillis + " ms");
         }
     }
 
     private void meet(Sibling sibling, Object where) {
         LogicalWrite write = writeOf(sibling);
-        if (write == null && !sibling.content().tombstone()) {
+        if (write == null
+                && !sibling.content().tombstone()
+                && !sibling.content().emptied()) {
             problems.accept(where + ": " + key + " holds " + text(sibling) + ", which no client wrote");
         }
         dots.put(sibling.dot(), new SeenDot(sibling, write));
@@ -181,11 +212,13 @@ final class KeyHistory {
     }
 
     private static boolean isSameWrite(Sibling one, Sibling other) {
-        return one.hlc() == other.hlc() && one.content().equals(other.content());
+        return one.hlc() == other.hlc() && one.content().isSameOrEmptied(other.content());
     }
 
     static String text(Sibling sibling) {
-        String value = sibling.content().value().toString();
+        String value = sibling.content().emptied()
+                ? "(emptied)"
+                : sibling.content().value().toString();
         String name = value.length() > NAME ? value.substring(0, NAME) + ".." : value;
         return (sibling.content().tombstone() ? "a deletion" : name) + "@" + sibling.dot();
     }

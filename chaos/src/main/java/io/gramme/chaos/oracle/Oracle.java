@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks which versions each key may and must hold, and collects the first violations. */
@@ -22,6 +23,7 @@ public final class Oracle {
 
     private final Set<String> lwwBuckets;
     private final Promises promises;
+    private final LongSupplier nowNanos;
     private final Map<Key, KeyHistory> histories = new LinkedHashMap<>();
     private final List<String> problems = new ArrayList<>();
     private int writes;
@@ -34,8 +36,12 @@ public final class Oracle {
      */
     public record Promises(boolean purges, boolean oneTime) {}
 
-    /** @param lwwBuckets buckets in which the last writer wins */
-    public Oracle(Set<String> lwwBuckets, Promises promises) {
+    /**
+     * @param lwwBuckets buckets in which the last writer wins
+     * @param nowNanos the simulation's true time
+     */
+    public Oracle(Set<String> lwwBuckets, Promises promises, LongSupplier nowNanos) {
+        this.nowNanos = nowNanos;
         this.lwwBuckets = lwwBuckets;
         this.promises = promises;
     }
@@ -62,7 +68,7 @@ public final class Oracle {
 
     KeyHistory history(Key key) {
         return histories.computeIfAbsent(
-                key, unused -> new KeyHistory(key, new KeyHistory.Kind(isLww(key), promises), this::problem));
+                key, unused -> new KeyHistory(key, new KeyHistory.Kind(isLww(key), promises, nowNanos), this::problem));
     }
 
     private boolean isLww(Key key) {

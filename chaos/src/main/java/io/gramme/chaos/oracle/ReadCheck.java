@@ -91,7 +91,9 @@ public final class ReadCheck {
                 oracle.problem(
                         where + ": " + KeyHistory.text(sibling) + " was returned, but the context does not cover it");
             }
-            if (sibling.content().tombstone() || (expiry != 0 && expiry + 1_000 <= asked.wallMillis())) {
+            if (sibling.content().tombstone()
+                    || sibling.content().emptied()
+                    || (expiry != 0 && expiry + 1_000 <= asked.wallMillis())) {
                 oracle.problem(
                         where + ": " + KeyHistory.text(sibling) + " was returned although it is deleted or expired");
             }

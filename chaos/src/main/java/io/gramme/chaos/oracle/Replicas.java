@@ -45,7 +45,7 @@ public final class Replicas {
      * @param damage the reason that it is unreadable, or {@code null}
      */
     public record Copy(@Nullable KeyRecord record, @Nullable String damage) {
-        /** Whether both copies have the same context, versions and values. */
+        /** Whether both copies have the same context, versions and values. Each empties expired values on its own. */
         public boolean isEqualTo(Copy other) {
             if (damage != null || other.damage != null) {
                 return false;
@@ -60,7 +60,7 @@ public final class Replicas {
             for (int i = 0; i < one.siblings().size(); i++) {
                 Sibling mine = one.siblings().get(i);
                 Sibling theirs = other.siblings().get(i);
-                if (!mine.content().equals(theirs.content()) || mine.hlc() != theirs.hlc()) {
+                if (!mine.content().isSameOrEmptied(theirs.content()) || mine.hlc() != theirs.hlc()) {
                     return false;
                 }
             }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A dot that was observed in some node's record.
  *
- * @param sibling the version as it was first observed
+ * @param sibling the version as it was first observed, or its emptied form once that was observed
  * @param write the write that created it, or {@code null} if unknown
  */
 record SeenDot(Sibling sibling, @Nullable LogicalWrite write) {
@@ -24,10 +24,12 @@ record SeenDot(Sibling sibling, @Nullable LogicalWrite write) {
         return isTombstone() || sibling.content().expiryMillis() != 0;
     }
 
-    /** Whether it may have expired at the given wall-clock time. */
+    /** Whether it may have expired at the given wall-clock time. An emptied value is hidden from reads at any time. */
     boolean mayBeExpired(long wallMillis) {
         long expiry = sibling.content().expiryMillis();
-        return expiry != 0 && expiry <= wallMillis;
+        boolean read = wallMillis != Long.MIN_VALUE;
+        return (expiry != 0 && expiry <= wallMillis)
+                || (read && sibling.content().emptied());
     }
 
     /** Whether the other version wins under LWW. */

@@ -43,6 +43,7 @@ public enum CoverageEvent {
     LEVEL_RAISED("the feature level rose after an upgrade"),
     DIED_IN_MID_MOVE("a process died during a move"),
     GENERATION_RAISED("a node raised its generation"),
+    VALUE_EMPTIED("expired values were emptied"),
     PURGE_COMPLETED("records were purged from every owner"),
     PURGED_WITHOUT_A_MEMBER("records were purged while a member stayed dead"),
     PURGE_BLOCKED("a purge was blocked"),

@@ -168,6 +168,13 @@ final class CoverageMetrics {
             }
 
             @Override
+            public void emptied(long bytes) {
+                if (bytes > 0) {
+                    reached.count(CoverageEvent.VALUE_EMPTIED);
+                }
+            }
+
+            @Override
             public void forgotten(long entries) {
                 reached.count(CoverageEvent.LEDGER_FORGOTTEN);
             }

@@ -117,6 +117,11 @@ public final class RunStatistics {
 
     private final class Purge implements PurgeMetrics {
         @Override
+        public void emptied(long bytes) {
+            add("bytes of expired values emptied", bytes);
+        }
+
+        @Override
         public void purged(long records) {
             add("records purged", records);
         }

@@ -28,6 +28,8 @@ import java.util.Set;
 /** Executes one plan in three phases: safety, healing and convergence. Some plans add a {@link RecoveryPhase}. */
 final class SwarmRun {
     private static final Duration START = Duration.ofSeconds(30);
+    private static final Duration CLOCK_JUMP = Duration.ofHours(1);
+    private static final Duration EMPTYING = Duration.ofSeconds(30);
     private static final Duration SERVE = Duration.ofMinutes(2);
     /** Allows for failure detection, transfers, switches, removing a dead member after a minute, and cancellation. */
     private static final Duration REST = Duration.ofMinutes(5);
@@ -62,7 +64,8 @@ final class SwarmRun {
         this.dead = plan.crippled();
         this.simulation = new Simulation(plan.seed(), trace);
         this.loop = simulation.loop();
-        this.oracle = new Oracle(Set.of(Cluster.LWW_BUCKET), new Oracle.Promises(plan.purges(), plan.hasOneTime()));
+        this.oracle = new Oracle(
+                Set.of(Cluster.LWW_BUCKET), new Oracle.Promises(plan.purges(), plan.hasOneTime()), loop::nowNanos);
         this.cluster = Cluster.founded(simulation, plan.shape(), founded, metrics);
         this.cluster.tap(watch.tap(new RecordTap(oracle), cluster));
         for (int i = 0; i < plan.spares(); i++) {
@@ -97,11 +100,29 @@ final class SwarmRun {
         if (oracle.isContent() && dead >= 0) {
             revive();
         }
+        if (oracle.isContent() && !plan.hasOneTime() && !plan.losesNodes()) {
+            expire();
+        }
         checkDisks();
         if (oracle.isContent() && plan.losesNodes()) {
             recover();
         }
         return oracle.problems();
+    }
+
+    /** Steps some or all clocks forward for long enough that nodes would empty the values that seem expired. */
+    private void expire() {
+        phase = "emptying expired values";
+        Randomness random = simulation.fork("expiry");
+        boolean all = random.nextInt(2) == 0;
+        for (SimNode<RunningNode> machine : cluster.machines()) {
+            if (all || random.nextInt(2) == 0) {
+                machine.clock().stepWall(CLOCK_JUMP.toMillis());
+            }
+        }
+        cluster.run(EMPTYING);
+        Replicas replicas = new Replicas(cluster);
+        oracle.keys().forEach(key -> replicas.show(key, oracle));
     }
 
     private void recover() {

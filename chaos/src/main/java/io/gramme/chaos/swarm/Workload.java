@@ -121,8 +121,7 @@ final class Workload {
             case WRITE_ON_OLD -> write(turn, client.old(turn.key, random.nextInt(8)), value(turn));
             case READ_MODIFY_WRITE -> readModifyWrite(turn);
             case DELETE -> write(turn, contextOfDelete(turn), Content.deletion(wall(turn)));
-            case WRITE_EXPIRING ->
-                write(turn, client.ofRead(turn.key), value(turn).expiringAt(wall(turn) + 1 + random.nextInt(20_000)));
+            case WRITE_EXPIRING -> write(turn, client.ofRead(turn.key), expiringValue(turn));
             case WRITE_TWICE -> writeTwice(turn);
             default -> throw new IllegalArgumentException("not a client operation: " + step);
         }
@@ -136,6 +135,17 @@ final class Workload {
         } else {
             readModifyWrite(turn);
         }
+    }
+
+    /**
+     * A value that is large enough to be emptied. Most expire during the run; a quarter live so long that only a wrong
+     * clock could empty them.
+     */
+    private Content expiringValue(Turn turn) {
+        Content value = value(turn, 256);
+        long millis = 1L + turn.random.nextInt(20_000);
+        long ttlMillis = millis % 4 == 0 ? 100 * millis : millis;
+        return value.expiringAt(wall(turn) + ttlMillis);
     }
 
     private static @Nullable CausalContext contextOfDelete(Turn turn) {
@@ -154,9 +164,13 @@ final class Workload {
 
     /** Returns a unique value, which identifies its write. */
     private Content value(Turn turn) {
+        return value(turn, 0);
+    }
+
+    private Content value(Turn turn, int leastBytes) {
         String text = "w" + oracle.nextNumber() + "-";
         int most = turn.random.nextInt(LARGE_EVERY) == 0 ? 2 * WireLimits.MAX_FRAME_BYTES : plan.valueBytes();
-        String padded = text + "x".repeat(turn.random.nextInt(most));
+        String padded = text + "x".repeat(leastBytes + turn.random.nextInt(most));
         return Content.value(ValueBytes.of(padded), "text/plain", wall(turn));
     }
 

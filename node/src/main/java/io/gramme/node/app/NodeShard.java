@@ -25,6 +25,7 @@ import io.gramme.node.replication.coordinator.CoordinatorSettings;
 import io.gramme.node.replication.coordinator.service.ShardCoordinator;
 import io.gramme.node.replication.coordinator.shard.CoordinatorPorts;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
+import io.gramme.node.replication.expiry.ExpiryService;
 import io.gramme.node.replication.handoff.HandoffSettings;
 import io.gramme.node.replication.handoff.HintDelivery;
 import io.gramme.node.replication.handoff.Hints;
@@ -289,6 +290,7 @@ final class NodeShard {
         services = List.of(
                 new ShardService(store -> handoff.open(store.records(), own), handoff::onView, handoff::stop),
                 new ShardService(store -> openPurge(store, moves), IGNORES_VIEWS, purge::stop),
+                expiry(),
                 new ShardService(store -> openRebalancer(store, moves), moves::onView, moves::stop),
                 // The coordinator follows the views itself, and serves as a replica until the process ends.
                 new ShardService(store -> openCoordinator(store, moves), IGNORES_VIEWS, () -> {}),
@@ -309,6 +311,18 @@ final class NodeShard {
                 moves::isUnsettled,
                 trust::canVoteNotFound,
                 own);
+    }
+
+    private ShardService expiry() {
+        ExpiryService.Ports outside = new ExpiryService.Ports(
+                ports.clock(),
+                ports.agreed()::earliestWallMillis,
+                loop.timers(),
+                views,
+                budget(),
+                ports.metrics().purge());
+        ExpiryService expiry = new ExpiryService(outside, partitions, own);
+        return new ShardService(store -> expiry.open(store.records(), store.tidy()), IGNORES_VIEWS, expiry::stop);
     }
 
     private void openRebalancer(OpenStore store, ShardRebalancer moves) {

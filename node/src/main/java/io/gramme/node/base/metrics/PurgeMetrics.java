@@ -17,6 +17,9 @@ public interface PurgeMetrics {
     /** Expired entries were removed from the purge ledger. */
     default void forgotten(long entries) {}
 
+    /** Expired values were emptied, which made their records smaller by this many bytes. */
+    default void emptied(long bytes) {}
+
     /** Records from a restored disk were quarantined, because their keys may have been purged. */
     default void behindHorizon(long records) {}
 

@@ -15,6 +15,7 @@ public final class AgreedClock implements Clock {
 
     private final Clock machine;
     private volatile Bounds bounds = Bounds.NONE;
+    private volatile long earliestOffsetMillis = Long.MIN_VALUE;
 
     public AgreedClock(Clock machine) {
         this.machine = machine;
@@ -22,6 +23,25 @@ public final class AgreedClock implements Clock {
 
     public void learn(Bounds heard) {
         bounds = heard;
+    }
+
+    /** @param offsetMillis see {@link PeerClocks#earliestOffsetMillis} */
+    public void learnEarliest(long offsetMillis) {
+        earliestOffsetMillis = offsetMillis;
+    }
+
+    /**
+     * The earliest of the members' wall clocks, including this node's, for decisions that cannot be undone.
+     *
+     * @return {@link PeerClocks#UNKNOWN} unless the clocks of a majority are known
+     */
+    public long earliestWallMillis() {
+        long offset = earliestOffsetMillis;
+        if (offset == Long.MIN_VALUE) {
+            return PeerClocks.UNKNOWN;
+        }
+        long monotonic = machine.monotonicMillis();
+        return monotonic + Math.min(offset, machine.wallMillis() - monotonic);
     }
 
     @Override

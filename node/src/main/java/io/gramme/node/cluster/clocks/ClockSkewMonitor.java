@@ -40,6 +40,7 @@ public final class ClockSkewMonitor {
 
     private void look() {
         clock.learn(peers.bounds());
+        clock.learnEarliest(peers.earliestOffsetMillis());
         long wall = clock.ownWallMillis();
         long theirs = peers.wallMillis();
         metrics.clockSkew(peers.greatestSkewMillis());

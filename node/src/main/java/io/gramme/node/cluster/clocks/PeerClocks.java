@@ -131,6 +131,26 @@ public final class PeerClocks {
         return bounds;
     }
 
+    /**
+     * The earliest of the members' clocks, as an offset from this node's monotonic clock: {@link Long#MAX_VALUE} if
+     * there are no other members, and {@link Long#MIN_VALUE} unless this node knows the clocks of a majority.
+     */
+    public long earliestOffsetMillis() {
+        Ring ring = ports.views().current().ring();
+        List<Member> members = ring == null ? List.of() : ring.members().all();
+        long earliest = Long.MAX_VALUE;
+        int clocks = 0;
+        for (Member member : members) {
+            ClockReading reading = heard.get(member.id());
+            earliest = reading == null ? earliest : Math.min(earliest, reading.distanceMillis());
+            clocks += reading != null
+                            || member.id().equals(ports.views().current().self())
+                    ? 1
+                    : 0;
+        }
+        return clocks > members.size() / 2 ? earliest : Long.MIN_VALUE;
+    }
+
     /** The largest difference between this node's wall clock and a peer's, or 0 without readings. */
     public long greatestSkewMillis() {
         long now = ports.clock().monotonicMillis();

@@ -14,6 +14,7 @@ import java.util.TreeMap;
  *     value
  * @param lastModifiedMillis the coordinator's wall clock; informational only
  * @param expiryMillis the wall-clock time at which the value expires, or 0 for never
+ * @param emptied whether the value has expired and was discarded with its type and metadata, to free their space
  */
 public record Content(
         boolean tombstone,
@@ -21,13 +22,17 @@ public record Content(
         String contentType,
         SortedMap<String, String> metadata,
         long lastModifiedMillis,
-        long expiryMillis) {
+        long expiryMillis,
+        boolean emptied) {
     static final SortedMap<String, String> NO_METADATA = java.util.Collections.emptySortedMap();
 
-    /** @throws IllegalArgumentException if a tombstone has content or a time is negative */
+    /** @throws IllegalArgumentException if a tombstone or an emptied value has content, or a time is negative */
     public Content {
         if (tombstone && (value.length() > 0 || !contentType.isEmpty() || !metadata.isEmpty() || expiryMillis != 0)) {
             throw new IllegalArgumentException("a tombstone must not have a value, content type, metadata or expiry");
+        }
+        if (emptied && (value.length() > 0 || !contentType.isEmpty() || !metadata.isEmpty() || expiryMillis == 0)) {
+            throw new IllegalArgumentException("an emptied value must have an expiry and no content");
         }
         if (lastModifiedMillis < 0 || expiryMillis < 0) {
             throw new IllegalArgumentException(
@@ -37,28 +42,41 @@ public record Content(
 
     /** A value that does not expire. */
     public static Content value(ValueBytes value, String contentType, long nowMillis) {
-        return new Content(false, value, contentType, NO_METADATA, nowMillis, 0);
+        return new Content(false, value, contentType, NO_METADATA, nowMillis, 0, false);
     }
 
     /** A deletion. */
     public static Content deletion(long nowMillis) {
-        return new Content(true, ValueBytes.EMPTY, "", NO_METADATA, nowMillis, 0);
+        return new Content(true, ValueBytes.EMPTY, "", NO_METADATA, nowMillis, 0, false);
     }
 
     /** Returns this content with the given metadata. */
     public Content withMetadata(Map<String, String> more) {
         SortedMap<String, String> sorted =
                 more.isEmpty() ? NO_METADATA : java.util.Collections.unmodifiableSortedMap(new TreeMap<>(more));
-        return new Content(tombstone, value, contentType, sorted, lastModifiedMillis, expiryMillis);
+        return new Content(tombstone, value, contentType, sorted, lastModifiedMillis, expiryMillis, emptied);
     }
 
     /** Returns this content with an expiry time in wall-clock milliseconds, or 0 for never. */
     public Content expiringAt(long millis) {
-        return new Content(tombstone, value, contentType, metadata, lastModifiedMillis, millis);
+        return new Content(tombstone, value, contentType, metadata, lastModifiedMillis, millis, emptied);
     }
 
-    /** Whether this is a value that has not expired at the given wall-clock time. */
+    /** Returns the emptied form of a value with a TTL. It keeps the times, which determine when it is purged. */
+    public Content asEmptied() {
+        return new Content(false, ValueBytes.EMPTY, "", NO_METADATA, lastModifiedMillis, expiryMillis, true);
+    }
+
+    /** Whether both are equal, or one is the emptied form of the other. */
+    public boolean isSameOrEmptied(Content other) {
+        if (emptied == other.emptied) {
+            return equals(other);
+        }
+        return expiryMillis == other.expiryMillis && lastModifiedMillis == other.lastModifiedMillis;
+    }
+
+    /** Whether this is a value that has not expired at the given wall-clock time. An emptied value never is. */
     public boolean isLiveAt(long nowMillis) {
-        return !tombstone && (expiryMillis == 0 || nowMillis < expiryMillis);
+        return !tombstone && !emptied && (expiryMillis == 0 || nowMillis < expiryMillis);
     }
 }

@@ -66,7 +66,7 @@ public final class ContentCodec {
         String type = readType(source);
         SortedMap<String, String> metadata = readMetadata(source);
         ValueBytes value = source.slice((int) source.varint(source.remaining()));
-        return new Content(false, value, type, metadata, modified, expiry);
+        return new Content(false, value, type, metadata, modified, expiry, false);
     }
 
     private static String readType(ByteSource source) throws MalformedRecordException {

@@ -2,6 +2,7 @@ package io.gramme.node.store.causality;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,6 +114,41 @@ public record KeyRecord(
             }
         }
         return false;
+    }
+
+    /**
+     * Empties the selected values that have a TTL. The result has the same versions and version hash.
+     *
+     * @return {@code null} if there is nothing to empty
+     */
+    public @Nullable KeyRecord emptied(Predicate<Sibling> selected) {
+        List<Sibling> result = new ArrayList<>(siblings.size());
+        boolean changed = false;
+        for (Sibling sibling : siblings) {
+            boolean empties = isFullWithTtl(sibling) && selected.test(sibling);
+            result.add(empties ? sibling.asEmptied() : sibling);
+            changed |= empties;
+        }
+        return changed ? new KeyRecord(context, result, mode, retired) : null;
+    }
+
+    /** Whether any version is an emptied value. */
+    public boolean holdsEmptied() {
+        for (int i = 0; i < siblings.size(); i++) {
+            if (siblings.get(i).content().emptied()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether any value has a TTL and has not been emptied. */
+    public boolean canBeEmptied() {
+        return siblings.stream().anyMatch(KeyRecord::isFullWithTtl);
+    }
+
+    private static boolean isFullWithTtl(Sibling sibling) {
+        return sibling.content().expiryMillis() != 0 && !sibling.content().emptied();
     }
 
     /**

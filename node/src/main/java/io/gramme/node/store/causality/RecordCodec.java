@@ -23,6 +23,9 @@ public final class RecordCodec {
     private static final int TOMBSTONE = 1;
     private static final int REQUEST = 2;
     private static final int ALIASES = 4;
+    /** Written from feature level 4 on. */
+    private static final int EMPTIED = 8;
+
     private static final int SMALLEST_SIBLING = 6;
     private static final int SMALLEST_RETIRED = 29;
 
@@ -120,6 +123,7 @@ public final class RecordCodec {
     private static void writeSibling(Sibling sibling, long before, long newest, ByteSink sink) {
         RequestTag request = sibling.request();
         sink.raw((sibling.content().tombstone() ? TOMBSTONE : 0)
+                | (sibling.content().emptied() ? EMPTIED : 0)
                 | (request != null ? REQUEST : 0)
                 | (sibling.aliases().isEmpty() ? 0 : ALIASES));
         ContextCodec.writeDot(before, sibling.dot(), sink);
@@ -188,7 +192,7 @@ public final class RecordCodec {
     private static Sibling readSibling(long before, CausalContext context, ByteSource source)
             throws MalformedRecordException {
         int flags = source.raw();
-        if (flags > (TOMBSTONE | REQUEST | ALIASES) || (flags & (REQUEST | ALIASES)) == ALIASES) {
+        if (flags > (TOMBSTONE | REQUEST | ALIASES | EMPTIED) || (flags & (REQUEST | ALIASES)) == ALIASES) {
             throw new MalformedRecordException("sibling flags " + flags);
         }
         Dot dot = ContextCodec.readDot(before, source);
@@ -198,7 +202,18 @@ public final class RecordCodec {
         if (!context.covers(dot)) {
             throw new MalformedRecordException("sibling " + dot + " outside of the record's context");
         }
-        return new Sibling(dot, hlc, ContentCodec.read((flags & TOMBSTONE) != 0, hlc, source), request, aliases);
+        Content content = ContentCodec.read((flags & TOMBSTONE) != 0, hlc, source);
+        return new Sibling(dot, hlc, (flags & EMPTIED) == 0 ? content : emptied(content), request, aliases);
+    }
+
+    private static Content emptied(Content read) throws MalformedRecordException {
+        boolean empty = read.value().length() == 0
+                && read.contentType().isEmpty()
+                && read.metadata().isEmpty();
+        if (!empty || read.expiryMillis() == 0) {
+            throw new MalformedRecordException("emptied sibling with content or without an expiry");
+        }
+        return read.asEmptied();
     }
 
     private static List<Dot> readAliases(Dot dot, CausalContext context, ByteSource source)

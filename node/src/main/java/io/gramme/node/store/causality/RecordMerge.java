@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>A version survives if both sides hold it, or if the other side's context covers neither its dot nor an alias. A
- *       version that a side covers but does not hold was overwritten there.
+ *       version that a side covers but does not hold was overwritten there. If one side has emptied a version, it
+ *       stays emptied.
  *   <li>In keep mode, versions with equal request tags collapse into the one with the smallest dot. A tagged write that
  *       was superseded on either side is dropped under all of its dots.
  *   <li>In LWW mode, only the survivor with the highest (timestamp, dot) remains. Tags are ignored, so that the
@@ -111,6 +112,8 @@ final class RecordMerge {
         if (!mine.sameWrite(theirs)) {
             doubledDots++;
             chosen = DuplicateDots.choose(mine, theirs);
+        } else if (theirs.content().emptied() && !mine.content().emptied()) {
+            chosen = theirs.collapse(mine);
         } else if (!mine.aliases().equals(theirs.aliases())) {
             chosen = mine.collapse(theirs);
         }

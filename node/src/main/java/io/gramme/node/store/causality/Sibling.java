@@ -56,6 +56,10 @@ public record Sibling(
                 : new Sibling(smaller.dot, smaller.hlc, smaller.content, smaller.request, all);
     }
 
+    Sibling asEmptied() {
+        return new Sibling(dot, hlc, content.asEmptied(), request, aliases);
+    }
+
     /** The LWW order: by timestamp, then by dot. */
     static int byStamp(Sibling one, Sibling other) {
         int byStamp = Long.compare(one.hlc, other.hlc);
@@ -64,6 +68,8 @@ public record Sibling(
 
     /** Whether both hold the same write. If they do not but share a dot, that dot was issued twice. */
     boolean sameWrite(Sibling other) {
-        return hlc == other.hlc && java.util.Objects.equals(request, other.request) && content.equals(other.content);
+        return hlc == other.hlc
+                && java.util.Objects.equals(request, other.request)
+                && content.isSameOrEmptied(other.content);
     }
 }

@@ -12,6 +12,8 @@ public enum Cause {
     TRANSFER,
     /** The removal of a tombstone or an expired version, or the trimming of a version vector. */
     PURGE,
+    /** The emptying of an expired value, which changes no version. */
+    EXPIRY,
     /** The check of a restored disk, which rehashes records and quarantines those that may have been purged. */
     RESTORE
 }

@@ -18,8 +18,10 @@ public record Header(long versionHash, int flags, long hlc, long expiryMillis) {
     public static final int TARGET_MISSED = 4;
     /** The record's version vector has more than {@link #LONG_CLOCK_ENTRIES} entries. */
     public static final int LONG_CLOCK = 8;
-    /** The record has both tombstones and values. The bucket's settings determine which are visible. */
+    /** The record has tombstones beside values, or emptied values. Only a read can determine what is visible. */
     public static final int PARTLY_DELETED = 16;
+    /** The record has values with a TTL, and all of them have been emptied. */
+    public static final int EMPTIED = 32;
     /** Version vectors with at most this many entries are not trimmed. */
     public static final int LONG_CLOCK_ENTRIES = 200;
 }

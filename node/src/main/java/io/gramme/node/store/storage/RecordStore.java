@@ -22,6 +22,7 @@ import io.gramme.node.store.storage.Storage.Reserved;
 import io.gramme.node.store.storage.Storage.Unreadable;
 import io.gramme.node.store.storage.Storage.WriteKind;
 import io.gramme.ring.Key;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
@@ -49,6 +50,7 @@ public final class RecordStore {
     private final SipHash treeKey;
     private final LedgerLookup ledger;
     private Runnable onMarkerEnded = () -> {};
+    private BiConsumer<Key, Entry> onExpiring = (key, entry) -> {};
     private Predicate<Key> takesLive = key -> true;
     private Consumer<Key> onPurgedCopy = key -> {};
     private IntConsumer onDiscarded = versions -> {};
@@ -99,6 +101,11 @@ public final class RecordStore {
      */
     public void takesLive(Predicate<Key> takes) {
         takesLive = takes;
+    }
+
+    /** Sets the listener for live records with a TTL, called when they are applied. Call it once, before use. */
+    public void onExpiring(BiConsumer<Key, Entry> listener) {
+        onExpiring = listener;
     }
 
     /** Sets the listener for versions that LWW discards in merges of live records. Call it once, before use. */
@@ -210,6 +217,9 @@ public final class RecordStore {
     /** Overwrites a live record with an entry from {@link #entryOf}, and consumes the reservation. */
     public void store(Reservation room, Cause cause, Key key, Entry entry, OnDurable onDurable) {
         storage.write(room, Space.LIVE, key, entry, reporting(key, entry.header(), cause, onDurable));
+        if (entry.header().expiryMillis() != 0) {
+            onExpiring.accept(key, entry);
+        }
     }
 
     /** Overwrites a live record and clears its actor marker. Returns {@code false} if the store has no room. */
@@ -251,6 +261,9 @@ public final class RecordStore {
         }
         if (!values.onlyTombstones() && stored.record().holdsTombstone()) {
             flags |= Header.PARTLY_DELETED;
+        }
+        if (stored.record().holdsEmptied()) {
+            flags |= Header.PARTLY_DELETED | (stored.record().canBeEmptied() ? 0 : Header.EMPTIED);
         }
         Header header = new Header(values.versionHash(), flags, values.hlc(), values.expiryMillis());
         return new Entry(header, RecordCodec.encodeStored(stored));

@@ -138,6 +138,8 @@ final class Families {
             "block");
     static final Family LEDGER_FORGOTTEN =
             Family.counter("gramme_purge_ledger_forgotten_total", "Expired entries removed from the purge ledger.");
+    static final Family EXPIRED_BYTES =
+            Family.counter("gramme_expired_bytes_total", "Bytes of expired values that were emptied.");
     static final Family BEHIND_HORIZON = Family.counter(
             "gramme_fenced_total", "Records from restored disks quarantined because they may have been purged.");
 
@@ -252,6 +254,7 @@ final class Families {
             CLOCKS_TRIMMED,
             PURGES_BLOCKED,
             LEDGER_FORGOTTEN,
+            EXPIRED_BYTES,
             BEHIND_HORIZON,
             BACKGROUND_BYTES,
             BACKGROUND_WAIT,

@@ -9,6 +9,7 @@ final class PurgeRecorder implements PurgeMetrics {
     private final Counter trimmed;
     private final ByLabel<Block, Counter> blocked;
     private final Counter forgotten;
+    private final Counter emptied;
     private final Counter behindHorizon;
 
     PurgeRecorder(Instruments instruments) {
@@ -16,6 +17,7 @@ final class PurgeRecorder implements PurgeMetrics {
         this.trimmed = instruments.counter(Families.CLOCKS_TRIMMED);
         this.blocked = instruments.counters(Families.PURGES_BLOCKED, Block.class);
         this.forgotten = instruments.counter(Families.LEDGER_FORGOTTEN);
+        this.emptied = instruments.counter(Families.EXPIRED_BYTES);
         this.behindHorizon = instruments.counter(Families.BEHIND_HORIZON);
     }
 
@@ -37,6 +39,11 @@ final class PurgeRecorder implements PurgeMetrics {
     @Override
     public void forgotten(long entries) {
         forgotten.inc(entries);
+    }
+
+    @Override
+    public void emptied(long bytes) {
+        emptied.inc(bytes);
     }
 
     @Override

@@ -1,0 +1,112 @@
+package io.gramme.node.replication.expiry;
+
+import io.gramme.node.store.causality.HybridClock;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.Sibling;
+import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.Header;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.ring.Key;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Scans one partition in bounded steps, empties the values that are due and adds the others to a forecast. Confined to
+ * the shard's event loop.
+ */
+final class ExpiryScan {
+    /** Emptying a smaller record would write about as much as it frees. */
+    private static final int LEAST_RECORD_BYTES = 256;
+
+    private static final int STEP_HEADERS = 1_024;
+    private static final int STEP_RECORDS = 32;
+    private static final int STEP_BYTES = 512 << 10;
+
+    private final int partition;
+    private final SteadyTime time;
+    private final ExpiryForecast forecast;
+    private @Nullable Key after;
+
+    /**
+     * The work of one step.
+     *
+     * @param headers the index entries visited
+     * @param records the records read
+     * @param freedBytes the bytes by which records became smaller
+     * @param last whether the scan is complete
+     */
+    record Step(int headers, int records, long freedBytes, boolean last) {}
+
+    ExpiryScan(int partition, SteadyTime time, ExpiryForecast forecast) {
+        this.partition = partition;
+        this.time = time;
+        this.forecast = forecast;
+    }
+
+    /** The time from which a record may have a value to empty, estimated without reading it. */
+    static long dueMillis(SteadyTime time, Header header, int payloadBytes) {
+        boolean worthIt = payloadBytes >= LEAST_RECORD_BYTES && (header.flags() & Header.EMPTIED) == 0;
+        return worthIt ? time.dueMillis(HybridClock.millis(header.hlc()), header.expiryMillis()) : SteadyTime.NEVER;
+    }
+
+    Step step(RecordStore records) {
+        int headers = 0;
+        int read = 0;
+        long readBytes = 0;
+        long freed = 0;
+        boolean last = false;
+        try (Storage.Cursor cursor = records.storage().scan(Space.LIVE, partition, after)) {
+            while (headers < STEP_HEADERS && read < STEP_RECORDS && readBytes < STEP_BYTES) {
+                if (!cursor.next()) {
+                    last = true;
+                    break;
+                }
+                headers++;
+                after = cursor.key();
+                long due = dueMillis(time, cursor.header(), cursor.payloadBytes());
+                if (due > time.nowMillis()) {
+                    forecast.add(due, cursor.payloadBytes());
+                } else {
+                    read++;
+                    readBytes += cursor.payloadBytes();
+                    freed += empty(records, cursor.key());
+                }
+            }
+        }
+        forecast.addKeys(headers);
+        return new Step(headers, read, freed, last);
+    }
+
+    /** Empties the due values of a record, and returns the bytes that this frees. */
+    private int empty(RecordStore records, Key key) {
+        // A record with a foreign hash is left to the check of its restored disk.
+        if (!(records.lookup(Space.LIVE, key) instanceof RecordStore.Held held) || !records.isHashed(held)) {
+            return 0;
+        }
+        KeyRecord record = held.stored().record();
+        KeyRecord emptied = record.emptied(version -> time.dueMillis(version) <= time.nowMillis());
+        int before = held.entry().payload().length;
+        if (emptied == null) {
+            forecast.add(nextDueMillis(record), before);
+            return 0;
+        }
+        Storage.Entry entry = records.entryOf(new StoredRecord(held.stored().marker(), emptied));
+        int now = entry.payload().length;
+        if (!(records.storage().reserve(Storage.WriteKind.RELIEF, now) instanceof Storage.Reserved room)) {
+            forecast.add(time.nowMillis(), before);
+            return 0;
+        }
+        records.store(room.reservation(), Cause.EXPIRY, key, entry, durability -> {});
+        return before - now;
+    }
+
+    private long nextDueMillis(KeyRecord record) {
+        long next = SteadyTime.NEVER;
+        for (Sibling version : record.siblings()) {
+            next = Math.min(next, time.dueMillis(version));
+        }
+        return next;
+    }
+}

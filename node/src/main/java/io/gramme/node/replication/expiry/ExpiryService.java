@@ -1,0 +1,160 @@
+package io.gramme.node.replication.expiry;
+
+import io.gramme.node.base.background.Background;
+import io.gramme.node.base.metrics.BackgroundMetrics.Task;
+import io.gramme.node.base.metrics.PurgeMetrics;
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.ring.Key;
+import io.gramme.ring.Partitions;
+import io.gramme.ring.Ring;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Empties the expired values of one shard. Every few seconds it scans the partitions whose {@link ExpiryForecast}
+ * promises enough bytes, one at a time. A partition has no forecast after a start or a clock jump, and is then scanned
+ * once. Nothing is saved. Confined to the shard's event loop.
+ */
+public final class ExpiryService {
+    /** The feature level from which all members can decode an emptied value. */
+    private static final int LEVEL = 4;
+
+    private static final long PASS_MILLIS = 5_000;
+    private static final long TURN_MILLIS = 1;
+    /** The charges to the budget. Values are not charged, so that emptying keeps up with writes of any size. */
+    private static final long HEADER_BYTES = 16;
+
+    private static final long RECORD_BYTES = 256;
+
+    private static final long TIDY_MILLIS = 60_000;
+    private static final long TIDY_BYTES = 1 << 20;
+    private static final int TIDY_SLOWDOWN = 16;
+
+    private final Ports ports;
+    private final Partitions partitions;
+    private final int[] own;
+    private final SteadyTime time = new SteadyTime();
+    private final Map<Integer, ExpiryForecast> forecasts = new HashMap<>();
+    private @Nullable RecordStore records;
+    private long freedSinceTidy;
+    private long freedRecently;
+    private boolean stopped;
+
+    /**
+     * The dependencies, all confined to the shard's event loop.
+     *
+     * @param earliestWallMillis the earliest wall clock among the members; negative if too few are known
+     */
+    public record Ports(
+            Clock clock,
+            LongSupplier earliestWallMillis,
+            Timers timers,
+            ClusterViews views,
+            Background background,
+            PurgeMetrics metrics) {}
+
+    /** @param own this shard's partitions */
+    public ExpiryService(Ports ports, Partitions partitions, int[] own) {
+        this.ports = ports;
+        this.partitions = partitions;
+        this.own = own.clone();
+    }
+
+    /**
+     * Sets or replaces the shard's records. The first call starts the service.
+     *
+     * @param tidy makes the store compact its newest segments now
+     */
+    public void open(RecordStore opened, Runnable tidy) {
+        boolean first = records == null;
+        records = opened;
+        opened.onExpiring(this::onExpiring);
+        if (first) {
+            later(PASS_MILLIS, () -> pass(0));
+            later(TIDY_MILLIS, () -> tidyIfQuiet(tidy));
+        }
+    }
+
+    /** Stops the service before the store closes. */
+    public void stop() {
+        stopped = true;
+    }
+
+    private void later(long millis, Runnable task) {
+        ports.timers().schedule(millis, () -> {
+            if (!stopped) {
+                task.run();
+            }
+        });
+    }
+
+    private void onExpiring(Key key, Storage.Entry entry) {
+        ExpiryForecast forecast = forecasts.get(partitions.of(key.hash()));
+        if (forecast != null) {
+            int bytes = entry.payload().length;
+            forecast.add(ExpiryScan.dueMillis(time, entry.header(), bytes), bytes);
+        }
+    }
+
+    /** Reads the clocks. Returns {@code false} after a jump, and while values must not be emptied at all. */
+    private boolean mayProceed() {
+        if (!time.observe(ports.earliestWallMillis().getAsLong(), ports.clock().monotonicMillis())) {
+            forecasts.clear();
+            return false;
+        }
+        Ring ring = ports.views().current().ring();
+        return ring != null && ring.level().number() >= LEVEL;
+    }
+
+    /** Scans the next partition that needs it, from the given position on, or pauses if there is none. */
+    private void pass(int from) {
+        for (int place = mayProceed() ? from : own.length; place < own.length; place++) {
+            ExpiryForecast last = forecasts.get(own[place]);
+            if (last == null || last.isWorthAScan(time.nowMillis())) {
+                ExpiryForecast next = new ExpiryForecast(time.nowMillis());
+                forecasts.put(own[place], next);
+                step(new ExpiryScan(own[place], time, next), place);
+                return;
+            }
+        }
+        later(PASS_MILLIS, () -> pass(0));
+    }
+
+    private void step(ExpiryScan scan, int place) {
+        RecordStore store = records;
+        if (store == null || !mayProceed()) {
+            later(PASS_MILLIS, () -> pass(0));
+            return;
+        }
+        ExpiryScan.Step step = scan.step(store);
+        freedRecently += step.freedBytes();
+        ports.metrics().emptied(step.freedBytes());
+        Runnable next = () -> later(TURN_MILLIS, step.last() ? () -> pass(place + 1) : () -> step(scan, place));
+        long cost = step.headers() * HEADER_BYTES + step.records() * RECORD_BYTES;
+        if (cost == 0) {
+            next.run();
+        } else if (!ports.background().request(Task.COMPACTION, cost, next)) {
+            later(PASS_MILLIS, next);
+        }
+    }
+
+    /**
+     * Compacts the newest segments once emptying has slowed down, because an idle store would keep them indefinitely.
+     * Doing so after every pass would leave many small segments.
+     */
+    private void tidyIfQuiet(Runnable tidy) {
+        freedSinceTidy += freedRecently;
+        if (freedSinceTidy >= TIDY_BYTES && freedRecently <= freedSinceTidy / TIDY_SLOWDOWN) {
+            freedSinceTidy = 0;
+            tidy.run();
+        }
+        freedRecently = 0;
+        later(TIDY_MILLIS, () -> tidyIfQuiet(tidy));
+    }
+}

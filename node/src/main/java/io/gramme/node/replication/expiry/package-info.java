@@ -1,0 +1,13 @@
+/**
+ * Frees the bytes of expired values long before their records are purged. Each replica empties its own copies, without
+ * messages. The pure cores are {@code SteadyTime} and {@code ExpiryForecast}.
+ *
+ * <p>Invariants: a value is emptied only if it has expired on every known clock and its TTL has elapsed on this node's
+ * monotonic clock. Emptying changes neither dots nor the version hash, so replicas remain equal for repair and purges.
+ *
+ * <p>Thread rule: all work on a shard's partitions runs on that shard's event loop.
+ */
+@NullMarked
+package io.gramme.node.replication.expiry;
+
+import org.jspecify.annotations.NullMarked;

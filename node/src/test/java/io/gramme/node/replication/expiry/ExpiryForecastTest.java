@@ -1,0 +1,45 @@
+package io.gramme.node.replication.expiry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.SeededRandomness;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class ExpiryForecastTest {
+    @Test
+    void aFewExpiredValuesDoNotJustifyScanningALargePartition() {
+        ExpiryForecast forecast = new ExpiryForecast(0);
+        forecast.addKeys(100_000);
+        forecast.add(10_000, 1_000_000);
+        forecast.add(3_600_000, 6_000_000);
+        assertThat(forecast.isWorthAScan(3_599_999)).isFalse();
+        assertThat(forecast.isWorthAScan(3_600_000)).isTrue();
+    }
+
+    @Test
+    void callsForAScanNoLaterThanAnExactCount() {
+        for (int seed = 1; seed <= 100; seed++) {
+            Randomness random = new SeededRandomness(seed);
+            ExpiryForecast forecast = new ExpiryForecast(1_000_000);
+            forecast.addKeys(1_000);
+            TreeMap<Long, Integer> exact = new TreeMap<>();
+            for (int i = 0; i < 200; i++) {
+                long due = (long) (1 + random.nextInt(1_000)) << random.nextInt(32);
+                forecast.add(due, 1_000);
+                exact.merge(due, 1_000, Integer::sum);
+            }
+            assertThat(forecast.isWorthAScan(exact.firstKey() - 1)).isFalse();
+            long bytes = 0;
+            for (var each : exact.entrySet()) {
+                bytes += each.getValue();
+                if (bytes > 1_000 * ExpiryForecast.BYTES_PER_KEY) {
+                    assertThat(forecast.isWorthAScan(each.getKey()))
+                            .as("seed %s", seed)
+                            .isTrue();
+                }
+            }
+        }
+    }
+}
