@@ -44,6 +44,9 @@ class IndexRebuildTest {
         }
         disk.engine.compact((segments, bytes) -> {});
         disk.loops.settle();
+        // The live records fit into one segment, so start a second.
+        disk.engine.compact((segments, bytes) -> {});
+        disk.loops.settle();
         return deleteIndex(disk);
     }
 
