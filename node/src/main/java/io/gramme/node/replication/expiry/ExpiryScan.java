@@ -10,6 +10,8 @@ import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,14 +32,13 @@ final class ExpiryScan {
     private @Nullable Key after;
 
     /**
-     * The work of one step.
+     * The result of one step.
      *
-     * @param headers the index entries visited
-     * @param records the records read
-     * @param freedBytes the bytes by which records became smaller
+     * @param headers the number of index entries visited
+     * @param due the keys to pass to {@link #empty}
      * @param last whether the scan is complete
      */
-    record Step(int headers, int records, long freedBytes, boolean last) {}
+    record Step(int headers, List<Key> due, boolean last) {}
 
     ExpiryScan(int partition, SteadyTime time, ExpiryForecast forecast) {
         this.partition = partition;
@@ -51,14 +52,14 @@ final class ExpiryScan {
         return worthIt ? time.dueMillis(HybridClock.millis(header.hlc()), header.expiryMillis()) : SteadyTime.NEVER;
     }
 
-    Step step(RecordStore records) {
+    /** Visits the next index entries, without reading any record. */
+    Step step(Storage storage) {
+        List<Key> keys = new ArrayList<>();
         int headers = 0;
-        int read = 0;
-        long readBytes = 0;
-        long freed = 0;
+        long dueBytes = 0;
         boolean last = false;
-        try (Storage.Cursor cursor = records.storage().scan(Space.LIVE, partition, after)) {
-            while (headers < STEP_HEADERS && read < STEP_RECORDS && readBytes < STEP_BYTES) {
+        try (Storage.Cursor cursor = storage.scan(Space.LIVE, partition, after)) {
+            while (headers < STEP_HEADERS && keys.size() < STEP_RECORDS && dueBytes < STEP_BYTES) {
                 if (!cursor.next()) {
                     last = true;
                     break;
@@ -69,18 +70,17 @@ final class ExpiryScan {
                 if (due > time.nowMillis()) {
                     forecast.add(due, cursor.payloadBytes());
                 } else {
-                    read++;
-                    readBytes += cursor.payloadBytes();
-                    freed += empty(records, cursor.key());
+                    keys.add(cursor.key());
+                    dueBytes += cursor.payloadBytes();
                 }
             }
         }
         forecast.addKeys(headers);
-        return new Step(headers, read, freed, last);
+        return new Step(headers, keys, last);
     }
 
     /** Empties the due values of a record, and returns the bytes that this frees. */
-    private int empty(RecordStore records, Key key) {
+    int empty(RecordStore records, Key key) {
         // A record with a foreign hash is left to the check of its restored disk.
         if (!(records.lookup(Space.LIVE, key) instanceof RecordStore.Held held) || !records.isHashed(held)) {
             return 0;

@@ -4,6 +4,7 @@ import io.gramme.node.base.background.Background;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.base.metrics.PurgeMetrics;
 import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.store.storage.RecordStore;
@@ -127,16 +128,28 @@ public final class ExpiryService {
     }
 
     private void step(ExpiryScan scan, int place) {
-        RecordStore store = records;
-        if (store == null || !mayProceed()) {
+        Storage storage = records().storage();
+        ExpiryScan.Step step = scan.step(storage);
+        storage.prefetcher().whenAllCached(step::due, () -> empty(scan, step, place));
+    }
+
+    private RecordStore records() {
+        return Invariants.present(records, "the service is open");
+    }
+
+    private void empty(ExpiryScan scan, ExpiryScan.Step step, int place) {
+        // The clocks are read again, because they may have jumped while the records were loaded.
+        if (stopped || !mayProceed()) {
             later(PASS_MILLIS, () -> pass(0));
             return;
         }
-        ExpiryScan.Step step = scan.step(store);
-        freedRecently += step.freedBytes();
-        ports.metrics().emptied(step.freedBytes());
+        for (Key key : step.due()) {
+            int freedBytes = scan.empty(records(), key);
+            freedRecently += freedBytes;
+            ports.metrics().emptied(freedBytes);
+        }
         Runnable next = () -> later(TURN_MILLIS, step.last() ? () -> pass(place + 1) : () -> step(scan, place));
-        long cost = step.headers() * HEADER_BYTES + step.records() * RECORD_BYTES;
+        long cost = step.headers() * HEADER_BYTES + step.due().size() * RECORD_BYTES;
         if (cost == 0) {
             next.run();
         } else if (!ports.background().request(Task.COMPACTION, cost, next)) {

@@ -48,7 +48,8 @@ final class ShardStorage implements Storage, Trees {
     }
 
     /** The shard's components: its side of the log, its segment reader and its groups, and what all shards share. */
-    record Parts(ShardLog log, SegmentReads reads, List<GroupStore> own, DamageListener damaged, WriteAllowance allowance) {}
+    record Parts(
+            ShardLog log, SegmentReads reads, List<GroupStore> own, DamageListener damaged, WriteAllowance allowance) {}
 
     /** A single-use reservation of payload bytes. */
     private static final class Room implements Reservation {
