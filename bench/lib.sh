@@ -1,10 +1,12 @@
 # Shared by the benchmark scripts: paths, the machine description, and starting and stopping the measured systems.
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 work=${WORK:-$root/bench/target/run}
+gramme=$root/gramme
+port=${PORT:-7070} # the local cluster, Valkey and etcd use the 400 ports from this one
 
 # Compiles the benchmarks and prints their class path.
 bench_classpath() {
-  (cd "$root" && ./mvnw -q compile dependency:build-classpath -pl bench -am -Dmdep.outputFile=target/bench.cp \
+  (cd "$root" && ./mvnw -q test-compile dependency:build-classpath -pl bench -am -Dmdep.outputFile=target/bench.cp \
     -Dspotless.check.skip -Dcheckstyle.skip -DskipTests >&2) || return
   printf '%s:%s' "$root/bench/target/classes" "$(cat "$root/bench/target/bench.cp")"
 }
@@ -20,12 +22,12 @@ node_opts=${NODE_OPTS:--Xms1g -Xmx1g -XX:+UseG1GC -XX:MaxGCPauseMillis=20}
 
 start_gramme() { # NODES: starts a fresh local cluster
   GRAMME_NODE_OPTS=$node_opts \
-    "$root/gramme" local up -n "$1" --dir "$work/gramme" --base-port 7070 >&2
-  curl -fsS -X PUT -H 'Content-Type: application/json' -d '{"siblings":"lww"}' http://127.0.0.1:7070/v1/buckets/ycsb >&2
+    "$gramme" local up -n "$1" --dir "$work/gramme" --base-port "$port" >&2
+  curl -fsS -X PUT -H 'Content-Type: application/json' -d '{"siblings":"lww"}' "http://127.0.0.1:$port/v1/buckets/ycsb" >&2
 }
 
 stop_gramme() {
-  [ -d "$work/gramme" ] && "$root/gramme" local down --purge --dir "$work/gramme" >&2 || true
+  [ -d "$work/gramme" ] && "$gramme" local down --purge --dir "$work/gramme" >&2 || true
 }
 
 # Starts a second cluster with gramme init: TLS for peers and clients, and an access token on each request. Each node has one
@@ -36,10 +38,10 @@ start_gramme_tls() {
   for i in 1 2 3; do
     if [ $i = 1 ]; then
       GRAMME_DIR=$work/tls/1 GRAMME_NODE_OPTS=$node_opts GRAMME_NODE_SHARDS=1 \
-        "$root/gramme" init 127.0.0.1 127.0.0.2 127.0.0.3 --base-port 9070 >"$work/tls/joins"
+        "$gramme" init 127.0.0.1 127.0.0.2 127.0.0.3 --base-port 9070 >"$work/tls/joins"
     else
       code=$(grep -A1 "^On 127.0.0.$i" "$work/tls/joins" | tail -n 1 | sed 's/.*join //')
-      GRAMME_DIR=$work/tls/$i GRAMME_NODE_OPTS=$node_opts GRAMME_NODE_SHARDS=1 "$root/gramme" join "$code" >&2
+      GRAMME_DIR=$work/tls/$i GRAMME_NODE_OPTS=$node_opts GRAMME_NODE_SHARDS=1 "$gramme" join "$code" >&2
     fi
   done
   curl -fsS --cacert "$work/tls/1/node/ca.crt" -H "Authorization: Bearer $(cat "$work/tls/1/node/admin.token")" \
@@ -49,7 +51,7 @@ start_gramme_tls() {
 stop_gramme_tls() {
   local i
   for i in 1 2 3; do
-    [ -d "$work/tls/$i" ] && GRAMME_DIR=$work/tls/$i "$root/gramme" node stop >&2 || true
+    [ -d "$work/tls/$i" ] && GRAMME_DIR=$work/tls/$i "$gramme" node stop >&2 || true
   done
   rm -rf "$work/tls"
 }
@@ -70,6 +72,67 @@ stop_skeleton() {
     [ -f "$pid" ] && kill "$(cat "$pid")" 2>/dev/null || true
   done
   rm -rf "$work/skeleton"
+}
+
+need() { # program, conda-forge package: exits with instructions if the program is not on the PATH
+  command -v "$1" >/dev/null && return
+  echo "$1 is not on the PATH; install it with 'micromamba create -y -p DIR -c conda-forge $2' and pass --tools DIR/bin" >&2
+  exit 2
+}
+
+await_server() { # directory with the files pid and log, then a command that succeeds once the server is ready
+  local server=$1; shift
+  for _ in $(seq 300); do
+    kill -0 "$(cat "$server/pid")" 2>/dev/null || break
+    if "$@" >/dev/null 2>&1; then return; fi
+    sleep 0.2
+  done
+  echo "the server in $server did not become ready; its log ends with:" >&2
+  tail -n 20 "$server/log" >&2
+  exit 1
+}
+
+stop_servers() { # directory: kills the servers in its subdirectories n1, n2 and so on, and deletes their data
+  local pid
+  for pid in "$1"/n*/pid; do
+    [ -f "$pid" ] && kill -9 "$(cat "$pid")" 2>/dev/null || true
+  done
+  sleep 0.5
+  rm -rf "$1"/n[0-9]
+}
+
+# Starts a primary and two replicas that fsync every write.
+start_valkey() {
+  local i server role=()
+  for i in 1 2 3; do
+    server=$work/valkey/n$i
+    rm -rf "$server"; mkdir -p "$server"
+    setsid valkey-server --bind 127.0.0.1 --port $((port + 300 + i)) --dir "$server" --save '' --appendonly yes \
+      --appendfsync always --repl-diskless-sync-delay 0 "${role[@]}" >"$server/log" 2>&1 </dev/null &
+    echo $! >"$server/pid"
+    disown
+    await_server "$server" grep -q 'Ready to accept connections' "$server/log"
+    if [ $i != 1 ]; then await_server "$server" grep -q 'REPLICA sync: Finished with success' "$server/log"; fi
+    role=(--replicaof 127.0.0.1 $((port + 301)))
+  done
+}
+
+# Starts three members. etcd keeps every overwritten value until it is compacted, which by default is never.
+start_etcd() {
+  local i server client peer members=
+  for i in 1 2 3; do members+=${members:+,}n$i=http://127.0.0.1:$((port + 320 + i)); done
+  for i in 1 2 3; do
+    server=$work/etcd/n$i client=http://127.0.0.1:$((port + 310 + i)) peer=http://127.0.0.1:$((port + 320 + i))
+    rm -rf "$server"; mkdir -p "$server"
+    setsid etcd --name n$i --data-dir "$server/data" --listen-client-urls $client --advertise-client-urls $client \
+      --listen-peer-urls $peer --initial-advertise-peer-urls $peer --initial-cluster "$members" \
+      --auto-compaction-retention 1m --quota-backend-bytes 8000000000 >"$server/log" 2>&1 </dev/null &
+    echo $! >"$server/pid"
+    disown
+  done
+  for i in 1 2 3; do
+    await_server "$work/etcd/n$i" curl -fsS -m 2 "http://127.0.0.1:$((port + 310 + i))/health"
+  done
 }
 
 median() { # prints the median of the numbers on standard input, one per line

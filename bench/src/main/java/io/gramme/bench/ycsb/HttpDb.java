@@ -111,7 +111,7 @@ public final class HttpDb extends PutGetDb {
     }
 
     @Override
-    Status put(String key, byte[] value) {
+    protected Status put(String key, byte[] value) {
         return ask(key, node -> node.exchange("PUT", path + key, value) == 204 ? Status.OK : Status.ERROR);
     }
 }

@@ -9,10 +9,10 @@ import site.ycsb.DB;
 import site.ycsb.Status;
 
 /** The base of bindings that put and get whole values. An update is an insert; deletes and scans are unsupported. */
-abstract class PutGetDb extends DB {
-    static final String FIELD = "field0";
+public abstract class PutGetDb extends DB {
+    protected static final String FIELD = "field0";
 
-    abstract Status put(String key, byte[] value);
+    protected abstract Status put(String key, byte[] value);
 
     @Override
     public Status insert(String table, String key, Map<String, ByteIterator> values) {

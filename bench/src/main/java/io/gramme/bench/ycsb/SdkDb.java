@@ -88,7 +88,7 @@ public final class SdkDb extends PutGetDb {
     }
 
     @Override
-    Status put(String key, byte[] value) {
+    protected Status put(String key, byte[] value) {
         return put(key, value, Context.none());
     }
 
