@@ -27,6 +27,7 @@ public final class RealNode {
     private final Path directory;
     private final FreePorts ports;
     private final Map<String, String> settings = new TreeMap<>();
+    private final Map<String, String> environment = new TreeMap<>();
     private final List<String> jvm;
     private @Nullable Path release;
     private @Nullable Process process;
@@ -116,6 +117,12 @@ public final class RealNode {
         return this;
     }
 
+    /** Sets an environment variable of the node's process. Takes effect at the next start. */
+    public synchronized RealNode environment(String name, String value) {
+        environment.put(name, value);
+        return this;
+    }
+
     /** Moves the node to three other free ports. Takes effect at the next start. */
     public synchronized RealNode moveToOtherPorts() {
         for (String listener : List.of("listen.data", "listen.admin", "listen.peer")) {
@@ -137,6 +144,19 @@ public final class RealNode {
         return process != null && process.isAlive();
     }
 
+    /**
+     * Returns the id of the node's process.
+     *
+     * @throws IllegalStateException if the node is not running
+     */
+    public synchronized long pid() {
+        Process running = process;
+        if (running == null || !running.isAlive()) {
+            throw new IllegalStateException(name() + " is not running");
+        }
+        return running.pid();
+    }
+
     /** Starts the process unless it is already running. */
     public synchronized RealNode start() {
         if (isRunning()) {
@@ -148,6 +168,7 @@ public final class RealNode {
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
         // The test's GRAMME_ variables are not meant for the node, which rejects unknown settings.
         builder.environment().keySet().removeIf(key -> key.startsWith("GRAMME_"));
+        builder.environment().putAll(environment);
         if (release != null) {
             builder.environment().put("GRAMME_NODE_OPTS", String.join(" ", jvm));
         }
@@ -251,16 +272,13 @@ public final class RealNode {
     }
 
     private synchronized long signal(String signal) {
-        Process running = process;
-        if (running == null || !running.isAlive()) {
-            throw new IllegalStateException(name() + " is not running");
-        }
+        long pid = pid();
         try {
-            Process kill = new ProcessBuilder("kill", signal, Long.toString(running.pid())).start();
+            Process kill = new ProcessBuilder("kill", signal, Long.toString(pid)).start();
             if (kill.waitFor() != 0) {
                 throw new IllegalStateException("kill " + signal + " of " + name() + " failed");
             }
-            return running.pid();
+            return pid;
         } catch (IOException fault) {
             throw new UncheckedIOException(fault);
         } catch (InterruptedException stop) {
