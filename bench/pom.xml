@@ -33,6 +33,19 @@
       <artifactId>jmh-generator-annprocess</artifactId>
       <scope>provided</scope>
     </dependency>
+    <!-- The scenes of bench/scale are test sources, because they use the fixtures of testkit's tests. -->
+    <dependency>
+      <groupId>io.gramme</groupId>
+      <artifactId>gramme-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.gramme</groupId>
+      <artifactId>gramme-testkit</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

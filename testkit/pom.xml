@@ -43,7 +43,7 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- chaos/system uses the fixtures of this module's tests. -->
+        <!-- chaos/system and bench use the fixtures of this module's tests. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>

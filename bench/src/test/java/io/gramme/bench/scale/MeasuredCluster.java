@@ -1,0 +1,108 @@
+package io.gramme.bench.scale;
+
+import io.gramme.client.Codec;
+import io.gramme.client.GrammeClient;
+import io.gramme.client.WriteOptions;
+import io.gramme.client.transport.RawAnswer;
+import io.gramme.client.transport.RawRequest;
+import io.gramme.testkit.Await;
+import io.gramme.testkit.RealCluster;
+import io.gramme.testkit.RealNode;
+import io.gramme.testkit.measure.CommandOptions;
+import io.gramme.testkit.measure.NodeUsage;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** A cluster that runs one distribution with its default JVM flags, and an {@code lww} bucket on it. */
+final class MeasuredCluster implements AutoCloseable {
+    private static final String BUCKET = "scale";
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final int MAX_QUIET_WAIT_SECONDS = 20;
+    private static final long QUIET_CPU_NANOS_PER_SECOND = 100_000_000;
+
+    final Run.Build build;
+    final RealCluster nodes;
+    private final int valueBytes;
+    private final List<GrammeClient> clients = new ArrayList<>();
+
+    MeasuredCluster(Run.Build build, int count, CommandOptions options) {
+        this.build = build;
+        this.valueBytes = options.number("value-bytes");
+        this.nodes = RealCluster.builder()
+                .nodes(count)
+                .set("node.shards", options.text("shards"))
+                .jvm(List.of(options.text("jvm")))
+                .create();
+        nodes.nodes().forEach(node -> NodeUsage.prepare(node, build.home()));
+    }
+
+    MeasuredCluster start() {
+        nodes.startAll();
+        nodes.awaitReady();
+        byte[] settings = "{\"siblings\":\"lww\"}".getBytes(StandardCharsets.UTF_8);
+        RawRequest create =
+                new RawRequest("PUT", "/v1/buckets/" + BUCKET, Map.of("Content-Type", "application/json"), settings);
+        Await.until("the bucket was not created", PATIENCE, () -> {
+            RawAnswer response = nodes.exchange(first(), create);
+            return response.status() / 100 == 2 ? "" : new String(response.body(), StandardCharsets.UTF_8);
+        });
+        return this;
+    }
+
+    RealNode first() {
+        return nodes.node(1);
+    }
+
+    /** Returns a range of keys with its own client, as a separate application would have. */
+    KeyRange keys(String prefix, int count) {
+        GrammeClient client = nodes.clientBuilder().build();
+        clients.add(client);
+        return new KeyRange(client.bucket(BUCKET, Codec.utf8(), Codec.bytes()).async(), prefix, count, valueBytes);
+    }
+
+    /** Writes keys to all replicas. */
+    KeyRange fill(String prefix, int count) throws InterruptedException {
+        KeyRange keys = keys(prefix, count);
+        keys.fill(WriteOptions.defaults().withW(nodes.nodes().size()));
+        return keys;
+    }
+
+    /** Returns the number of keys in a node's index. */
+    long storedKeys(RealNode node) {
+        byte[] metrics = nodes.client()
+                .exchange(node.admin(), RawRequest.of("GET", "/metrics", Map.of()), PATIENCE)
+                .join()
+                .body();
+        return new String(metrics, StandardCharsets.UTF_8)
+                .lines()
+                .filter(line -> line.startsWith("gramme_storage_keys"))
+                .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .sum();
+    }
+
+    long cpuNanos() {
+        return nodes.running().stream().mapToLong(NodeUsage::cpuNanos).sum();
+    }
+
+    /** Waits a limited time for background work to end, so that it does not disturb the next measurement. */
+    void awaitQuiet() throws InterruptedException {
+        for (int i = 0; i < MAX_QUIET_WAIT_SECONDS; i++) {
+            long before = cpuNanos();
+            TimeUnit.SECONDS.sleep(1);
+            if (cpuNanos() - before < QUIET_CPU_NANOS_PER_SECOND) {
+                return;
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        clients.forEach(GrammeClient::close);
+        clients.clear();
+        nodes.close();
+    }
+}

@@ -1,0 +1,72 @@
+package io.gramme.bench.scale;
+
+import io.gramme.client.transport.RawRequest;
+import io.gramme.testkit.RealNode;
+import io.gramme.testkit.measure.NodeUsage;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+
+/** Deletes a node's index, and restarts the node with a small heap. */
+final class RebuildScene {
+    private RebuildScene() {}
+
+    static void run(Run run) throws IOException, InterruptedException {
+        NodeUsage.requireDiskSpace(2 * run.dataBytes());
+        for (Run.Build build : run.builds) {
+            try (MeasuredCluster cluster = run.cluster(build, 1).start()) {
+                cluster.fill("key", run.number("keys"));
+                RealNode node = cluster.first();
+                node.stop();
+                NodeUsage.run("rm", "-r", node.dataDirectory().resolve("index").toString());
+                // Unlike other variables, this one overrides the flags of the distribution's start script.
+                node.environment("_JAVA_OPTIONS", "-Xms16m -Xmx" + run.number("heap-mb") + "m");
+                if (awaitRebuild(run, cluster, node.start())) {
+                    run.report.add(
+                            build,
+                            "sampled keys with their value, %",
+                            cluster.keys("key", run.number("keys")).percentPresent());
+                    run.report.add(build, "keys in the index", cluster.storedKeys(node));
+                }
+            }
+        }
+    }
+
+    private static boolean awaitRebuild(Run run, MeasuredCluster cluster, RealNode node) throws InterruptedException {
+        long begun = System.nanoTime();
+        long lastLive = begun;
+        double longestSilence = 0;
+        boolean ready = false;
+        while (!ready && node.isRunning() && Run.secondsSince(begun) < run.number("max-seconds")) {
+            Thread.sleep(250);
+            boolean live = succeeds(cluster, node, "/health/live");
+            longestSilence = Math.max(longestSilence, Run.secondsSince(lastLive));
+            lastLive = live ? System.nanoTime() : lastLive;
+            ready = live && succeeds(cluster, node, "/health/ready");
+        }
+        String outcome =
+                ready ? "ready" : node.isRunning() ? "not ready after --max-seconds" : "exited: " + cause(node);
+        run.report.add(cluster.build, "outcome", outcome);
+        run.report.add(cluster.build, "time until then, s", Run.secondsSince(begun));
+        run.report.add(
+                cluster.build,
+                "longest time without a liveness response, including the JVM's start, s",
+                longestSilence);
+        return ready;
+    }
+
+    private static String cause(RealNode node) {
+        return node.lastLines(100).stream()
+                .filter(line -> line.contains("OutOfMemoryError"))
+                .findFirst()
+                .orElse(String.join(" ", node.lastLines(3)));
+    }
+
+    private static boolean succeeds(MeasuredCluster cluster, RealNode node, String path) {
+        return cluster.nodes
+                .client()
+                .exchange(node.admin(), RawRequest.of("GET", path, Map.of()), Duration.ofSeconds(1))
+                .handle((response, failure) -> failure == null && response.status() == 200)
+                .join();
+    }
+}
