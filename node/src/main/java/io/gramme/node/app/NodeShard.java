@@ -126,7 +126,7 @@ final class NodeShard {
                 .filter(partition -> division.of(partition) == number)
                 .toArray();
         Randomness randomness = ports.randomness().fork("shard " + number);
-        int inflight = Math.max(1, config.limits().inflight() / division.count());
+        int inflight = config.limits().inflight();
         this.gate = new AdmissionGate(
                 inflight,
                 inflight * REPLICA_SHARE,

@@ -72,6 +72,7 @@ public final class SimCluster {
         Supplier<MessageCodec> codec = KryoCodec::new;
         FeatureLevel speaks = NEW_RELEASE;
         Spans spans = Spans.NONE;
+        int shards = 1;
         NodeMetrics metrics = NodeMetrics.NONE;
 
         Spec(String name, int port, List<Integer> seedPorts) {
@@ -163,7 +164,7 @@ public final class SimCluster {
         PeerAddress advertised = spec.host == null ? spec.at : new PeerAddress(spec.host, spec.at.port());
         return new NodeLauncher(
                 NodeLauncher.config(spec.flags),
-                1,
+                spec.shards,
                 new NodeLauncher.Peering(advertised, this::lookup, spec.codec, randomness, TransportMetrics.NONE),
                 UnaryOperator.identity(),
                 UnaryOperator.identity(),
