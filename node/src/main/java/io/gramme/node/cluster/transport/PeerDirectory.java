@@ -19,6 +19,11 @@ public final class PeerDirectory {
         return new PeerDirectory(new HashMap<>(addresses));
     }
 
+    /** Returns the number of known nodes. */
+    public int size() {
+        return addresses.size();
+    }
+
     /** Returns the node's address, or {@code null} if it is unknown, which makes the node unreachable. */
     public @Nullable PeerAddress address(NodeId node) {
         return addresses.get(node);

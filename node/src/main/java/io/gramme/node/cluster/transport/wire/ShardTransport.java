@@ -272,11 +272,12 @@ final class ShardTransport implements Transport, Connection.Owner {
 
     /** Accepts an inbound stream. Call on this shard's event loop. */
     void accept(Pipe pipe) {
-        if (closed || accepted >= config().connections()) {
+        if (closed || accepted >= Math.min(config().connections(), node.connectionsPerShard(directory))) {
             log.warn(
                     Trouble.TOO_MANY_CONNECTIONS,
                     pipe.remote(),
-                    "connection closed: " + accepted + " connections are already open");
+                    "connection closed: " + accepted
+                            + " connections are already open on this shard; if they are from members, raise the open file limit");
             pipe.close();
             return;
         }

@@ -10,7 +10,7 @@ import io.gramme.node.cluster.transport.WireLimits;
  *     leaves twice as many reply bytes unread is disconnected
  * @param largeBytes bytes of large messages queued for one peer
  * @param assemblyBytes bytes of large messages being reassembled, across all peers
- * @param connections inbound connections
+ * @param connections inbound connections, however many nodes are known
  * @param times keep-alive and retry timing
  */
 public record TransportConfig(
@@ -45,5 +45,5 @@ public record TransportConfig(
             int connect, int handshake, int pingAfter, int idle, int unused, int backoffMin, int backoffMax) {}
 
     public static final TransportConfig DEFAULTS = new TransportConfig(
-            2048, 1 << 20, 36 << 20, 64 << 20, 1024, new Times(1_000, 3_000, 2_000, 6_000, 120_000, 100, 5_000));
+            2048, 1 << 20, 36 << 20, 64 << 20, 1 << 14, new Times(1_000, 3_000, 2_000, 6_000, 120_000, 100, 5_000));
 }

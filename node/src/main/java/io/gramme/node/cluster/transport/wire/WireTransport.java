@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A node's transport over the {@link Network} that its shards are given. */
 public final class WireTransport implements NodeTransport {
+    /** The inbound connections that a shard accepts in addition to those of the known nodes. */
+    static final int SPARE_CONNECTIONS = 1024;
+
     private final NodePorts ports;
     private final EncryptedDatagrams datagrams;
     private final Shards shards;
@@ -123,6 +126,11 @@ public final class WireTransport implements NodeTransport {
         for (ShardTransport shard : transports) {
             shard.ports().executor().execute(() -> change.accept(shard));
         }
+    }
+
+    /** The inbound connections to allow per shard. Each shard of each peer opens one, and our shards divide them. */
+    int connectionsPerShard(PeerDirectory directory) {
+        return SPARE_CONNECTIONS + directory.size() * Shards.GROUPS / shards.count();
     }
 
     NodePorts ports() {
