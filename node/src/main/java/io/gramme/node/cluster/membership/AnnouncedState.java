@@ -2,12 +2,17 @@ package io.gramme.node.cluster.membership;
 
 import io.gramme.gossip.Marks;
 import io.gramme.gossip.MemberFlag;
+import io.gramme.gossip.MemberState;
+import io.gramme.gossip.MemberView;
 import io.gramme.gossip.Meta;
 import io.gramme.gossip.RingVersionId;
 import io.gramme.node.base.runtime.Invariants;
+import io.gramme.ring.Epoch;
 import io.gramme.ring.Member;
 import io.gramme.ring.Members;
 import io.gramme.ring.NodeId;
+import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,10 +27,14 @@ final class AnnouncedState {
     /** Bit mask of the active conditions, excluding those derived from write blocks. */
     private int conditions;
 
+    private final EpochAnnouncements epochs;
+    private @Nullable Meta last;
+
     AnnouncedState(LocalIdentity identity, ClusterViewPublisher board, AnnouncedLogPosition logPosition) {
         this.identity = identity;
         this.board = board;
         this.logPosition = logPosition;
+        this.epochs = new EpochAnnouncements(identity.current().node());
     }
 
     void start(NodeProfile own) {
@@ -66,7 +75,38 @@ final class AnnouncedState {
                 .orElseGet(() -> JoinNotices.nameBeforeJoining(members, self, configured));
     }
 
+    /** Records a newer ring, and returns whether to gossip this node's state now. */
+    boolean onRing(KnownRing ring, long nowMillis) {
+        boolean urgent = epochs.onRing(ring.ring(), nowMillis);
+        // A ring can also rename this node or restore its vote.
+        Meta now = build(ring);
+        return urgent || last == null || !last.name().equals(now.name()) || last.flags() != now.flags();
+    }
+
+    /** See {@link EpochAnnouncements#onProposal}. */
+    boolean onProposal(Epoch next) {
+        return epochs.onProposal(next);
+    }
+
+    /** Whether a postponed announcement of the ring is due. */
+    boolean isRingDue(long nowMillis, Supplier<List<MemberView>> members) {
+        return epochs.isDue(
+                nowMillis,
+                epoch -> members.get().stream()
+                        .anyMatch(member -> member.state() == MemberState.ALIVE
+                                && !epoch.isAfter(
+                                        GossipConversions.epoch(member.meta().ring()))));
+    }
+
+    /** Returns the state to gossip, and records that it is announced. */
     Meta meta(@Nullable KnownRing ring) {
+        Meta meta = build(ring);
+        last = meta;
+        epochs.onAnnounced(GossipConversions.epoch(meta.ring()));
+        return meta;
+    }
+
+    private Meta build(@Nullable KnownRing ring) {
         NodeProfile own = profile();
         RingVersionId version = ring == null
                 ? RingVersionId.NONE

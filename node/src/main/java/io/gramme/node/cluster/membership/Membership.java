@@ -180,6 +180,15 @@ public final class Membership {
         parts.board().ring(newer.ring());
         if (driver.machine() != null) {
             tellRing();
+            if (announced.onRing(newer, now())) {
+                tellMeta();
+            }
+        }
+    }
+
+    /** Call before proposing a ring, because a proposer must announce its rings without delay. */
+    public void onProposal(Epoch next) {
+        if (announced.onProposal(next)) {
             tellMeta();
         }
     }
@@ -334,6 +343,9 @@ public final class Membership {
             return;
         }
         onMarks();
+        if (announced.isRingDue(now(), this::members)) {
+            tellMeta();
+        }
         gossipCounts.report(driver.machine(), known);
         memory.onTick(now());
         raiser.onTick(now(), hasCompany(), newestEpoch(), this::tellMeta);

@@ -72,6 +72,7 @@ public final class RingProposer {
         }
         Change change = step.apply(ring);
         if (change instanceof Change.Changed changed) {
+            membership.onProposal(changed.next().epoch());
             register.propose(changed.next(), onProposed);
         } else {
             onProposed.accept(new ProposalResult.NotPossible(
