@@ -48,6 +48,7 @@ final class OwnerTableBuilder {
     OwnerTable make() {
         PlacementTask task = task();
         int[][] rows = Placement.find(task, FairShares.of(task));
+        ShardLevelling.apply(task, rows);
         return OwnerTable.of(task.partitions(), p -> order(p, indices(rows[p])));
     }
 
