@@ -20,6 +20,8 @@ import java.util.TreeMap;
 public final class ClusterChecks {
     private static final double SKEW_WARN_SECONDS = 0.5;
     private static final double SKEW_FAIL_SECONDS = 10;
+    /** Below this many partitions per node, one partition changes a node's load by more than 6 %. */
+    private static final int FEW_PARTITIONS = 16;
 
     private final AdminClient peek;
 
@@ -31,6 +33,7 @@ public final class ClusterChecks {
         List<Finding> all = new ArrayList<>();
         JsonNode cluster = peek.cluster();
         all.add(quorum(cluster.path("partitions")));
+        all.addAll(partitions(cluster));
         Map<String, List<String>> versions = new TreeMap<>();
         Map<String, List<String>> names = new TreeMap<>();
         Map<String, List<String>> reasons = new TreeMap<>();
@@ -118,6 +121,27 @@ public final class ClusterChecks {
         return degraded > 0
                 ? Finding.warn("quorum", degraded + " partitions have an unavailable owner", "gramme cluster status")
                 : Finding.ok("quorum", "all owners of every partition are available");
+    }
+
+    /** Warns if the cluster has outgrown its partition count. With N nodes or fewer, every node owns everything. */
+    static List<Finding> partitions(JsonNode cluster) {
+        int nodes = cluster.path("members").size();
+        int replicas = 0;
+        for (JsonNode member : cluster.path("members")) {
+            replicas += member.path("partitions").asInt();
+        }
+        if (nodes <= cluster.path("n").asInt() || replicas >= nodes * FEW_PARTITIONS) {
+            return List.of();
+        }
+        return List.of(
+                Finding.warn(
+                        "partitions",
+                        String.format(
+                                Locale.ROOT,
+                                "the %d nodes own only %.1f partitions each, so their load may be uneven",
+                                nodes,
+                                (double) replicas / nodes),
+                        "prefer larger nodes to more nodes, or export the data into a new cluster with a higher replication.partitions"));
     }
 
     /** @param reasons each problem (with its remedy after a line break), mapped to the nodes that report it */

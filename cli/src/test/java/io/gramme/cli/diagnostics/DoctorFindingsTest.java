@@ -2,6 +2,8 @@ package io.gramme.cli.diagnostics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.output.Json;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -27,5 +29,23 @@ class DoctorFindingsTest {
         Finding differ = ClusterChecks.names(Map.of("shop", List.of("n1"), "test", List.of("n2")));
         assertThat(differ.verdict()).isEqualTo(Finding.Verdict.WARN);
         assertThat(differ.detail()).contains("shop=[n1]").contains("test=[n2]");
+    }
+
+    @Test
+    void warnsIfTheClusterHasOutgrownItsPartitions() {
+        assertThat(ClusterChecks.partitions(cluster(48, 16))).isEmpty();
+        assertThat(ClusterChecks.partitions(cluster(3, 8))).isEmpty();
+        assertThat(ClusterChecks.partitions(cluster(96, 8))).singleElement().satisfies(finding -> {
+            assertThat(finding.verdict()).isEqualTo(Finding.Verdict.WARN);
+            assertThat(finding.detail()).startsWith("the 96 nodes own only 8.0 partitions each");
+        });
+    }
+
+    private static ObjectNode cluster(int nodes, int partitionsEach) {
+        ObjectNode cluster = Json.object().put("n", 3);
+        for (int i = 0; i < nodes; i++) {
+            cluster.withArrayProperty("members").addObject().put("partitions", partitionsEach);
+        }
+        return cluster;
     }
 }
