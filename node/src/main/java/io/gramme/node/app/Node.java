@@ -65,7 +65,7 @@ public final class Node {
     private static final long LEAVE_MILLIS = 500;
 
     private final GrammeConfig config;
-    private final NodePorts ports;
+    final NodePorts ports;
     private final NodeDisk disk;
     private final EngineHooks hooks;
     private final NodeActivation activation;

@@ -26,6 +26,7 @@ import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.base.metrics.dropwizard.DropwizardMetrics;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.Worker;
 import io.gramme.node.base.runtime.nio.SystemRandomness;
 import io.gramme.node.cluster.access.AccessTokenTable;
 import io.gramme.node.cluster.membership.ClusterViews;
@@ -73,7 +74,7 @@ final class NodeHttpSource implements HttpAssembly.Source {
                 new AdminServices.Quorum(replication.n(), replication.r(), replication.w()),
                 connectionsPerLoop,
                 metrics::http,
-                metrics::prometheusText,
+                metrics::scrape,
                 clock,
                 randomness);
     }
@@ -135,6 +136,11 @@ final class NodeHttpSource implements HttpAssembly.Source {
     }
 
     @Override
+    public Worker worker() {
+        return node.ports.adminWorker();
+    }
+
+    @Override
     public Transport peers() {
         return node.transport(0);
     }
@@ -153,7 +159,8 @@ final class NodeHttpSource implements HttpAssembly.Source {
     @Override
     public List<AdminRoutes> adminRoutes() {
         return List.of(
-                new OperatorRoutes(new OperatorRoutes.Ports(node::engine, node.tasks(), node.control()), settings),
+                new OperatorRoutes(
+                        new OperatorRoutes.Ports(node::engine, node.tasks(), node.control(), worker()), settings),
                 new SnapshotRoutes(snapshots),
                 new DrainRoutes(node.shards.drain()),
                 new EventRoutes(node.events()),

@@ -5,6 +5,7 @@ import io.gramme.node.base.runtime.FatalHandler;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.SerialExecutor;
+import io.gramme.node.base.runtime.Worker;
 import io.gramme.node.base.traces.Spans;
 import io.gramme.node.cluster.clocks.AgreedClock;
 import io.gramme.node.store.storage.RunStore;
@@ -26,6 +27,7 @@ import java.util.function.UnaryOperator;
  * @param background runs flushes, merges and compaction; blocks on disk I/O
  * @param cells writes the small metadata files; blocks on fsync
  * @param readers reads data that is not in the page cache, on several threads
+ * @param admin computes plans and large admin responses, which would delay the control loop
  * @param runStores opens the store of sorted runs in a directory
  * @param engineSizes adjusts the configured engine sizes; the simulator shrinks them
  * @param spans receives the spans of traced requests; {@link Spans#NONE} if tracing is off
@@ -40,6 +42,7 @@ public record NodePorts(
         SerialExecutor background,
         SerialExecutor cells,
         Executor readers,
+        SerialExecutor admin,
         Function<String, RunStore> runStores,
         NodeTransportFactory transport,
         NodeMetrics metrics,
@@ -59,6 +62,11 @@ public record NodePorts(
 
     LoopPorts control() {
         return shards.get(0);
+    }
+
+    /** Returns a new worker that computes on the admin thread for the control loop. */
+    Worker adminWorker() {
+        return new Worker(admin, control().loop());
     }
 
     List<SerialExecutor> loops() {

@@ -91,6 +91,7 @@ final class NodeProcess {
     private final ThreadExecutor background;
     private final ThreadExecutor cells;
     private final ReaderPool readers;
+    private final ThreadExecutor adminWork = thread("admin");
     private final AgreedClock clock = new AgreedClock(new SystemClock());
     private final Randomness randomness = new SystemRandomness().seeded();
     private final DropwizardMetrics metrics;
@@ -247,7 +248,7 @@ final class NodeProcess {
             throws IOException, InterruptedException {
         Path directory = Path.of(config.node().dataDir());
         ObsoleteFiles.clear(directory);
-        shares = shares(directory);
+        shares = OpenFiles.shares(directory, config.limits().connections());
         HttpAssembly.StaticServices offers =
                 NodeHttpSource.services(config, perLoop(shares.clients()), metrics, clock, randomness.fork("http"));
         StartupParts parts = new StartupParts(offers);
@@ -295,21 +296,6 @@ final class NodeProcess {
                 peer.port(),
                 loops.size());
         return new Running(node, front, servers, data, admin);
-    }
-
-    private OpenFiles.Shares shares(Path directory) throws IOException {
-        OpenFiles.Shares dealt = OpenFiles.now()
-                .deal(OpenFiles.stored(directory), config.limits().connections());
-        if (dealt.clients() < config.limits().connections()) {
-            LOG.warn(
-                    "limits.connections is {}, but the open file limit is {}: accepting at most {} client connections;"
-                            + " {}",
-                    config.limits().connections(),
-                    OpenFiles.now().limit(),
-                    dealt.clients(),
-                    OpenFiles.remedy());
-        }
-        return dealt;
     }
 
     /**
@@ -420,6 +406,7 @@ final class NodeProcess {
                 background,
                 cells,
                 readers,
+                adminWork,
                 directory -> new MapDbRuns(files, directory),
                 this::transport,
                 NodeMetrics.of(metrics),
@@ -489,7 +476,7 @@ final class NodeProcess {
             }
             readers.stop(Duration.ofSeconds(1));
             vertx.close().toCompletionStage().toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-            for (ThreadExecutor each : List.of(writer, background, cells)) {
+            for (ThreadExecutor each : List.of(writer, background, cells, adminWork)) {
                 each.stop(Duration.ofSeconds(1));
             }
         } catch (InterruptedException | ExecutionException | TimeoutException late) {

@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Divides the process's file descriptor limit, so that idle connections cannot starve the store.
@@ -17,6 +19,8 @@ import java.util.stream.Stream;
  * @param open the number currently open
  */
 record OpenFiles(long limit, long open) {
+    private static final Logger LOG = LoggerFactory.getLogger("io.gramme");
+
     /** Reserved for new segments, new sorted runs and outgoing peer connections. */
     private static final int SPARE = 64;
 
@@ -63,6 +67,21 @@ record OpenFiles(long limit, long open) {
         // Leave room for 50% more, which are accepted briefly to receive an overload error.
         long clients = (room - operators - peers) / 3 * 2;
         return new Shares((int) Math.min(wanted, clients), operators, peers);
+    }
+
+    /** Divides this process's descriptors, and logs a warning if fewer clients fit than {@code wanted}. */
+    static Shares shares(Path directory, int wanted) throws IOException {
+        Shares dealt = now().deal(stored(directory), wanted);
+        if (dealt.clients() < wanted) {
+            LOG.warn(
+                    "limits.connections is {}, but the open file limit is {}: accepting at most {} client connections;"
+                            + " {}",
+                    wanted,
+                    now().limit(),
+                    dealt.clients(),
+                    remedy());
+        }
+        return dealt;
     }
 
     /** Returns instructions for raising the limit. */

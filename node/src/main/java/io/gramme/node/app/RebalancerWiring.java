@@ -48,7 +48,8 @@ final class RebalancerWiring {
                 with.saved(),
                 () -> with.budget().state().fullBytesPerSecond(),
                 ports.speaks(),
-                config.upgrade().auto());
+                config.upgrade().auto(),
+                ports.adminWorker());
         Rebalancer rebalancer = new Rebalancer(node, parts);
         with.board().onRingOffered(with.rings()::offered);
         for (int i = 0; i < shards.size(); i++) {

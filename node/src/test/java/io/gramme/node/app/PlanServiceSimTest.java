@@ -3,6 +3,7 @@ package io.gramme.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
+import io.gramme.node.base.runtime.sim.SimExecutor;
 import io.gramme.node.cluster.topology.PlanEdit;
 import io.gramme.node.cluster.topology.PlanResult;
 import io.gramme.node.cluster.topology.PlanService;
@@ -249,5 +250,42 @@ class PlanServiceSimTest {
         RingMoves.commit(cluster, alone, RingMoves.join(fourth, fifth));
         RingMoves.untilBalanced(cluster, List.of(alone, fourth, fifth));
         assertThat(alone.knownRing().current(0).contains(256)).isTrue();
+    }
+
+    @Test
+    void plansOffTheControlLoopAndAppliesConcurrentEditsInOrder() throws Exception {
+        SimCluster cluster = new SimCluster(81);
+        Process at = RingMoves.three(cluster).get(0);
+        SimExecutor admin = (SimExecutor) at.ports.admin();
+        admin.pause();
+        List<PlanResult> first = ask(at, (plans, then) -> plans.stage(new PlanEdit.Weight("n2", 50), then));
+        List<PlanResult> second = ask(at, (plans, then) -> plans.stage(new PlanEdit.Weight("n3", 50), then));
+        cluster.run(Duration.ofSeconds(5));
+        assertThat(first).isEmpty();
+        admin.resume();
+        cluster.runUntil("both responses", () -> !first.isEmpty() && !second.isEmpty());
+        assertThat(((PlanResult.Staged) first.get(0)).plan().edits()).containsExactly("weight of n2 0.5");
+        assertThat(((PlanResult.Staged) second.get(0)).plan().edits())
+                .containsExactly("weight of n2 0.5", "weight of n3 0.5");
+    }
+
+    @Test
+    void boundsTheWaitingRequestsAndRefusesThemIfThePlanIsCleared() throws Exception {
+        SimCluster cluster = new SimCluster(83);
+        Process at = RingMoves.three(cluster).get(0);
+        SimExecutor admin = (SimExecutor) at.ports.admin();
+        admin.pause();
+        List<PlanResult> results = ask(at, (plans, then) -> {
+            for (int weight = 1; weight <= 258; weight++) {
+                plans.stage(new PlanEdit.Weight("n2", weight), then);
+            }
+            plans.clear();
+        });
+        cluster.run(Duration.ofSeconds(1));
+        assertThat(results).singleElement().asString().contains("256 plan requests are waiting");
+        admin.resume();
+        cluster.runUntil("all responses", () -> results.size() == 258);
+        assertThat(results).allMatch(PlanResult.Refused.class::isInstance);
+        assertThat(answer(cluster, at, PlanService::show)).isInstanceOf(PlanResult.NothingStaged.class);
     }
 }

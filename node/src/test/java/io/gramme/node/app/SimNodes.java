@@ -102,7 +102,7 @@ public final class SimNodes {
                 new AdminServices.Quorum(replication.n(), replication.r(), replication.w()),
                 config.limits().connections(),
                 metrics::http,
-                metrics::prometheusText,
+                metrics::scrape,
                 ports.clock(),
                 ports.randomness().fork("http"));
         return new HttpInputs(source, services, ports.control().timers());

@@ -28,6 +28,7 @@ import io.gramme.node.base.requests.RecentRequests;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.base.runtime.Worker;
 import io.gramme.node.base.traces.Tracer;
 import io.gramme.node.cluster.access.AccessTokenTable;
 import io.gramme.node.cluster.buckets.BucketEditor;
@@ -98,6 +99,9 @@ public final class HttpAssembly {
         /** Returns the tasks that operators have started. Control loop only. */
         Tasks tasks();
 
+        /** Returns a worker for long computations. Control loop only. */
+        Worker worker();
+
         /** Returns the transport to other nodes. Control loop only. */
         Transport peers();
 
@@ -116,7 +120,7 @@ public final class HttpAssembly {
      *
      * @param connectionsPerLoop the maximum number of open data connections per event loop
      * @param recorders creates the metrics of one event loop
-     * @param metricsText supplies the current metrics in Prometheus text format
+     * @param scrape see {@link AdminServices#metrics}
      */
     public record StaticServices(
             String nodeName,
@@ -124,7 +128,7 @@ public final class HttpAssembly {
             AdminServices.Quorum quorum,
             int connectionsPerLoop,
             Supplier<HttpMetrics> recorders,
-            Supplier<String> metricsText,
+            Supplier<Supplier<String>> scrape,
             Clock clock,
             Randomness randomness) {}
 
@@ -230,7 +234,8 @@ public final class HttpAssembly {
                 source.views(),
                 offers.nodeName(),
                 source::notReady,
-                offers.metricsText(),
+                offers.scrape(),
+                source.worker(),
                 source::hints,
                 source::unjoinedNodes,
                 source::unjoinedWithKeys,

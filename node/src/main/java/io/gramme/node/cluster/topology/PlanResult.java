@@ -16,6 +16,9 @@ public sealed interface PlanResult {
     /** The request was refused. */
     record Refused(String reason, String text) implements PlanResult {}
 
+    /** The planner threw an exception. The staged edits are unchanged. */
+    record Failed(RuntimeException fault) implements PlanResult {}
+
     /** The change was decided and takes effect in this epoch. */
     record Decided(Epoch epoch) implements PlanResult {}
 

@@ -2,6 +2,7 @@ package io.gramme.node.replication.rebalance;
 
 import io.gramme.node.base.runtime.CellWriter;
 import io.gramme.node.base.runtime.DurableCell;
+import io.gramme.node.base.runtime.Worker;
 import io.gramme.node.cluster.membership.JoinCandidates;
 import io.gramme.node.cluster.membership.LocalIdentity;
 import io.gramme.node.cluster.topology.AddressUpdater;
@@ -9,6 +10,7 @@ import io.gramme.node.cluster.topology.LevelService;
 import io.gramme.node.cluster.topology.PlanService;
 import io.gramme.node.cluster.topology.RingProposer;
 import io.gramme.node.cluster.topology.RingService;
+import io.gramme.node.cluster.topology.StagedPlan;
 import io.gramme.node.cluster.transport.Shards;
 import io.gramme.node.replication.rebalance.PartitionRoleCodec.Stored;
 import io.gramme.ring.Addresses;
@@ -59,6 +61,7 @@ public final class Rebalancer {
      * @param bytesPerSecond the transfer rate assumed in estimates
      * @param speaks the highest feature level that this release supports
      * @param risesAlone whether the cluster's feature level may rise automatically
+     * @param planner computes plans off the control loop
      */
     public record Parts(
             RingService rings,
@@ -67,7 +70,8 @@ public final class Rebalancer {
             Saved saved,
             LongSupplier bytesPerSecond,
             FeatureLevel speaks,
-            boolean risesAlone) {}
+            boolean risesAlone,
+            Worker planner) {}
 
     public Rebalancer(RebalancePorts ports, Parts parts) {
         this.ports = ports;
@@ -81,7 +85,14 @@ public final class Rebalancer {
         this.rounds = new RebalanceRounds(ports, poll, new SwitchProposer(ports, shards, rings), meter::isTransferring);
         SizeSurvey survey = new SizeSurvey(ports, shards, poll);
         this.plans = new PlanService(
-                rings, ports.timers(), survey::take, new JoinCandidates(ports.membership()), parts.bytesPerSecond());
+                rings,
+                ports.timers(),
+                new StagedPlan(
+                        rings,
+                        parts.planner(),
+                        survey::take,
+                        new JoinCandidates(ports.membership()),
+                        parts.bytesPerSecond()));
         this.addresses = new AddressUpdater(
                 ports.timers(), rings, parts.identity().current().node());
         this.levels = new LevelService(

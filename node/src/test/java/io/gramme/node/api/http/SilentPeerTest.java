@@ -12,6 +12,7 @@ import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.app.Node;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.base.runtime.SeededRandomness;
+import io.gramme.node.base.runtime.Worker;
 import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminReply;
 import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminRequest;
 import io.gramme.node.cluster.transport.Failure;
@@ -47,7 +48,8 @@ class SilentPeerTest {
                 node.views(0),
                 "n1",
                 List::of,
-                () -> "",
+                () -> () -> "",
+                new Worker(node.control(), node.control()),
                 List::of,
                 List::of,
                 List::of,

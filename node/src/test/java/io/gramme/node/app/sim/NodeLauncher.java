@@ -111,6 +111,7 @@ public record NodeLauncher(
                 process.newExecutor("background"),
                 process.newExecutor("cells"),
                 readers(process),
+                process.newExecutor("admin"),
                 directory -> new MapDbRuns(disk, directory),
                 transport::make,
                 metrics,

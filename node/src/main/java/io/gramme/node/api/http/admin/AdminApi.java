@@ -14,6 +14,7 @@ import io.gramme.node.api.http.exchange.RouteTable;
 import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.base.runtime.Worker;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.replication.handoff.HintTarget;
 import io.gramme.ring.Member;
@@ -28,6 +29,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Serves the admin port: health, metrics and this node's view of the cluster. Confined to the control loop. */
 public final class AdminApi {
@@ -56,7 +58,10 @@ public final class AdminApi {
         routes.on("GET", "/health/ready", this::ready);
         routes.on("GET", "/health/cluster", this::clusterHealth);
         routes.on("GET", "/version", this::version);
-        routes.on("GET", "/openapi.yaml", AdminApi::openApi);
+        routes.on(
+                "GET",
+                "/openapi.yaml",
+                exchange -> respond(services.worker(), exchange, "application/yaml", AdminApi::openApi));
         routes.on("GET", "/metrics", this::metrics);
         routes.on("GET", "/v1/admin/cluster", this::cluster);
         routes.on("GET", MEMBERS, this::members);
@@ -204,24 +209,31 @@ public final class AdminApi {
                         .put("java", Runtime.version().toString()));
     }
 
-    private static void openApi(HttpExchange exchange) {
+    private static byte[] openApi() {
         try (InputStream in = AdminApi.class.getResourceAsStream("/io/gramme/node/api/http/openapi.yaml")) {
-            byte[] text = Invariants.present(in, "openapi.yaml must be packaged in the jar")
+            return Invariants.present(in, "openapi.yaml must be packaged in the jar")
                     .readAllBytes();
-            exchange.put(HttpHeaders.CONTENT_TYPE, "application/yaml");
-            exchange.send(200, text);
         } catch (IOException fault) {
             throw new UncheckedIOException(fault);
         }
     }
 
     private void metrics(HttpExchange exchange) {
-        exchange.put(HttpHeaders.CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8");
-        String text = services.metrics().get();
-        if (!exchange.grant().allows(Permission.READ, null)) {
-            text = BucketLabelRedactor.of(text);
-        }
-        exchange.send(200, text.getBytes(StandardCharsets.UTF_8));
+        Supplier<String> text = services.metrics().get();
+        boolean seesBuckets = exchange.grant().allows(Permission.READ, null);
+        respond(services.worker(), exchange, "text/plain; version=0.0.4; charset=utf-8", () -> {
+            String shown = seesBuckets ? text.get() : BucketLabelRedactor.of(text.get());
+            return shown.getBytes(StandardCharsets.UTF_8);
+        });
+    }
+
+    /** Responds with a body that is built off the control loop. */
+    static void respond(Worker worker, HttpExchange exchange, CharSequence type, Supplier<byte[]> body) {
+        worker.run(body, exchange.safely(built -> {
+            byte[] bytes = built.get();
+            exchange.put(HttpHeaders.CONTENT_TYPE, type);
+            exchange.send(200, bytes);
+        }));
     }
 
     private interface RingRoute {
@@ -266,8 +278,9 @@ public final class AdminApi {
 
     private static ArrayNode members(ClusterView view, Ring ring) {
         ArrayNode members = Json.array();
+        int[] loads = loads(ring);
         for (Member member : ring.members().all()) {
-            members.add(memberDocument(view, ring, member));
+            members.add(memberDocument(view, member, loads));
         }
         return members;
     }
@@ -287,13 +300,14 @@ public final class AdminApi {
         return all;
     }
 
-    private static ObjectNode memberDocument(ClusterView view, Ring ring, Member member) {
-        int owned = 0;
-        for (int p = 0; p < ring.shape().partitions().count(); p++) {
-            owned += ring.isOwner(p, member.index()) ? 1 : 0;
-        }
+    /** Returns the number of partitions that each member owns, by node index. */
+    private static int[] loads(Ring ring) {
+        return ring.ownership().current().loads(ring.members().nextIndex());
+    }
+
+    private static ObjectNode memberDocument(ClusterView view, Member member, int[] loads) {
         ObjectNode json = RingRoutes.member(view, member);
-        json.put("partitions", owned);
+        json.put("partitions", loads[member.index()]);
         boolean reachable =
                 view.peer(member.index()).reachable() && !view.unheard().contains(member.name());
         json.put("reachable", member.index() == view.selfIndex() || reachable);
@@ -314,7 +328,7 @@ public final class AdminApi {
         withRing(exchange, (view, ring) -> {
             for (Member member : ring.members().all()) {
                 if (member.name().equals(wanted) || member.id().toString().equals(wanted)) {
-                    exchange.json(200, memberDocument(view, ring, member));
+                    exchange.json(200, memberDocument(view, member, loads(ring)));
                     return;
                 }
             }
@@ -323,7 +337,10 @@ public final class AdminApi {
     }
 
     private void ring(HttpExchange exchange) {
-        withRing(exchange, (view, ring) -> exchange.json(200, RingRoutes.document(view, ring)));
+        withRing(
+                exchange,
+                (view, ring) -> respond(
+                        services.worker(), exchange, Headers.JSON, () -> Json.bytes(RingRoutes.document(view, ring))));
     }
 
     private void hints(HttpExchange exchange) {

@@ -3,6 +3,7 @@ package io.gramme.node.api.http.admin;
 import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.Worker;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.replication.handoff.HintTarget;
 import io.gramme.ring.plan.JoiningNode;
@@ -15,7 +16,8 @@ import java.util.function.Supplier;
  * @param views the control loop's cluster views
  * @param nodeName this node's name
  * @param notReady the reasons why the node is not ready; empty if it is ready
- * @param metrics the current metrics in Prometheus text format
+ * @param metrics begins a scrape; its result renders the Prometheus text on any thread
+ * @param worker builds large responses off the control loop
  * @param hints the pending hints by target node
  * @param unjoinedNodes the live nodes that have not joined the ring
  * @param unjoinedWithKeys the names of those that hold keys
@@ -25,7 +27,8 @@ public record AdminServices(
         ClusterViews views,
         String nodeName,
         Supplier<List<UnmetCondition>> notReady,
-        Supplier<String> metrics,
+        Supplier<Supplier<String>> metrics,
+        Worker worker,
         Supplier<List<HintTarget>> hints,
         Supplier<List<JoiningNode>> unjoinedNodes,
         Supplier<List<String>> unjoinedWithKeys,

@@ -3,6 +3,7 @@ package io.gramme.node.api.http.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.Problem;
@@ -12,6 +13,7 @@ import io.gramme.node.base.background.Tasks;
 import io.gramme.node.base.config.ConfigResult.EffectiveSetting;
 import io.gramme.node.base.config.GrammeConfig.LogLevel;
 import io.gramme.node.base.runtime.SerialExecutor;
+import io.gramme.node.base.runtime.Worker;
 import io.gramme.node.store.storage.engine.Engine;
 import java.util.List;
 import java.util.Set;
@@ -38,7 +40,7 @@ public final class OperatorRoutes implements AdminRoutes {
      *
      * @param engine supplies {@code null} until the store is open
      */
-    public record Ports(Supplier<@Nullable Engine> engine, Tasks tasks, SerialExecutor control) {}
+    public record Ports(Supplier<@Nullable Engine> engine, Tasks tasks, SerialExecutor control, Worker worker) {}
 
     /**
      * Access to the process's configuration and logging.
@@ -61,7 +63,11 @@ public final class OperatorRoutes implements AdminRoutes {
         routes.on("POST", "/v1/admin/loglevel", exchange -> withBody(exchange, json -> level(exchange, json)));
         routes.on("GET", "/v1/admin/config", this::config);
         routes.on("GET", LOG, this::log);
-        routes.on("GET", THREADS, exchange -> exchange.json(200, ThreadDump.now()));
+        routes.on(
+                "GET",
+                THREADS,
+                exchange ->
+                        AdminApi.respond(ports.worker(), exchange, Headers.JSON, () -> Json.bytes(ThreadDump.now())));
     }
 
     /** Reads an optional JSON object. */

@@ -151,6 +151,8 @@ public final class PlanRoutes implements AdminRoutes {
         } else if (answer instanceof PlanResult.Decided decided) {
             exchange.epoch(decided.epoch());
             exchange.json(200, Json.object().put("epoch", HttpExchange.text(decided.epoch())));
+        } else if (answer instanceof PlanResult.Failed failed) {
+            exchange.broken(failed.fault());
         } else {
             exchange.problem(problem(answer));
         }

@@ -115,6 +115,11 @@ public final class HttpExchange {
         };
     }
 
+    /** Logs an unexpected exception and responds with 500. */
+    public void broken(RuntimeException fault) {
+        call.broken(fault);
+    }
+
     /** Observes a request and its outcome. */
     public interface ExchangeObserver {
         default void onBody(byte[] body) {}

@@ -40,8 +40,13 @@ public final class DropwizardMetrics {
 
     /** Returns the body of {@code GET /metrics}, of type {@code text/plain; version=0.0.4; charset=utf-8}. */
     public String prometheusText() {
+        return scrape().get();
+    }
+
+    /** Samples the cluster's health on this thread, and returns a supplier of the text for use on any thread. */
+    public Supplier<String> scrape() {
         cluster.show(standing.get());
-        return PrometheusText.of(registry);
+        return () -> PrometheusText.of(registry);
     }
 
     /** @param secondsLeft the remaining validity of the server certificate; called on each scrape */

@@ -1,0 +1,113 @@
+package io.gramme.node.cluster.topology;
+
+import io.gramme.ring.Member;
+import io.gramme.ring.Refusal;
+import io.gramme.ring.Ring;
+import io.gramme.ring.change.Change;
+import io.gramme.ring.change.RingChanges;
+import io.gramme.ring.codec.RingCodec;
+import io.gramme.ring.plan.Edit;
+import io.gramme.ring.plan.Plan;
+import io.gramme.ring.plan.PlanCost;
+import io.gramme.ring.plan.PlanRequest;
+import io.gramme.ring.plan.Planner;
+import io.gramme.ring.plan.Planning;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The result of planning a list of edits. The methods are pure and slow for large rings, so they run on a worker. */
+sealed interface PlanDraft {
+    /** The edits cannot be applied. */
+    record Invalid(Refusal refusal) implements PlanDraft {}
+
+    static PlanDraft of(Ring ring, List<Edit> edits) {
+        Planning planning = Planner.plan(ring, new PlanRequest(edits, false));
+        boolean fewer = planning instanceof Planning.Refused refused
+                && refused.refusal().reason() == Refusal.Reason.TOO_FEW_NODES;
+        if (fewer) {
+            planning = Planner.plan(ring, new PlanRequest(edits, true));
+        }
+        if (planning instanceof Planning.Refused refused) {
+            return new Invalid(refused.refusal());
+        }
+        Plan plan = ((Planning.Planned) planning).plan();
+        Change change = RingChanges.commit(ring, plan, Set.of());
+        if (change instanceof Change.Refused refused) {
+            return new Invalid(refused.refusal());
+        }
+        return new Valid(plan, Long.toHexString(RingCodec.hash(((Change.Changed) change).next())), fewer);
+    }
+
+    /** A plan that can be committed. */
+    record Valid(Plan plan, String etag, boolean needsAllowFewer) implements PlanDraft {
+        /** The number of used node indices from which a plan that adds a node carries a warning. */
+        private static final int MANY_INDICES = 3_000;
+
+        PlanView view(List<String> edits, SizeEstimates sizes, long bytesPerSecond) {
+            PlanCost cost = PlanCost.of(plan, sizes::bytesOf, Math.max(1.0, (double) bytesPerSecond));
+            return new PlanView(
+                    etag, plan.base().epoch(), edits, cost, warnings(cost, sizes.freeBytes()), needsAllowFewer);
+        }
+
+        private List<String> warnings(PlanCost cost, Map<Integer, Long> freeBytes) {
+            List<String> warnings = new ArrayList<>();
+            int replicas = plan.base().shape().replicas();
+            int activeInRing = plan.members().activeInRing().size();
+            if (activeInRing < replicas) {
+                warnings.add("only " + activeInRing + " nodes would be left and N is " + replicas
+                        + ": every partition would have fewer than N owners; commit with --allow-fewer");
+            }
+            int poor = rowsWithFewZones(plan);
+            if (poor > 0) {
+                warnings.add(poor + " partitions have owners in fewer zones than are available");
+            }
+            int used = plan.members().nextIndex();
+            if (used >= MANY_INDICES && used > plan.base().members().nextIndex()) {
+                warnings.add(
+                        used + " of the cluster's " + Member.MAX_INDICES + " node indices would be used, and no node"
+                                + " can join after the last; to replace a machine without using an index, move its data directory");
+            }
+            for (PlanCost.Load load : cost.loads()) {
+                long incoming = cost.pairs().stream()
+                        .filter(pair -> pair.to() == load.node())
+                        .mapToLong(PlanCost.PairMoves::bytes)
+                        .sum();
+                long free = freeBytes.getOrDefault(load.node(), -1L);
+                if (free >= 0 && incoming > free) {
+                    warnings.add(load.name() + " would receive " + incoming + " bytes but its free space is " + free);
+                }
+                Member member = plan.members().at(load.node());
+                if (load.before() == 0 && load.after() == 0 && member != null && member.activeInRing()) {
+                    warnings.add(load.name() + " would own nothing: its zone has enough nodes");
+                }
+            }
+            return warnings;
+        }
+
+        /** Counts the replica sets that span fewer zones than the number of zones and owners allows. */
+        private static int rowsWithFewZones(Plan plan) {
+            long there = plan.members().activeInRing().stream()
+                    .map(Member::zone)
+                    .distinct()
+                    .count();
+            int rows = 0;
+            for (int p = 0; p < plan.wanted().partitions(); p++) {
+                Set<String> zones = new HashSet<>();
+                for (int node : plan.wanted().row(p).toArray()) {
+                    Member member = plan.members().at(node);
+                    zones.add(member == null ? "" : member.zone());
+                }
+                long possible = Math.min(
+                        there,
+                        Math.min(
+                                plan.base().shape().zones(),
+                                plan.wanted().row(p).size()));
+                rows += zones.size() < possible ? 1 : 0;
+            }
+            return rows;
+        }
+    }
+}

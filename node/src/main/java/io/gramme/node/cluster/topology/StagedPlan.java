@@ -1,0 +1,200 @@
+package io.gramme.node.cluster.topology;
+
+import io.gramme.node.base.runtime.Worker;
+import io.gramme.node.cluster.membership.JoinCandidates;
+import io.gramme.ring.Ring;
+import io.gramme.ring.plan.Edit;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the edits that operators have staged on this node, and their plan. Plans are computed on a worker. Requests are
+ * served one at a time in order of arrival, so that each builds on the previous one. Confined to the control loop.
+ */
+public final class StagedPlan {
+    /** The limit on requests that wait for their turn. */
+    static final int MAX_WAITING = 256;
+
+    private final RingProposer rings;
+    private final Worker worker;
+    private final Consumer<Consumer<SizeEstimates>> survey;
+    private final JoinCandidates joinCandidates;
+    private final LongSupplier bytesPerSecond;
+    private final Deque<Runnable> waiting = new ArrayDeque<>();
+    private List<PlanEdit> staged = List.of();
+    private PlanDraft.@Nullable Valid draft;
+    private boolean planning;
+    private long clearings;
+
+    /**
+     * @param survey collects sizes for the estimates
+     * @param bytesPerSecond the transfer rate
+     */
+    public StagedPlan(
+            RingProposer rings,
+            Worker worker,
+            Consumer<Consumer<SizeEstimates>> survey,
+            JoinCandidates joinCandidates,
+            LongSupplier bytesPerSecond) {
+        this.rings = rings;
+        this.worker = worker;
+        this.survey = survey;
+        this.joinCandidates = joinCandidates;
+        this.bytesPerSecond = bytesPerSecond;
+    }
+
+    void stage(PlanEdit edit, Consumer<PlanResult> onAnswer) {
+        inTurn(() -> stageNow(edit, onAnswer), onAnswer);
+    }
+
+    void show(Consumer<PlanResult> onAnswer) {
+        inTurn(() -> showNow(onAnswer), onAnswer);
+    }
+
+    List<String> edits() {
+        return staged.stream().map(PlanEdit::text).toList();
+    }
+
+    PlanDraft.@Nullable Valid draft() {
+        return draft;
+    }
+
+    /** Discards the plan, and refuses the requests that have not been applied yet. */
+    boolean clear() {
+        boolean was = draft != null;
+        staged = List.of();
+        draft = null;
+        clearings++;
+        return was;
+    }
+
+    /** Runs a request once the earlier ones have been applied. */
+    void inTurn(Runnable request, Consumer<PlanResult> onAnswer) {
+        if (waiting.size() >= MAX_WAITING) {
+            onAnswer.accept(new PlanResult.Refused(
+                    "conflict",
+                    MAX_WAITING + " plan requests are waiting on this node; retry when they have finished"));
+            return;
+        }
+        long since = clearings;
+        waiting.add(() -> {
+            if (since == clearings) {
+                request.run();
+            } else {
+                onAnswer.accept(cleared());
+            }
+        });
+        serveWaiting();
+    }
+
+    private void serveWaiting() {
+        while (!planning && !waiting.isEmpty()) {
+            waiting.remove().run();
+        }
+    }
+
+    private static PlanResult cleared() {
+        return new PlanResult.Refused(
+                "conflict", "the staged plan was cleared or committed during this request; repeat the request");
+    }
+
+    private void stageNow(PlanEdit edit, Consumer<PlanResult> onAnswer) {
+        if (isStaged(edit)) {
+            showNow(answer -> onAnswer.accept(
+                    answer instanceof PlanResult.Staged shown
+                            ? new PlanResult.Staged(shown.plan().warning(edit.text() + " was already staged"))
+                            : answer));
+        } else {
+            List<PlanEdit> more = new ArrayList<>(staged);
+            more.add(edit);
+            plan(more, onAnswer);
+        }
+    }
+
+    /** Whether the edit repeats the latest one of its kind for its node; a later weight overrides an earlier one. */
+    private boolean isStaged(PlanEdit edit) {
+        PlanEdit last = null;
+        for (PlanEdit each : staged) {
+            last = each.concernsSameAs(edit) ? each : last;
+        }
+        return edit.equals(last);
+    }
+
+    private void showNow(Consumer<PlanResult> onAnswer) {
+        PlanDraft.Valid current = draft;
+        Ring ring = rings.ring();
+        if (current == null || ring == null) {
+            onAnswer.accept(new PlanResult.NothingStaged());
+        } else if (current.plan().fits(ring)) {
+            describe(current, onAnswer);
+        } else {
+            draft = null;
+            plan(staged, onAnswer);
+        }
+    }
+
+    /** Plans the edits for the newest ring, and stages them if they are valid. */
+    private void plan(List<PlanEdit> wanted, Consumer<PlanResult> onAnswer) {
+        Ring ring = rings.ring();
+        if (ring == null) {
+            onAnswer.accept(new PlanResult.Refused("no-ring", "this node has no ring yet"));
+            return;
+        }
+        List<Edit> edits = new ArrayList<>();
+        for (PlanEdit each : wanted) {
+            Edit edit = each.edit(ring, joinCandidates);
+            if (edit == null) {
+                onAnswer.accept(new PlanResult.Refused("unknown-node", each.text() + ": " + each.unknown(ring)));
+                return;
+            }
+            edits.add(edit);
+        }
+        planning = true;
+        long since = clearings;
+        worker.run(() -> PlanDraft.of(ring, edits), outcome -> {
+            planning = false;
+            if (since == clearings) {
+                unlessFailed(outcome, planned -> onPlanned(wanted, planned, onAnswer), onAnswer);
+            } else {
+                onAnswer.accept(cleared());
+            }
+            serveWaiting();
+        });
+    }
+
+    private void onPlanned(List<PlanEdit> wanted, PlanDraft planned, Consumer<PlanResult> onAnswer) {
+        if (planned instanceof PlanDraft.Valid valid) {
+            staged = wanted;
+            draft = valid;
+            describe(valid, onAnswer);
+        } else {
+            onAnswer.accept(PlanService.refused(((PlanDraft.Invalid) planned).refusal()));
+        }
+    }
+
+    private void describe(PlanDraft.Valid valid, Consumer<PlanResult> onAnswer) {
+        List<String> edits = edits();
+        long rate = bytesPerSecond.getAsLong();
+        survey.accept(sizes -> worker.<PlanResult>run(
+                () -> new PlanResult.Staged(valid.view(edits, sizes, rate)),
+                outcome -> unlessFailed(outcome, onAnswer, onAnswer)));
+    }
+
+    /** A fault in the planner fails its request but must not stop the node. */
+    private static <T> void unlessFailed(Supplier<T> outcome, Consumer<T> then, Consumer<PlanResult> onAnswer) {
+        T result;
+        try {
+            result = outcome.get();
+        } catch (RuntimeException fault) {
+            onAnswer.accept(new PlanResult.Failed(fault));
+            return;
+        }
+        then.accept(result);
+    }
+}
