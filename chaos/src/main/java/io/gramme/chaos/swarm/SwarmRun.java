@@ -16,6 +16,7 @@ import io.gramme.chaos.sim.Trace;
 import io.gramme.node.app.NodeMetrics;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.sim.SimLoop;
+import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.io.IOException;
 import java.time.Duration;
@@ -27,6 +28,8 @@ import java.util.Set;
 /** Executes one plan in three phases: safety, healing and convergence. Some plans add a {@link RecoveryPhase}. */
 final class SwarmRun {
     private static final Duration START = Duration.ofSeconds(30);
+    private static final Duration CLOCK_JUMP = Duration.ofHours(1);
+    private static final Duration EMPTYING = Duration.ofSeconds(30);
     private static final Duration SERVE = Duration.ofMinutes(2);
     /** Allows for failure detection, transfers, switches, removing a dead member after a minute, and cancellation. */
     private static final Duration REST = Duration.ofMinutes(5);
@@ -52,6 +55,7 @@ final class SwarmRun {
     private final Workload workload;
     private final CoverageCollector watch;
     private int dead;
+    private int addedSteps;
     private Object phase = "start";
 
     SwarmRun(SwarmPlan plan, BootstrappedDisks founded, Trace trace, NodeMetrics metrics, CoverageCollector watch) {
@@ -60,7 +64,8 @@ final class SwarmRun {
         this.dead = plan.crippled();
         this.simulation = new Simulation(plan.seed(), trace);
         this.loop = simulation.loop();
-        this.oracle = new Oracle(Set.of(Cluster.LWW_BUCKET), new Oracle.Promises(plan.purges(), plan.hasOneTime()));
+        this.oracle = new Oracle(
+                Set.of(Cluster.LWW_BUCKET), new Oracle.Promises(plan.purges(), plan.hasOneTime()), loop::nowNanos);
         this.cluster = Cluster.founded(simulation, plan.shape(), founded, metrics);
         this.cluster.tap(watch.tap(new RecordTap(oracle), cluster));
         for (int i = 0; i < plan.spares(); i++) {
@@ -76,8 +81,15 @@ final class SwarmRun {
     List<String> run() {
         begin();
         safety();
+        boolean purgesWithoutAMember = dead >= 0 && plan.purges();
+        if (oracle.isContent() && purgesWithoutAMember) {
+            leaveHints();
+        }
         if (oracle.isContent()) {
             heal();
+        }
+        if (oracle.isContent() && purgesWithoutAMember) {
+            deleteAndPurge();
         }
         if (oracle.isContent() && plan.rots()) {
             rot();
@@ -88,11 +100,29 @@ final class SwarmRun {
         if (oracle.isContent() && dead >= 0) {
             revive();
         }
+        if (oracle.isContent() && !plan.hasOneTime() && !plan.losesNodes()) {
+            expire();
+        }
         checkDisks();
         if (oracle.isContent() && plan.losesNodes()) {
             recover();
         }
         return oracle.problems();
+    }
+
+    /** Steps some or all clocks forward for long enough that nodes would empty the values that seem expired. */
+    private void expire() {
+        phase = "emptying expired values";
+        Randomness random = simulation.fork("expiry");
+        boolean all = random.nextInt(2) == 0;
+        for (SimNode<RunningNode> machine : cluster.machines()) {
+            if (all || random.nextInt(2) == 0) {
+                machine.clock().stepWall(CLOCK_JUMP.toMillis());
+            }
+        }
+        cluster.run(EMPTYING);
+        Replicas replicas = new Replicas(cluster);
+        oracle.keys().forEach(key -> replicas.show(key, oracle));
     }
 
     private void recover() {
@@ -232,6 +262,43 @@ final class SwarmRun {
         cluster.run(Duration.ofMillis(Cluster.BUDGET_MILLIS + 500L));
         checkOpen();
         settleRing();
+    }
+
+    /** Overwrites all keys while another machine is down, so that the machine that will stay dead is left with hints. */
+    private void leaveHints() {
+        phase = "leaving hints on the machine that will stay dead";
+        Randomness random = simulation.fork("hints");
+        int nodes = plan.shape().nodes();
+        int other = (dead + 1 + random.nextInt(nodes - 1)) % nodes;
+        rings.beforeFault(other);
+        faults.apply(addedStep(Action.PROCESS_DEATH, other, random));
+        rings.afterFault(other);
+        replaceAll(Action.READ_MODIFY_WRITE, random);
+    }
+
+    /** Deletes all keys while a member is dead, and waits for longer than the short purge ledger keeps them. */
+    private void deleteAndPurge() {
+        phase = "deleting while a member is dead";
+        long purges = watch.of(CoverageEvent.PURGE_COMPLETED);
+        replaceAll(Action.DELETE, simulation.fork("deletes"));
+        cluster.run(PURGES.plus(SwarmPlan.SHORT_MEMORY));
+        if (watch.of(CoverageEvent.PURGE_COMPLETED) > purges) {
+            watch.count(CoverageEvent.PURGED_WITHOUT_A_MEMBER);
+        }
+    }
+
+    private void replaceAll(Action action, Randomness random) {
+        for (Key key : List.copyOf(oracle.keys())) {
+            int machine = random.nextInt(plan.shape().nodes());
+            if (cluster.machine(machine).isRunning()) {
+                workload.replace(addedStep(action, machine, random), key);
+            }
+        }
+        cluster.run(Duration.ofMillis(2L * Cluster.BUDGET_MILLIS));
+    }
+
+    private Step addedStep(Action action, int machine, Randomness random) {
+        return new Step(Integer.MAX_VALUE - addedSteps++, loop.nowNanos(), action, machine, random.nextLong());
     }
 
     /** Corrupts data at rest, which no client will overwrite, so the node must detect and repair it itself. */

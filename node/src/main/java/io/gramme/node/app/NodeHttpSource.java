@@ -13,6 +13,7 @@ import io.gramme.node.api.http.admin.PlanRoutes;
 import io.gramme.node.api.http.admin.RepairRoutes;
 import io.gramme.node.api.http.admin.RequestRoutes;
 import io.gramme.node.api.http.admin.SnapshotRoutes;
+import io.gramme.node.api.http.admin.ThrottleRoutes;
 import io.gramme.node.api.http.admin.TokenRoutes;
 import io.gramme.node.api.http.admin.TransferRoutes;
 import io.gramme.node.api.http.admin.UnmetCondition;
@@ -25,6 +26,7 @@ import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.base.metrics.dropwizard.DropwizardMetrics;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.Worker;
 import io.gramme.node.base.runtime.nio.SystemRandomness;
 import io.gramme.node.cluster.access.AccessTokenTable;
 import io.gramme.node.cluster.membership.ClusterViews;
@@ -72,7 +74,7 @@ final class NodeHttpSource implements HttpAssembly.Source {
                 new AdminServices.Quorum(replication.n(), replication.r(), replication.w()),
                 connectionsPerLoop,
                 metrics::http,
-                metrics::prometheusText,
+                metrics::scrape,
                 clock,
                 randomness);
     }
@@ -134,6 +136,11 @@ final class NodeHttpSource implements HttpAssembly.Source {
     }
 
     @Override
+    public Worker worker() {
+        return node.ports.adminWorker();
+    }
+
+    @Override
     public Transport peers() {
         return node.transport(0);
     }
@@ -152,7 +159,8 @@ final class NodeHttpSource implements HttpAssembly.Source {
     @Override
     public List<AdminRoutes> adminRoutes() {
         return List.of(
-                new OperatorRoutes(new OperatorRoutes.Ports(node::engine, node.tasks(), node.control()), settings),
+                new OperatorRoutes(
+                        new OperatorRoutes.Ports(node::engine, node.tasks(), node.control(), worker()), settings),
                 new SnapshotRoutes(snapshots),
                 new DrainRoutes(node.shards.drain()),
                 new EventRoutes(node.events()),
@@ -163,6 +171,7 @@ final class NodeHttpSource implements HttpAssembly.Source {
                 new UpgradeRoutes(node.moves().levels()),
                 new TransferRoutes(node.moves()),
                 new RepairRoutes(node.shards.repair(), views()),
+                new ThrottleRoutes(node.shards.repair().budget()),
                 new RequestRoutes(node.requests()));
     }
 

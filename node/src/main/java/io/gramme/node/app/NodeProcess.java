@@ -18,6 +18,7 @@ import io.gramme.node.base.metrics.dropwizard.DropwizardMetrics;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.nio.NioFiles;
+import io.gramme.node.base.runtime.nio.ReaderPool;
 import io.gramme.node.base.runtime.nio.SystemClock;
 import io.gramme.node.base.runtime.nio.SystemRandomness;
 import io.gramme.node.base.runtime.nio.ThreadExecutor;
@@ -73,6 +74,8 @@ import org.slf4j.LoggerFactory;
 final class NodeProcess {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme");
     private static final int MOST_SHARDS = 16;
+    private static final int READERS_PER_SHARD = 16;
+    private static final int MOST_READERS = 128;
     private static final int QUEUE = 1 << 16;
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final int EXIT_FATAL = 1;
@@ -87,6 +90,8 @@ final class NodeProcess {
     private final ThreadExecutor writer;
     private final ThreadExecutor background;
     private final ThreadExecutor cells;
+    private final ReaderPool readers;
+    private final ThreadExecutor adminWork = thread("admin");
     private final AgreedClock clock = new AgreedClock(new SystemClock());
     private final Randomness randomness = new SystemRandomness().seeded();
     private final DropwizardMetrics metrics;
@@ -102,6 +107,9 @@ final class NodeProcess {
         this.cells = thread("cells");
         this.config = loaded.config();
         int shards = config.node().shards().orElseGet(NodeProcess::shardsOfThisMachine);
+        this.readers = new ReaderPool(
+                Math.min(MOST_READERS, READERS_PER_SHARD * shards),
+                broken -> onFatal("a disk read threw an exception", broken));
         this.vertx = Vertx.vertx(new VertxOptions()
                 .setPreferNativeTransport(true)
                 .setEventLoopPoolSize(shards)
@@ -240,14 +248,17 @@ final class NodeProcess {
             throws IOException, InterruptedException {
         Path directory = Path.of(config.node().dataDir());
         ObsoleteFiles.clear(directory);
-        shares = shares(directory);
+        shares = OpenFiles.shares(directory, config.limits().connections());
         HttpAssembly.StaticServices offers =
                 NodeHttpSource.services(config, perLoop(shares.clients()), metrics, clock, randomness.fork("http"));
         StartupParts parts = new StartupParts(offers);
         HttpTls tls = new HttpTls(config.tls().mode());
         HttpServers servers = new HttpServers(vertx, contexts, parts, shares.operators(), tls);
         Address early = listenWhileOpening(servers, tls);
-        Node node = Node.open(config, ports(disk.apply(new NioFiles(directory))));
+        Node node = Node.open(
+                config,
+                ports(disk.apply(new NioFiles(directory))),
+                new RecoveryReports(clock, parts::progress, LOG::info));
         WireTransport transport = (WireTransport) node.transport();
         transport.start();
         PeerAddress peer = started(
@@ -285,21 +296,6 @@ final class NodeProcess {
                 peer.port(),
                 loops.size());
         return new Running(node, front, servers, data, admin);
-    }
-
-    private OpenFiles.Shares shares(Path directory) throws IOException {
-        OpenFiles.Shares dealt = OpenFiles.now()
-                .deal(OpenFiles.stored(directory), config.limits().connections());
-        if (dealt.clients() < config.limits().connections()) {
-            LOG.warn(
-                    "limits.connections is {}, but the open file limit is {}: accepting at most {} client connections;"
-                            + " {}",
-                    config.limits().connections(),
-                    OpenFiles.now().limit(),
-                    dealt.clients(),
-                    OpenFiles.remedy());
-        }
-        return dealt;
     }
 
     /**
@@ -409,6 +405,8 @@ final class NodeProcess {
                 writing,
                 background,
                 cells,
+                readers,
+                adminWork,
                 directory -> new MapDbRuns(files, directory),
                 this::transport,
                 NodeMetrics.of(metrics),
@@ -476,8 +474,9 @@ final class NodeProcess {
             if (traces != null) {
                 traces.close();
             }
+            readers.stop(Duration.ofSeconds(1));
             vertx.close().toCompletionStage().toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-            for (ThreadExecutor each : List.of(writer, background, cells)) {
+            for (ThreadExecutor each : List.of(writer, background, cells, adminWork)) {
                 each.stop(Duration.ofSeconds(1));
             }
         } catch (InterruptedException | ExecutionException | TimeoutException late) {

@@ -3,12 +3,11 @@ package io.gramme.node.replication.purge;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.base.metrics.PurgeMetrics;
+import io.gramme.node.base.metrics.PurgeMetrics.Block;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.ClusterViews;
-import io.gramme.node.cluster.transport.PurgeMessage.HoldingsReport;
-import io.gramme.node.cluster.transport.PurgeMessage.HoldingsRequest;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
 import io.gramme.node.replication.purge.HoldingsPoll.Blocked;
 import io.gramme.node.store.storage.RecordStore;
@@ -16,13 +15,14 @@ import io.gramme.ring.Ring;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
 
 /**
  * Continuously purges one shard's partitions, one at a time. Due records go through purge rounds, and then expired
  * ledger entries are dropped. No progress is saved, because the stored records are the remaining work. An unchanged
- * partition is not rescanned until a record in it is due.
+ * partition is not rescanned until a record in it is due, and the pause between passes grows with the store.
  *
  * <p>A partition's first owner purges it; the other owners take over later if it does not. Concurrent purges are
  * harmless. Confined to the shard's event loop.
@@ -31,7 +31,6 @@ public final class PurgeService {
     private static final long START_MILLIS = 2_000;
     private static final long TURN_MILLIS = 1;
     private static final long BUSY_MILLIS = 1_000;
-    private static final int FORGET_AT_ONCE = 1_024;
     /** The number of removed records that justifies reclaiming space now; fewer are left to later compaction. */
     private static final long WORTH_TIDYING = 1_000;
 
@@ -45,9 +44,11 @@ public final class PurgeService {
     private final PurgePeers peers;
     private final Map<Integer, Walked> walked = new HashMap<>();
     private final PurgeReplica replica;
+    private final PurgeNotices notices;
     private RecordStore records;
     private long leavings;
     private long removedThisPass;
+    private long scannedThisPass;
     private boolean began;
     private boolean stopped;
 
@@ -90,6 +91,8 @@ public final class PurgeService {
                 ports.unsettled(),
                 new PurgeReplica.PurgeHistory(ports.horizon(), ports.trusted()));
         this.peers = ports.peers();
+        this.notices = new PurgeNotices(ports, ledger, () -> stopped);
+        records.onPurgedCopy(notices::onPurgedCopy);
     }
 
     /** Starts serving peers and purging. */
@@ -105,6 +108,7 @@ public final class PurgeService {
     public void actAs(RecordStore newRecords) {
         records = newRecords;
         replica.actAs(newRecords);
+        newRecords.onPurgedCopy(notices::onPurgedCopy);
     }
 
     /** Stops purging before the store closes. */
@@ -127,8 +131,9 @@ public final class PurgeService {
     /** Processes the partitions from the given position on, and pauses after the last one. */
     private void walk(int place) {
         if (place >= partitions.length) {
+            later(settings.pauseMillis(scannedThisPass - removedThisPass), () -> walk(0));
+            scannedThisPass = 0;
             tidy();
-            later(settings.passMillis(), () -> walk(0));
             return;
         }
         int partition = partitions[place];
@@ -137,13 +142,14 @@ public final class PurgeService {
         int slot = ring == null || !ring.target(partition).isEmpty()
                 ? -1
                 : ring.current(partition).slotOf(view.selfIndex());
-        if (slot < 0 || isQuiet(partition, slot)) {
+        if (ring == null || slot < 0 || isQuiet(partition, slot)) {
             forget(place);
             return;
         }
         long age = settings.afterMillis() + settings.lagMillis(slot);
         Walked now = new Walked(slot, ports.contents().applyAsLong(partition), PurgeRules.NEVER);
-        step(new Walk(place, now, new PurgeScan(records, partition, now(), age)));
+        Set<Integer> absent = PurgeOperation.absent(view, ring);
+        step(new Walk(place, now, new PurgeScan(records, partition, now(), age, absent.isEmpty()), absent));
     }
 
     /** Reclaims space after a pass with little work, because an idle store would not do so for a long time. */
@@ -168,12 +174,14 @@ public final class PurgeService {
         final int place;
         final Walked began;
         final PurgeScan scan;
+        final Set<Integer> absent;
         boolean left;
 
-        Walk(int place, Walked began, PurgeScan scan) {
+        Walk(int place, Walked began, PurgeScan scan, Set<Integer> absent) {
             this.place = place;
             this.began = began;
             this.scan = scan;
+            this.absent = absent;
         }
 
         int partition() {
@@ -202,7 +210,8 @@ public final class PurgeService {
                         () -> PurgeOperation.start(
                                 peers,
                                 ports.views().current(),
-                                new PurgeOperation.Job(ports.views().current().selfIndex(), walk.partition(), items),
+                                new PurgeOperation.Job(
+                                        ports.views().current().selfIndex(), walk.partition(), items, walk.absent),
                                 result -> onResult(walk, result)));
         if (!granted) {
             later(BUSY_MILLIS, () -> purge(walk, items));
@@ -246,49 +255,30 @@ public final class PurgeService {
     }
 
     private void next(Walk walk) {
+        if (walk.scan.deferred() > 0) {
+            walk.left = true;
+            ports.metrics().blocked(Block.MEMBER_SILENT, walk.scan.deferred());
+        }
         long due = walk.left ? now() + settings.retryMillis() : walk.scan.nextDueMillis();
         walked.put(walk.partition(), new Walked(walk.began.slot, walk.began.contents, due));
+        scannedThisPass += walk.scan.scanned();
         forget(walk.place);
     }
 
     private void forget(int place) {
-        int partition = partitions[place];
-        List<PurgeLedger.Expired> expired = ledger.expired(partition, FORGET_AT_ONCE);
         ClusterView view = ports.views().current();
         Ring ring = view.ring();
-        if (expired.isEmpty() || ring == null) {
+        // The poll would fail while a member is down, so the scan is saved.
+        if (ring == null || !PurgeOperation.absent(view, ring).isEmpty()) {
             later(TURN_MILLIS, () -> walk(place + 1));
             return;
         }
-        int[] members = PurgeOperation.members(ring);
-        HoldingsPoll poll = new HoldingsPoll(members);
-        boolean[] over = {false};
-        for (int member : members) {
-            peers.ask(ring, member, new HoldingsRequest(partition, ring.epoch()), reply -> {
-                if (reply instanceof HoldingsReport report) {
-                    poll.onReport(member, report);
-                } else {
-                    poll.onSilent(member);
-                }
-                if (poll.isOver() && !over[0]) {
-                    over[0] = true;
-                    later(TURN_MILLIS, () -> onPolled(place, expired, poll));
-                }
-            });
-        }
-    }
-
-    private void onPolled(int place, List<PurgeLedger.Expired> expired, HoldingsPoll poll) {
-        if (poll.blocked() != null) {
-            walk(place + 1);
-            return;
-        }
-        long newest = expired.stream().mapToLong(PurgeLedger.Expired::hlc).max().orElse(0);
-        ports.horizon().raise(partitions[place], newest, () -> {
-            ledger.forget(partitions[place], expired);
-            removedThisPass += expired.size();
-            ports.metrics().forgotten(expired.size());
-            forget(place);
-        });
+        LedgerExpiry.Parts parts = new LedgerExpiry.Parts(ports, ledger, notices, () -> stopped);
+        new LedgerExpiry(parts, ring, partitions[place], (scanned, dropped) -> {
+                    scannedThisPass += scanned;
+                    removedThisPass += dropped;
+                    walk(place + 1);
+                })
+                .start();
     }
 }

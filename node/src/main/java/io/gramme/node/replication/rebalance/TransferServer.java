@@ -17,6 +17,7 @@ import io.gramme.node.cluster.transport.Transport.Responder;
 import io.gramme.node.replication.rebalance.PartitionRole.State;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Cursor;
@@ -24,6 +25,7 @@ import io.gramme.node.store.storage.Storage.HeaderFound;
 import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.node.store.tree.Sums;
 import io.gramme.ring.Epoch;
+import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
 import io.gramme.ring.Ring;
 import java.nio.ByteBuffer;
@@ -114,16 +116,53 @@ final class TransferServer {
             answer(open, ask, responder);
             return;
         }
-        boolean waits = ports.pacing().request(bytesAhead(open, ask), () -> {
+        TransferPageRequest step = new TransferPageRequest(
+                ask.partition(),
+                ask.epoch(),
+                ask.kind(),
+                ask.leaf(),
+                ask.after(),
+                Math.min(ask.maxBytes(), ports.pacing().stepBytes()));
+        long estimate = bytesAhead(open, step);
+        boolean waits = whenReady(estimate, step, () -> {
             // The ring may have changed meanwhile.
             TransferStore still = admit(ask.partition(), ask.epoch(), responder);
             if (still != null) {
-                answer(still, ask, responder);
+                long unpaid = answer(still, step, responder) - estimate;
+                if (unpaid > 0) {
+                    ports.pacing().request(unpaid, () -> {});
+                }
             }
         });
         if (!waits) {
             responder.refuse(new NotServed(Reason.NOT_READY));
         }
+    }
+
+    /** Waits for the budget, and then for the records of the page to be in the page cache. */
+    private boolean whenReady(long bytes, TransferPageRequest ask, Runnable respond) {
+        return ports.pacing().request(bytes, () -> {
+            TransferStore open = store.get();
+            if (open == null) {
+                respond.run();
+            } else {
+                Storage storage = open.records().storage();
+                storage.prefetcher().whenAllCached(() -> keysAhead(storage, ask), respond);
+            }
+        });
+    }
+
+    private static List<Key> keysAhead(Storage storage, TransferPageRequest ask) {
+        List<Key> keys = new ArrayList<>();
+        long bytes = 0;
+        try (Cursor cursor = storage.scan(Space.LIVE, ask.partition(), ask.after())) {
+            // The stored form is slightly larger than the one that is sent.
+            while (keys.size() < TransferMessage.MAX_ITEMS && bytes < ask.maxBytes() && cursor.next()) {
+                keys.add(cursor.key());
+                bytes += Math.max(0, cursor.payloadBytes() - RecordStore.MARKER_BYTES);
+            }
+        }
+        return keys;
     }
 
     /** Estimates the size of a page of records: a full page, unless the partition is smaller. */
@@ -132,16 +171,18 @@ final class TransferServer {
         return tree == null ? ask.maxBytes() : Math.min(ask.maxBytes(), SMALL_RECORD_BYTES * (1 + tree.count()));
     }
 
-    private void answer(TransferStore open, TransferPageRequest ask, Responder responder) {
+    /** Responds with a page and returns the size of its records. */
+    private long answer(TransferStore open, TransferPageRequest ask, Responder responder) {
         Partitions partitions = Invariants.present(ports.views().current().ring(), "admitted")
                 .shape()
                 .partitions();
         Page page = page(open.records().storage(), partitions, ask);
         if (page == null) {
             responder.refuse(new NotServed(Reason.NOT_READY));
-        } else {
-            responder.reply(page);
+            return 0;
         }
+        responder.reply(page);
+        return page.items().stream().mapToLong(item -> item.record().length).sum();
     }
 
     /** Reads a page. Returns {@code null} if a disk error interrupts the scan. */

@@ -7,6 +7,8 @@ import io.gramme.node.cluster.transport.AntiEntropyMessage.RecordList;
 import io.gramme.node.cluster.transport.WireLimits;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.storage.Prefetcher;
+import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Cursor;
@@ -19,7 +21,6 @@ import io.gramme.ring.Partitions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,8 +92,10 @@ final class PartitionContents {
         long[] versionHashes = new long[AntiEntropyMessage.MAX_KEYS];
         int count = 0;
         for (int leaf : leaves) {
-            try (Cursor cursor = storage.scanLeaf(partition, leaf)) {
-                while (cursor.next()) {
+            boolean seeks = resumes && partitions.of(after) == partition && partitions.leaf(after) == leaf;
+            try (Cursor cursor =
+                    seeks ? storage.scanFrom(Space.LIVE, partition, after) : storage.scanLeaf(partition, leaf)) {
+                while (cursor.next() && partitions.leaf(cursor.key().hash()) == leaf) {
                     long hash = cursor.key().hash();
                     if (resumes && Long.compareUnsigned(hash, after) <= 0) {
                         continue;
@@ -128,7 +131,7 @@ final class PartitionContents {
         int unreadable = 0;
         for (int i = 0; i < keyHashes.length; i++) {
             long wanted = keyHashes[i];
-            for (Candidate each : keysWhere(partition, partitions.leaf(wanted), hash -> hash == wanted)) {
+            for (Candidate each : keysOf(partition, wanted)) {
                 if (i > 0 && bytes + each.payloadBytes > AntiEntropyMessage.MAX_RECORD_BYTES) {
                     return new RecordList(whole(records, wanted), i, unreadable);
                 }
@@ -147,6 +150,28 @@ final class PartitionContents {
         return new RecordList(records, keyHashes.length, unreadable);
     }
 
+    /** The keys that {@link #records} is going to read, as far as the index is readable. */
+    List<Key> keysAhead(int partition, long[] keyHashes) {
+        List<Key> keys = new ArrayList<>();
+        long bytes = 0;
+        for (int i = 0; i < keyHashes.length && bytes < AntiEntropyMessage.MAX_RECORD_BYTES; i++) {
+            if (partitions.of(keyHashes[i]) != partition) {
+                continue;
+            }
+            try (Cursor cursor = storage.scanFrom(Space.LIVE, partition, keyHashes[i])) {
+                if (cursor.next() && cursor.key().hash() == keyHashes[i]) {
+                    keys.add(cursor.key());
+                    bytes += Math.max(0, cursor.payloadBytes() - RecordStore.MARKER_BYTES);
+                }
+            }
+        }
+        return keys;
+    }
+
+    Prefetcher prefetcher() {
+        return storage.prefetcher();
+    }
+
     /** Removes the records of a hash that is only partly included. */
     private static List<Keyed> whole(List<Keyed> records, long broken) {
         return records.stream().filter(each -> each.key().hash() != broken).toList();
@@ -155,15 +180,15 @@ final class PartitionContents {
     /** A key whose record may have to be sent. */
     record Candidate(Key key, long versionHash, int payloadBytes) {}
 
-    /** Returns the keys of a leaf whose hashes match the predicate. */
-    List<Candidate> keysWhere(int partition, int leaf, LongPredicate wanted) throws Interrupted {
+    /** Returns the keys with a hash. The hash may come from a peer, so it need not belong to the partition. */
+    List<Candidate> keysOf(int partition, long keyHash) throws Interrupted {
         List<Candidate> keys = new ArrayList<>();
-        try (Cursor cursor = storage.scanLeaf(partition, leaf)) {
-            while (cursor.next()) {
-                Key key = cursor.key();
-                if (wanted.test(key.hash())) {
-                    keys.add(new Candidate(key, cursor.header().versionHash(), cursor.payloadBytes()));
-                }
+        if (partitions.of(keyHash) != partition) {
+            return keys;
+        }
+        try (Cursor cursor = storage.scanFrom(Space.LIVE, partition, keyHash)) {
+            while (cursor.next() && cursor.key().hash() == keyHash) {
+                keys.add(new Candidate(cursor.key(), cursor.header().versionHash(), cursor.payloadBytes()));
             }
             check(cursor);
         }
@@ -189,10 +214,6 @@ final class PartitionContents {
     /** Whether the key no longer has a record. */
     boolean isGone(Key key) {
         return storage.header(Space.LIVE, key) instanceof Storage.Absent;
-    }
-
-    int leaf(long keyHash) {
-        return partitions.leaf(keyHash);
     }
 
     Partitions partitions() {

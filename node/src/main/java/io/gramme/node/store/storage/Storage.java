@@ -19,6 +19,11 @@ public interface Storage {
     /** The newest applied header, without touching the value. */
     HeaderOutcome header(Space space, Key key);
 
+    /** Lets callers wait for the disk without blocking the loop, before they read. */
+    default Prefetcher prefetcher() {
+        return Prefetcher.NONE;
+    }
+
     /**
      * Reserves log space and queue capacity before an irreversible step, such as issuing a dot. The caller must use or
      * release the reservation.
@@ -153,7 +158,7 @@ public interface Storage {
     enum RefusalReason {
         /** Above the disk watermark, or the disk refused the allocation. */
         DISK_FULL,
-        /** Too many writes are waiting for the disk. */
+        /** Too many writes are waiting for the disk, or compaction is behind. */
         OVERLOADED,
         /** The payload exceeds the maximum record size. */
         TOO_LARGE,

@@ -80,6 +80,9 @@ final class Families {
             Family.counter("gramme_index_run_entries_total", "Entries written to sorted runs of the index.");
     static final Family STORAGE_ERRORS =
             Family.counter("gramme_storage_errors_total", "Records and pages that could not be read.");
+    static final Family PREFETCHES = Family.counter(
+            "gramme_storage_uncached_reads_total",
+            "Reads that missed the page cache and waited for the disk on a reader thread.");
     static final Family STORAGE_REFUSED =
             Family.counter("gramme_storage_refused_total", "Writes the store refused.", "reason");
     static final Family STORAGE_FULL =
@@ -135,6 +138,8 @@ final class Families {
             "block");
     static final Family LEDGER_FORGOTTEN =
             Family.counter("gramme_purge_ledger_forgotten_total", "Expired entries removed from the purge ledger.");
+    static final Family EXPIRED_BYTES =
+            Family.counter("gramme_expired_bytes_total", "Bytes of expired values that were emptied.");
     static final Family BEHIND_HORIZON = Family.counter(
             "gramme_fenced_total", "Records from restored disks quarantined because they may have been purged.");
 
@@ -224,6 +229,7 @@ final class Families {
             RUN_SECONDS,
             RUN_ENTRIES,
             STORAGE_ERRORS,
+            PREFETCHES,
             STORAGE_REFUSED,
             STORAGE_BYTES,
             STORAGE_FULL,
@@ -248,6 +254,7 @@ final class Families {
             CLOCKS_TRIMMED,
             PURGES_BLOCKED,
             LEDGER_FORGOTTEN,
+            EXPIRED_BYTES,
             BEHIND_HORIZON,
             BACKGROUND_BYTES,
             BACKGROUND_WAIT,

@@ -143,15 +143,23 @@ public final class Engine {
                 .filter(group -> Groups.shardOf(group.number, settings.shards()) == shard)
                 .toList();
         ShardStorage storage = new ShardStorage(
-                settings.partitions(), new ShardStorage.Parts(log, reads, own, context::onIndexDamage), ports.meter());
+                settings.partitions(),
+                new ShardStorage.Parts(log, reads, own, context::onIndexDamage, context.allowance()),
+                ports.meter(),
+                loop,
+                ports.readers());
         List<GroupMaintenance> ofShard = own.stream()
                 .map(group -> new GroupMaintenance(
                         group, log, context, recovered.manifest().groups().get(group.number)))
                 .toList();
-        log.afterCommit(() -> ofShard.forEach(GroupMaintenance::check));
+        ShardCompactor mover = new ShardCompactor(context, storage, own, ofShard);
+        log.afterCommit(() -> {
+            ofShard.forEach(GroupMaintenance::check);
+            mover.onCommit();
+        });
         shards.add(storage);
         maintenance.add(ofShard);
-        return new ShardCompactor(context, storage, own, ofShard);
+        return mover;
     }
 
     /** The store of a shard, for its loop. */

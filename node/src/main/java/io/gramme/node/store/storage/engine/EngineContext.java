@@ -24,10 +24,13 @@ final class EngineContext {
     private final LogWriter writer;
     private final ManifestWriter manifest;
     private final SegmentCatalog segments;
+    private final MergeQueue merges;
     private final Set<String> reportedPages = new HashSet<>();
     private final StorageMetrics metrics;
     private final List<Runnable> heldDeletions = new ArrayList<>();
     private final Set<String> busySnapshots = new HashSet<>();
+    private final WriteAllowance allowance = new WriteAllowance();
+    private boolean compactionUrgent;
     private int holds;
     private boolean halted;
 
@@ -42,6 +45,7 @@ final class EngineContext {
         this.writer = writer;
         this.manifest = manifest;
         this.segments = segments;
+        this.merges = new MergeQueue(settings.smallMergeEntries());
         this.metrics = ports.meter().metrics().get();
         writer.onRoom(ports.events()::onRoom);
         manifest.whereFull(this::lacksRoom, this::afterAWhile);
@@ -77,6 +81,11 @@ final class EngineContext {
         return segments;
     }
 
+    /** Background executor only. */
+    MergeQueue merges() {
+        return merges;
+    }
+
     SerialExecutor background() {
         return ports.background();
     }
@@ -89,6 +98,42 @@ final class EngineContext {
     /** Runs the next step of background work when the pace allows. */
     void later(long bytes, Runnable step) {
         ports.pace().next(bytes, () -> ports.background().execute(step));
+    }
+
+    /**
+     * Runs the next step of work that frees disk space. While compaction is urgent, the step neither waits for the
+     * budget nor is charged to it, because the debt would starve repair. Background executor only.
+     */
+    void reclaim(long bytes, Runnable step) {
+        if (compactionUrgent) {
+            ports.background().execute(step);
+        } else {
+            later(bytes, step);
+        }
+    }
+
+    boolean isCompactionUrgent() {
+        return compactionUrgent;
+    }
+
+    void compactionUrgent(boolean urgent) {
+        compactionUrgent = urgent;
+    }
+
+    /** The limit on new data while compaction is behind. Any thread. */
+    WriteAllowance allowance() {
+        return allowance;
+    }
+
+    /** The free disk space below the high watermark, or {@link Long#MAX_VALUE} if it is unknown. */
+    long headroomBytes() {
+        try {
+            Files.Space space = ports.files().space();
+            long required = settings.log().disk().ordinaryFreeBytes(space.totalBytes());
+            return space.totalBytes() == 0 ? Long.MAX_VALUE : Math.max(0, space.freeBytes() - required);
+        } catch (IOException unknown) {
+            return Long.MAX_VALUE;
+        }
     }
 
     /** Runs the next step immediately, because it frees heap. Its bytes are charged, which delays other work. */

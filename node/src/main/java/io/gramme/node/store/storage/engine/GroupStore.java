@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage.engine;
 
+import io.gramme.node.base.runtime.FileRange;
 import io.gramme.node.store.storage.IndexEntry;
 import io.gramme.node.store.storage.IndexGroup;
 import io.gramme.node.store.storage.IndexKey;
@@ -108,6 +109,12 @@ final class GroupStore {
         return known;
     }
 
+    /** The first index page that {@link #lookup} would have to read from the disk, or {@code null}. */
+    @Nullable
+    FileRange uncached(byte[] indexKey) {
+        return hot.get(indexKey) == null ? index.uncached(indexKey) : null;
+    }
+
     /**
      * Points a key to the copy of its frame, if it still points to the original.
      *
@@ -121,13 +128,6 @@ final class GroupStore {
         }
         replace(indexKey, found, old.movedTo(LogPosition.segment(target), LogPosition.offset(target)));
         return true;
-    }
-
-    /** The key's index entry if it points to this frame, which is then still live; otherwise {@code null}. */
-    @Nullable
-    IndexEntry pointingTo(byte[] indexKey, long position) {
-        IndexEntry entry = entryOf(index.get(indexKey));
-        return entry != null && pointsTo(entry, position) ? entry : null;
     }
 
     /** Releases a removal whose key has no older frames, so that its frame need not outlive its segment. */

@@ -2,12 +2,15 @@ package io.gramme.node.store.storage.engine;
 
 import io.gramme.node.base.metrics.StorageMetrics;
 import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.FileRange;
 import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.store.storage.Header;
 import io.gramme.node.store.storage.IndexDamage;
 import io.gramme.node.store.storage.IndexEntry;
 import io.gramme.node.store.storage.IndexKey;
 import io.gramme.node.store.storage.IndexLookup;
+import io.gramme.node.store.storage.Prefetcher;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Trees;
@@ -17,11 +20,14 @@ import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** One shard's {@link Storage}: its index groups over the shared log. Confined to the shard's event loop. */
 final class ShardStorage implements Storage, Trees {
     private static final Unreadable CLOSED = new Unreadable("the store is closed");
+    /** The frame header and key, which are unknown when space is reserved. */
+    private static final long TYPICAL_FRAME_OVERHEAD_BYTES = 80;
 
     private final Partitions partitions;
     private final ShardLog log;
@@ -31,6 +37,8 @@ final class ShardStorage implements Storage, Trees {
     private final DamageListener damaged;
     private final Clock clock;
     private final StorageMetrics metrics;
+    private final ShardPrefetcher prefetcher;
+    private final WriteAllowance allowance;
     private boolean closed;
 
     /** Notified of unreadable index pages. */
@@ -39,8 +47,9 @@ final class ShardStorage implements Storage, Trees {
         void onIndexDamage(int group, IndexDamage damage);
     }
 
-    /** The shard's components: its side of the log, its segment reader, its groups and the damage listener. */
-    record Parts(ShardLog log, SegmentReads reads, List<GroupStore> own, DamageListener damaged) {}
+    /** The shard's components: its side of the log, its segment reader and its groups, and what all shards share. */
+    record Parts(
+            ShardLog log, SegmentReads reads, List<GroupStore> own, DamageListener damaged, WriteAllowance allowance) {}
 
     /** A single-use reservation of payload bytes. */
     private static final class Room implements Reservation {
@@ -52,10 +61,15 @@ final class ShardStorage implements Storage, Trees {
         }
     }
 
-    ShardStorage(Partitions partitions, Parts parts, EngineMeter meter) {
+    ShardStorage(Partitions partitions, Parts parts, EngineMeter meter, SerialExecutor loop, Executor readers) {
+        this.allowance = parts.allowance();
         this.partitions = partitions;
         this.clock = meter.clock();
         this.metrics = meter.metrics().get();
+        this.prefetcher = new ShardPrefetcher(this::uncached, loop, read -> {
+            metrics().prefetched();
+            readers.execute(read);
+        });
         this.log = parts.log();
         this.reads = parts.reads();
         this.damaged = parts.damaged();
@@ -128,9 +142,28 @@ final class ShardStorage implements Storage, Trees {
         return read(group(key), IndexKey.of(partitions, space, key), space, key);
     }
 
+    @Override
+    public Prefetcher prefetcher() {
+        return prefetcher;
+    }
+
+    private @Nullable FileRange uncached(Key key, Prefetcher.Part part) {
+        GroupStore group = groups[Groups.ofPartition(partitions.of(key.hash()))];
+        byte[] indexKey = IndexKey.of(partitions, Space.LIVE, key);
+        if (group == null || group.pending(indexKey) != null) {
+            return null;
+        }
+        FileRange page = group.uncached(indexKey);
+        if (page != null || part == Prefetcher.Part.HEADER) {
+            return page;
+        }
+        return group.lookup(indexKey) instanceof IndexLookup.Hit hit ? reads.uncached(hit.entry()) : null;
+    }
+
     /** Closes the index. Every later read is reported as unreadable. */
     void close() {
         closed = true;
+        prefetcher.close();
         for (GroupStore group : groups) {
             if (group != null) {
                 group.index().close();
@@ -145,7 +178,9 @@ final class ShardStorage implements Storage, Trees {
         }
         long began = clock.monotonicNanos();
         ReadOutcome outcome = readStored(group, indexKey, space, key);
-        metrics.read(clock.monotonicNanos() - began);
+        long nanos = clock.monotonicNanos() - began;
+        metrics.read(nanos);
+        prefetcher.onRead(nanos);
         return outcome;
     }
 
@@ -200,6 +235,10 @@ final class ShardStorage implements Storage, Trees {
         if (refusal != null) {
             count(refusal);
             return new Refused(refusal);
+        }
+        if (kind == WriteKind.ORDINARY && !allowance.tryTake(payloadBytes + TYPICAL_FRAME_OVERHEAD_BYTES)) {
+            metrics.refused(StorageMetrics.Refusal.COMPACTION_BEHIND);
+            return new Refused(RefusalReason.OVERLOADED);
         }
         log.reserve(payloadBytes);
         return new Reserved(new Room(payloadBytes));

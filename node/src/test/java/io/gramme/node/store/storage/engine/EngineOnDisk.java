@@ -32,6 +32,10 @@ final class EngineOnDisk {
     final List<String> fatal = new ArrayList<>();
     final List<LogDamage> logDamage = new ArrayList<>();
     final List<IndexDamage> indexDamage = new ArrayList<>();
+    final List<RecoveryProgress> progress = new ArrayList<>();
+    /** The disk reads that wait for a reader thread. The test runs them. */
+    final List<Runnable> readers = new ArrayList<>();
+
     private final int shards;
 
     EngineOnDisk(SimFiles files, long seed) {
@@ -66,6 +70,11 @@ final class EngineOnDisk {
             public void onIndexDamage(int group, IndexDamage damage) {
                 indexDamage.add(damage);
             }
+
+            @Override
+            public void onRecovery(RecoveryProgress now) {
+                progress.add(now);
+            }
         };
         EnginePorts ports = new EnginePorts(
                 files,
@@ -77,7 +86,8 @@ final class EngineOnDisk {
                 pace,
                 events,
                 (message, cause) -> fatal.add(message + ": " + cause),
-                meter);
+                meter,
+                readers::add);
         try {
             this.engine = Engine.open(settings, ports);
         } catch (IOException fault) {
@@ -102,7 +112,7 @@ final class EngineOnDisk {
 
     void put(Space space, Key key, byte[] payload, Storage.OnDurable onDurable) {
         Storage storage = storage(key);
-        storage.write(reserve(storage, payload.length), space, key, entry(payload), onDurable);
+        storage.write(awaitRoom(storage, payload.length), space, key, entry(payload), onDurable);
     }
 
     void put(String name, String value, Runnable onDurable) {
@@ -117,12 +127,22 @@ final class EngineOnDisk {
 
     void remove(Space space, Key key, Storage.OnDurable onDurable) {
         Storage storage = storage(key);
-        storage.remove(reserve(storage, 0), space, key, onDurable);
+        storage.remove(awaitRoom(storage, 0), space, key, onDurable);
     }
 
     void remove(String name) {
         remove(Space.LIVE, key(name), durability -> {});
         loops.settle();
+    }
+
+    /** Reserves space like a client that retries: the engine runs for as long as it reports overload. */
+    private Storage.Reservation awaitRoom(Storage storage, int bytes) {
+        Storage.ReserveOutcome overloaded = new Storage.Refused(Storage.RefusalReason.OVERLOADED);
+        Storage.ReserveOutcome outcome = storage.reserve(Storage.WriteKind.ORDINARY, bytes);
+        while (outcome.equals(overloaded) && loops.turn()) {
+            outcome = storage.reserve(Storage.WriteKind.ORDINARY, bytes);
+        }
+        return outcome instanceof Storage.Reserved reserved ? reserved.reservation() : reserve(storage, bytes);
     }
 
     static Storage.Reservation reserve(Storage storage, int bytes) {
