@@ -102,8 +102,8 @@ final class SwitchProposer {
         });
         Gather.<Map.Entry<Integer, List<Owned>>, Boolean>each(
                 toSeal.entrySet(),
-                (owner, answered) -> sealAt(ring, owner.getKey(), owner.getValue(), sealed -> {
-                    sealed.forEach(partition -> missing.computeIfPresent(partition, (p, count) -> count - 1));
+                (owner, answered) -> sealAt(ring, owner.getKey(), owner.getValue(), partitions -> {
+                    partitions.forEach(partition -> missing.computeIfPresent(partition, (p, count) -> count - 1));
                     answered.accept(true);
                 }),
                 all -> end.complete());
