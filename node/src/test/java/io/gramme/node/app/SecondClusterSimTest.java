@@ -63,8 +63,11 @@ class SecondClusterSimTest {
                 .isEqualTo(member.knownRing().shape().cluster());
         cluster.run(Duration.ofSeconds(5));
         assertThat(codes(empty)).containsExactly("replacement");
-        assertThat(new JoinCandidates(member.node.membership()).live())
-                .anyMatch(node -> node.name().startsWith(empty.spec.name + "~"));
+        // A member that gossip happened to miss learns of the node from the next full state exchange.
+        cluster.runUntil(
+                "the member offers it as a candidate",
+                () -> new JoinCandidates(member.node.membership())
+                        .live().stream().anyMatch(node -> node.name().startsWith(empty.spec.name + "~")));
     }
 
     private static List<String> troubles(Process process) {
