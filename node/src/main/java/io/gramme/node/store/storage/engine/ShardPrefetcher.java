@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  * One shard's {@link Prefetcher}. Confined to the shard's event loop.
  *
  * <p>Asking the kernel whether data is cached costs a system call, so a shard whose data fits in memory does not ask. A
- * slow read makes it probe the next few keys, and each probe that finds uncached data keeps it probing for much longer.
+ * slow read makes it probe the next few keys, and each probe that finds uncached data keeps it probing for longer. A
+ * read is also slow if its thread was preempted, so each round of probes that finds nothing doubles the number of slow
+ * reads that start the next.
  *
  * <p>A key may need several disk reads: index pages first, then the record. After each, the key is located again from
  * the current index. The reader threads get only a file range and return nothing, so it is harmless if compaction or a
@@ -30,12 +32,13 @@ final class ShardPrefetcher implements Prefetcher {
     /** The limit of {@link #load}. */
     static final int MAX_LOAD = 2048;
 
-    static final int PROBES_AFTER_MISS = 1 << 16;
+    static final int PROBES_AFTER_MISS = 1 << 10;
     static final int READS_PER_BATCH = 8;
 
     private static final int BYTES_PER_LOAD = 16 << 10;
     private static final long SLOW_READ_NANOS = 100_000;
     private static final int PROBES_AFTER_SLOW_READ = 256;
+    private static final int MAX_SLOW_READS = 32;
     /** Ends the wait if data is evicted as fast as it is read. */
     private static final int MAX_READS_PER_TASK = 8;
 
@@ -47,6 +50,8 @@ final class ShardPrefetcher implements Prefetcher {
     private int load;
 
     private int probesLeft;
+    private int slowReads;
+    private int slowReadsNeeded = 1;
     private boolean closed;
 
     /** Finds the data that a read of a key would wait for. */
@@ -81,8 +86,10 @@ final class ShardPrefetcher implements Prefetcher {
 
     /** Receives the duration of each synchronous read. */
     void onRead(long nanos) {
-        if (nanos >= SLOW_READ_NANOS) {
-            probesLeft = Math.max(probesLeft, PROBES_AFTER_SLOW_READ);
+        if (nanos >= SLOW_READ_NANOS && probesLeft == 0 && ++slowReads >= slowReadsNeeded) {
+            probesLeft = PROBES_AFTER_SLOW_READ;
+            slowReads = 0;
+            slowReadsNeeded = Math.min(2 * slowReadsNeeded, MAX_SLOW_READS);
         }
     }
 
@@ -96,6 +103,7 @@ final class ShardPrefetcher implements Prefetcher {
         }
         boolean missed = locator.uncached(key, part) != null;
         probesLeft = missed ? PROBES_AFTER_MISS : probesLeft - 1;
+        slowReadsNeeded = missed ? 1 : slowReadsNeeded;
         return missed;
     }
 

@@ -52,10 +52,31 @@ class PrefetchTest {
         }
         assertThat(prefetcher.mustWait(key("key1"), Part.RECORD)).isFalse();
 
+        // The last round of probes found nothing, so the next needs two slow reads.
         disk.get("key1");
+        assertThat(prefetcher.mustWait(key("key2"), Part.RECORD)).isFalse();
+        disk.get("key3");
 
         assertThat(prefetcher.mustWait(key("key2"), Part.RECORD)).isTrue();
         assertThat(prefetcher.mustWait(key("key1"), Part.RECORD)).isFalse();
+    }
+
+    @Test
+    void slowReadsOfCachedDataStartProbesLessAndLessOften() {
+        int[] probes = {0};
+        ShardPrefetcher preempted = new ShardPrefetcher(
+                (key, part) -> {
+                    probes[0]++;
+                    return null;
+                },
+                Runnable::run,
+                Runnable::run);
+        int reads = 100_000;
+        for (int i = 0; i < reads; i++) {
+            preempted.mustWait(key("key0"), Part.RECORD);
+            preempted.onRead(i % 100 == 0 ? 1_000_000 : 1_000);
+        }
+        assertThat(probes[0]).isBetween(reads / 20, reads / 10);
     }
 
     @Test
