@@ -83,6 +83,17 @@ public final class ByteSink {
         return size == bytes.length ? bytes : Arrays.copyOf(bytes, size);
     }
 
+    /** Returns a copy of the bytes written so far, for a sink that is reused. */
+    public byte[] copy() {
+        return Arrays.copyOf(bytes, size);
+    }
+
+    /** Empties the sink and keeps its buffer. */
+    public ByteSink clear() {
+        size = 0;
+        return this;
+    }
+
     private void room(int more) {
         if (bytes.length - size < more) {
             bytes = Arrays.copyOf(bytes, Math.max(size + more, bytes.length + (bytes.length >> 1)));

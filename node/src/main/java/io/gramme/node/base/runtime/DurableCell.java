@@ -17,6 +17,7 @@ import java.util.zip.CRC32C;
 public final class DurableCell {
     private static final int MAGIC = 0x47524d43;
     private static final int HEADER_BYTES = 12;
+    private static final int COPIED_BYTES = 16 << 10;
     private static final String ASIDE = ".new";
 
     private final Files files;
@@ -79,10 +80,15 @@ public final class DurableCell {
         if (files.exists(aside)) {
             files.delete(aside);
         }
-        ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + payload.length);
-        bytes.putInt(MAGIC).putInt(payload.length).putInt(checksum(payload)).put(payload);
+        // A large payload is appended in place instead of being copied behind the header.
+        int copied = Math.min(payload.length, COPIED_BYTES);
+        ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + copied);
+        bytes.putInt(MAGIC).putInt(payload.length).putInt(checksum(payload)).put(payload, 0, copied);
         try (Files.AppendFile file = files.create(aside)) {
             file.append(bytes.flip());
+            if (copied < payload.length) {
+                file.append(ByteBuffer.wrap(payload, copied, payload.length - copied));
+            }
             file.force();
         }
         files.rename(aside, path);

@@ -89,7 +89,7 @@ public record KeyRecord(
             }
         }
         for (int i = 0; i < retired.size(); i++) {
-            if (request.equals(retired.get(i).request())) {
+            if (retired.get(i).isFor(request)) {
                 return retired.get(i).dot();
             }
         }

@@ -41,6 +41,12 @@ public final class RecordCodec {
     /** Encodes the stored form. */
     public static byte[] encodeStored(StoredRecord stored) {
         ByteSink sink = new ByteSink((int) Math.min(sizeBound(stored.record()) + 20, 1 << 24));
+        writeStored(stored, sink);
+        return sink.toByteArray();
+    }
+
+    /** Appends the stored form to a sink. */
+    public static void writeStored(StoredRecord stored, ByteSink sink) {
         Marker marker = stored.marker();
         sink.raw(marker == null ? 0 : 1);
         if (marker != null) {
@@ -48,7 +54,6 @@ public final class RecordCodec {
             sink.varint(marker.run());
         }
         write(stored.record(), sink);
-        return sink.toByteArray();
     }
 
     /** @throws MalformedRecordException for anything but the canonical encoding of a record */
@@ -96,6 +101,9 @@ public final class RecordCodec {
     /** A cheap upper bound of the bytes that a sibling with this content adds to a record. */
     public static long sizeBound(Content content) {
         long bound = 96 + content.value().length() + 3L * content.contentType().length();
+        if (content.metadata().isEmpty()) {
+            return bound;
+        }
         for (var entry : content.metadata().entrySet()) {
             bound += 8 + 3L * (entry.getKey().length() + entry.getValue().length());
         }
@@ -114,7 +122,7 @@ public final class RecordCodec {
         }
         sink.varint(record.retired().size());
         for (RetiredRequest retired : record.retired()) {
-            writeRequest(retired.request(), sink);
+            sink.fixed64(retired.idHigh()).fixed64(retired.idLow()).fixed64(retired.valueHash());
             sink.varint(retired.hlc());
             ContextCodec.writeDot(0, retired.dot(), sink);
         }
@@ -240,16 +248,24 @@ public final class RecordCodec {
         if (count > KeyRecord.MAX_RETIRED) {
             throw new MalformedRecordException("more than " + KeyRecord.MAX_RETIRED + " retired requests");
         }
-        List<RetiredRequest> retired = new ArrayList<>(count);
+        RetiredRequest[] retired = new RetiredRequest[count];
         for (int i = 0; i < count; i++) {
-            RequestTag request = readRequest(source);
-            long hlc = source.varint(Long.MAX_VALUE);
-            RetiredRequest next = new RetiredRequest(request, hlc, ContextCodec.readDot(0, source));
-            if (i > 0 && RetiredRequest.newestFirst(retired.get(i - 1), next) >= 0) {
-                throw new MalformedRecordException("retired request " + request.id() + " out of order");
+            RetiredRequest next = readOneRetired(source);
+            if (i > 0 && RetiredRequest.newestFirst(retired[i - 1], next) >= 0) {
+                throw new MalformedRecordException(
+                        "retired request " + next.request().id() + " out of order");
             }
-            retired.add(next);
+            retired[i] = next;
         }
-        return retired;
+        return List.of(retired);
+    }
+
+    private static RetiredRequest readOneRetired(ByteSource source) throws MalformedRecordException {
+        long idHigh = source.fixed64();
+        long idLow = source.fixed64();
+        long valueHash = source.fixed64();
+        long hlc = source.varint(Long.MAX_VALUE);
+        Dot dot = ContextCodec.readDot(0, source);
+        return new RetiredRequest(idHigh, idLow, valueHash, hlc, dot.actor(), dot.counter());
     }
 }

@@ -183,7 +183,7 @@ final class RecordMerge {
 
     private static boolean isRetired(List<RetiredRequest> shared, RequestTag request) {
         for (int i = 0; i < shared.size(); i++) {
-            if (shared.get(i).request().equals(request)) {
+            if (shared.get(i).isFor(request)) {
                 return true;
             }
         }

@@ -2,17 +2,46 @@ package io.gramme.node.store.causality;
 
 /**
  * A superseded write that had a request id. The record remembers it so that a late retry is acknowledged without
- * resurrecting the value.
+ * resurrecting the value. The tag and the dot are held as plain numbers, because every lookup decodes up to eight
+ * retired requests.
  *
- * @param request the request id and value hash
  * @param hlc the write's timestamp
- * @param dot the smallest dot under which the write was dropped
  */
-public record RetiredRequest(RequestTag request, long hlc, Dot dot) {
+public record RetiredRequest(long idHigh, long idLow, long valueHash, long hlc, long actor, long counter) {
+    /**
+     * @param request the request id and value hash
+     * @param dot the smallest dot under which the write was dropped
+     */
+    public RetiredRequest(RequestTag request, long hlc, Dot dot) {
+        this(request.id().high(), request.id().low(), request.valueHash(), hlc, dot.actor(), dot.counter());
+    }
+
+    public RequestTag request() {
+        return new RequestTag(new RequestId(idHigh, idLow), valueHash);
+    }
+
+    public Dot dot() {
+        return new Dot(actor, counter);
+    }
+
+    boolean isFor(RequestTag request) {
+        return idLow == request.id().low() && idHigh == request.id().high() && valueHash == request.valueHash();
+    }
+
+    boolean hasSameTag(RetiredRequest other) {
+        return idLow == other.idLow && idHigh == other.idHigh && valueHash == other.valueHash;
+    }
+
     /** Orders newest first, by timestamp and then by dot. */
     static int newestFirst(RetiredRequest one, RetiredRequest other) {
         int byStamp = Long.compare(other.hlc, one.hlc);
-        return byStamp != 0 ? byStamp : other.dot.compareTo(one.dot);
+        return byStamp != 0 ? byStamp : byDot(other, one);
+    }
+
+    /** Orders like {@link Dot#compareTo}. */
+    static int byDot(RetiredRequest one, RetiredRequest other) {
+        int byActor = Long.compareUnsigned(one.actor, other.actor);
+        return byActor != 0 ? byActor : Long.compare(one.counter, other.counter);
     }
 
     static RetiredRequest of(Sibling sibling, RequestTag request) {

@@ -18,26 +18,25 @@ final class RetiredRequests {
     }
 
     RetiredRequests add(RetiredRequest request) {
-        int at = indexOf(request.request());
-        if (at < 0) {
-            all.add(request);
-        } else if (request.dot().compareTo(all.get(at).dot()) < 0) {
-            all.set(at, request);
+        for (int i = 0; i < all.size(); i++) {
+            if (all.get(i).hasSameTag(request)) {
+                if (RetiredRequest.byDot(request, all.get(i)) < 0) {
+                    all.set(i, request);
+                }
+                return this;
+            }
         }
+        all.add(request);
         return this;
     }
 
-    private int indexOf(RequestTag request) {
+    boolean contains(RequestTag request) {
         for (int i = 0; i < all.size(); i++) {
-            if (all.get(i).request().equals(request)) {
-                return i;
+            if (all.get(i).isFor(request)) {
+                return true;
             }
         }
-        return -1;
-    }
-
-    boolean contains(RequestTag request) {
-        return indexOf(request) >= 0;
+        return false;
     }
 
     /** Newest first. */

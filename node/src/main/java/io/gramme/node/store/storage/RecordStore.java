@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage;
 
+import io.gramme.common.bytes.ByteSink;
 import io.gramme.node.store.causality.ActorIdentity;
 import io.gramme.node.store.causality.HeaderValues;
 import io.gramme.node.store.causality.KeyRecord;
@@ -45,6 +46,10 @@ public final class RecordStore {
     /** The most that a stored record adds to its wire format. */
     public static final int MARKER_BYTES = 20;
 
+    /** Records up to this size are encoded in a reused buffer, and then copied to an array of their exact size. */
+    private static final int REUSED_BYTES = 128 << 10;
+
+    private final ByteSink encoder = new ByteSink(0);
     private final Storage storage;
     private final ActorIdentity identity;
     private final SipHash treeKey;
@@ -266,7 +271,15 @@ public final class RecordStore {
             flags |= Header.PARTLY_DELETED | (stored.record().canBeEmptied() ? 0 : Header.EMPTIED);
         }
         Header header = new Header(values.versionHash(), flags, values.hlc(), values.expiryMillis());
-        return new Entry(header, RecordCodec.encodeStored(stored));
+        return new Entry(header, encode(stored));
+    }
+
+    private byte[] encode(StoredRecord stored) {
+        if (RecordCodec.sizeBound(stored.record()) > REUSED_BYTES) {
+            return RecordCodec.encodeStored(stored);
+        }
+        RecordCodec.writeStored(stored, encoder.clear());
+        return encoder.copy();
     }
 
     /**

@@ -1,25 +1,26 @@
 package io.gramme.node.cluster.transport.vertx;
 
 import io.gramme.node.cluster.transport.wire.Pipe;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
-import io.vertx.core.buffer.Buffer;
+import io.netty.util.ReferenceCountUtil;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.SocketAddress;
 
-/** A {@link Pipe} over a TCP connection. */
+/** A {@link Pipe} over a TCP connection. It uses Netty's pooled buffers, which Vert.x would copy to and from the heap. */
 final class SocketPipe implements Pipe {
     /** The pipe reports that it is full once this many bytes are queued in the socket. */
     private static final int WRITE_QUEUE_BYTES = 512 * 1024;
 
-    private final NetSocket socket;
+    private final NetSocketInternal socket;
     private final PeerTls.Binding bindingNow;
     private byte[] binding = {};
 
     SocketPipe(NetSocket socket, PeerTls.Binding bindingNow) {
-        this.socket = socket;
+        this.socket = (NetSocketInternal) socket;
         this.bindingNow = bindingNow;
         socket.setWriteQueueMaxSize(WRITE_QUEUE_BYTES);
         // The close event that follows a reset reports it.
@@ -30,7 +31,13 @@ final class SocketPipe implements Pipe {
     public void open(Events events) {
         socket.closeHandler(ignored -> events.onClosed());
         socket.drainHandler(ignored -> events.onDrained());
-        socket.handler(buffer -> events.onBytes(new Received(buffer)));
+        socket.messageHandler(message -> {
+            try {
+                events.onBytes(new Received((ByteBuf) message));
+            } finally {
+                ReferenceCountUtil.release(message);
+            }
+        });
         socket.exceptionHandler(failure -> {
             if (failure instanceof DecoderException noTls) {
                 events.onBroken("TLS failed: " + noTls.getCause());
@@ -40,7 +47,8 @@ final class SocketPipe implements Pipe {
 
     @Override
     public void write(byte[] bytes, int length) {
-        socket.write(Buffer.buffer(length).appendBytes(bytes, 0, length));
+        ByteBuf buffer = socket.channelHandlerContext().alloc().directBuffer(length);
+        socket.writeMessage(buffer.writeBytes(bytes, 0, length));
     }
 
     @Override
@@ -60,8 +68,7 @@ final class SocketPipe implements Pipe {
 
     @Override
     public void close() {
-        ChannelPipeline pipeline =
-                ((NetSocketInternal) socket).channelHandlerContext().pipeline();
+        ChannelPipeline pipeline = socket.channelHandlerContext().pipeline();
         SslHandler tls = pipeline.get(SslHandler.class);
         if (tls == null || tls.handshakeFuture().isDone()) {
             socket.close();
@@ -90,15 +97,15 @@ final class SocketPipe implements Pipe {
         return binding;
     }
 
-    private record Received(Buffer buffer) implements Incoming {
+    private record Received(ByteBuf buffer) implements Incoming {
         @Override
         public int length() {
-            return buffer.length();
+            return buffer.readableBytes();
         }
 
         @Override
         public void copy(int from, int to, byte[] into, int at) {
-            buffer.getBytes(from, to, into, at);
+            buffer.getBytes(buffer.readerIndex() + from, into, at, to - from);
         }
     }
 }

@@ -4,7 +4,10 @@ import io.gramme.node.store.storage.log.Frame;
 import io.gramme.node.store.storage.log.LogDamage;
 import io.gramme.node.store.storage.log.SegmentScan;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +29,9 @@ final class Relocation {
     private final boolean removalsOnly;
     private final boolean isOldest;
     private final Runnable onEnd;
+    /** The buffers of finished chunks. Most records in a chunk are dead, so an array for each would be wasted. */
+    private final Deque<ByteBuffer> spareBuffers = new ArrayDeque<>();
+
     private @Nullable SegmentScan scan;
     private long until;
     private long bytesInFlight;
@@ -88,6 +94,7 @@ final class Relocation {
 
     private void readChunk(SegmentScan from) throws IOException {
         List<Frame> frames = new ArrayList<>();
+        ByteBuffer buffer = spareBuffers.isEmpty() ? ByteBuffer.allocate(bufferBytes()) : spareBuffers.pop();
         int bytes = 0;
         while (bytes < CHUNK_BYTES && frames.size() < CHUNK_FRAMES) {
             Frame frame = from.next();
@@ -97,16 +104,22 @@ final class Relocation {
             }
             bytes += frame.frameBytes();
             if (!removalsOnly || frame.header() == null) {
-                frames.add(frame.detached());
+                frames.add(frame.detached(buffer));
             }
         }
         context.backgroundMetrics().compacted(bytes, 0);
-        if (!frames.isEmpty()) {
-            send(frames, Math.max(bytes, CHUNK_BYTES));
+        if (frames.isEmpty()) {
+            spareBuffers.push(buffer);
+        } else {
+            send(frames, buffer, Math.max(bytes, CHUNK_BYTES));
         }
     }
 
-    private void send(List<Frame> frames, int bytes) {
+    private int bufferBytes() {
+        return (int) Math.min(CHUNK_BYTES, segment.bytes);
+    }
+
+    private void send(List<Frame> frames, ByteBuffer buffer, int bytes) {
         bytesInFlight += bytes;
         int[] repliesDue = {movers.size()};
         for (ShardCompactor mover : movers) {
@@ -115,6 +128,7 @@ final class Relocation {
                 segment.damaged |= !complete;
                 if (--repliesDue[0] == 0) {
                     bytesInFlight -= bytes;
+                    spareBuffers.push(buffer.clear());
                     proceed();
                 }
             });

@@ -41,7 +41,20 @@ public record Frame(
 
     /** Returns this frame with a copy of the record's bytes, so that it remains valid after the next read. */
     public Frame detached() {
-        ByteBuffer copy = record == null ? null : ByteBuffer.wrap(recordBytes());
+        return withRecord(record == null ? null : ByteBuffer.wrap(recordBytes()));
+    }
+
+    /** Like {@link #detached()}, but appends the copy to the given buffer if it fits there. */
+    public Frame detached(ByteBuffer buffer) {
+        if (record == null || record.remaining() > buffer.remaining()) {
+            return detached();
+        }
+        ByteBuffer copy = buffer.slice(buffer.position(), record.remaining());
+        buffer.put(record.duplicate());
+        return withRecord(copy);
+    }
+
+    private Frame withRecord(@Nullable ByteBuffer copy) {
         return new Frame(type, sequence, position, frameBytes, source, space, key, header, copy);
     }
 
